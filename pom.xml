@@ -33,14 +33,18 @@
   </scm>
 
   <!--
-    Dependencies point one way: persistence <- node <- cluster-bootstrap; testkit -> node, persistence.
-    cluster-bootstrap is tested with testkit.
+    Dependencies point one way: persistence <- node <- core <- journal, server <- cluster-bootstrap <- starters.
+    testkit uses node and persistence, and the modules below cluster-bootstrap are tested with it.
   -->
   <modules>
     <module>persistence</module>
     <module>node</module>
     <module>testkit</module>
+    <module>cluster-bootstrap/core</module>
+    <module>cluster-bootstrap/journal</module>
+    <module>cluster-bootstrap/server</module>
     <module>cluster-bootstrap</module>
+    <module>cluster-bootstrap/starters</module>
   </modules>
 
   <properties>
@@ -147,6 +151,8 @@
     <test.farewell>-Dpekko.remote.artery.advanced.shutdown-flush-timeout=100ms</test.farewell>
     <!-- A module with projects in src/it sets this to pre-integration-test. -->
     <it.bom.phase>none</it.bom.phase>
+    <!-- A module whose test helpers other modules use sets this to package. -->
+    <test.jar.phase>none</test.jar.phase>
     <!-- Set by the profile for newer JDKs. -->
     <test.jdk.options/>
     <nullaway.jspecify>false</nullaway.jspecify>
@@ -183,6 +189,21 @@
       <dependency>
         <groupId>io.pekkoraft</groupId>
         <artifactId>pekko-raft-testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.pekkoraft</groupId>
+        <artifactId>pekko-raft-core</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.pekkoraft</groupId>
+        <artifactId>pekko-raft-journal-plugin</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.pekkoraft</groupId>
+        <artifactId>pekko-raft-server-app</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -368,7 +389,7 @@
           </configuration>
         </plugin>
         <plugin>
-          <!-- *IT: end to end, with processes of their own. Used by cluster-bootstrap and testkit. -->
+          <!-- *IT: end to end, with processes of their own. -->
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${surefire.version}</version>
@@ -420,6 +441,15 @@
               </manifestEntries>
             </archive>
           </configuration>
+          <executions>
+            <execution>
+              <id>test-helpers</id>
+              <phase>${test.jar.phase}</phase>
+              <goals>
+                <goal>test-jar</goal>
+              </goals>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <!-- The projects in src/it need these POMs, which the invoker plugin does not install. See it.bom.phase. -->
@@ -434,20 +464,8 @@
                 <goal>install-file</goal>
               </goals>
               <configuration>
-                <file>${checkout}/cluster-bootstrap/src/poms/bom/pom.xml</file>
-                <pomFile>${checkout}/cluster-bootstrap/src/poms/bom/pom.xml</pomFile>
-                <localRepositoryPath>${project.build.directory}/it-repository</localRepositoryPath>
-              </configuration>
-            </execution>
-            <execution>
-              <id>journal-for-projects</id>
-              <phase>${it.bom.phase}</phase>
-              <goals>
-                <goal>install-file</goal>
-              </goals>
-              <configuration>
-                <file>${checkout}/cluster-bootstrap/src/poms/journal/pom.xml</file>
-                <pomFile>${checkout}/cluster-bootstrap/src/poms/journal/pom.xml</pomFile>
+                <file>${checkout}/cluster-bootstrap/starters/bom/pom.xml</file>
+                <pomFile>${checkout}/cluster-bootstrap/starters/bom/pom.xml</pomFile>
                 <localRepositoryPath>${project.build.directory}/it-repository</localRepositoryPath>
               </configuration>
             </execution>
@@ -458,8 +476,8 @@
                 <goal>install-file</goal>
               </goals>
               <configuration>
-                <file>${checkout}/cluster-bootstrap/src/poms/pom.xml</file>
-                <pomFile>${checkout}/cluster-bootstrap/src/poms/pom.xml</pomFile>
+                <file>${checkout}/cluster-bootstrap/starters/pom.xml</file>
+                <pomFile>${checkout}/cluster-bootstrap/starters/pom.xml</pomFile>
                 <localRepositoryPath>${project.build.directory}/it-repository</localRepositoryPath>
               </configuration>
             </execution>
@@ -584,19 +602,6 @@
   </build>
 
   <profiles>
-    <profile>
-      <!-- The artifacts without code: pekko-raft-server, the BOM and the POMs for Scala. Active in every checkout. -->
-      <id>poms</id>
-      <activation>
-        <file>
-          <exists>${basedir}/cluster-bootstrap/src/server/pom.xml</exists>
-        </file>
-      </activation>
-      <modules>
-        <module>cluster-bootstrap/src/server</module>
-        <module>cluster-bootstrap/src/poms</module>
-      </modules>
-    </profile>
     <profile>
       <!-- What is published: mvn deploy -DaltDeploymentRepository=ID::URL. bin/release tries it. -->
       <id>release</id>

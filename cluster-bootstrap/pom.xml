@@ -12,7 +12,7 @@
 
   <artifactId>pekko-raft-cluster-bootstrap</artifactId>
   <name>pekko-raft-cluster-bootstrap</name>
-  <description>Groups from configuration: discovery, bootstrap, singletons, and a runnable node</description>
+  <description>The core, the journal and the server in one dependency, without the large libraries of the last two</description>
 
   <properties>
     <java.module.name>io.pekkoraft.bootstrap</java.module.name>
@@ -20,7 +20,47 @@
     <it.bom.phase>pre-integration-test</it.bom.phase>
   </properties>
 
+  <!--
+    This artifact has no code. It gives a project the classes and the libraries that it gave when it was one jar, and
+    names those libraries itself, so that Maven chooses between versions as it did then.
+  -->
   <dependencies>
+    <dependency>
+      <groupId>io.pekkoraft</groupId>
+      <artifactId>pekko-raft-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.pekkoraft</groupId>
+      <artifactId>pekko-raft-journal-plugin</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>org.rocksdb</groupId>
+          <artifactId>rocksdbjni</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.pekkoraft</groupId>
+      <artifactId>pekko-raft-server-app</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>org.apache.pekko</groupId>
+          <artifactId>pekko-http_${scala.binary.version}</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>io.micrometer</groupId>
+          <artifactId>micrometer-registry-prometheus</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>ch.qos.logback</groupId>
+          <artifactId>logback-classic</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>io.pekkoraft</groupId>
+          <artifactId>pekko-raft-testkit</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>io.pekkoraft</groupId>
       <artifactId>pekko-raft-node</artifactId>
@@ -31,8 +71,6 @@
       <!-- For the runnable node; an application that embeds groups needs no HTTP server. -->
       <optional>true</optional>
     </dependency>
-    <!-- These two are for the server and the tools. They are not optional, so that a project
-         which runs those with the dependencies of an earlier release keeps working. -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
@@ -60,20 +98,16 @@
       <artifactId>pekko-coordination_${scala.binary.version}</artifactId>
     </dependency>
     <dependency>
-      <!-- Brought by applications that find their members with it. Releases of Pekko and of this part
-           do not always reach the registry together; only its stable interface is used. -->
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-discovery_${scala.binary.version}</artifactId>
       <version>${pekko.discovery.version}</version>
-      <scope>provided</scope>
+      <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- Brought by pekko-raft-journal. Other applications and the runnable node do not need it. -->
       <groupId>org.rocksdb</groupId>
       <artifactId>rocksdbjni</artifactId>
       <version>${rocksdb.version}</version>
-      <scope>provided</scope>
-      <optional>true</optional>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
@@ -109,11 +143,9 @@
       <optional>true</optional>
     </dependency>
     <dependency>
-      <!-- Brought by applications that trace with it. The runnable node does not. -->
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-api</artifactId>
-      <scope>provided</scope>
-      <optional>true</optional>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.opentelemetry</groupId>
@@ -134,12 +166,10 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- Brought by applications that use RaftProjection. -->
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-projection-core_${scala.binary.version}</artifactId>
       <version>${pekko.projection.version}</version>
-      <scope>provided</scope>
-      <optional>true</optional>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
@@ -166,12 +196,10 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- Brought by applications that migrate from it or to it. -->
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-persistence-jdbc_${scala.binary.version}</artifactId>
       <version>${pekko.persistence.jdbc.version}</version>
-      <scope>provided</scope>
-      <optional>true</optional>
+      <scope>test</scope>
       <exclusions>
         <exclusion>
           <groupId>com.zaxxer</groupId>
@@ -201,7 +229,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- The code that runs mutants, and a few helpers, are shared by the tests of testkit and cluster-bootstrap. -->
+        <!-- The code that runs mutants is shared by the tests of testkit and cluster-bootstrap. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
         <executions>
@@ -219,7 +247,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- The runnable node is this module's jar beside the jars of target/lib. -->
+        <!-- The runnable node is the jars of target/lib. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <version>3.8.1</version>
@@ -245,6 +273,116 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- The modules share the helpers of their tests as jars, which a build without tests does not have. -->
+      <id>with-tests</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.pekkoraft</groupId>
+          <artifactId>pekko-raft-core</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>io.pekkoraft</groupId>
+          <artifactId>pekko-raft-journal-plugin</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>io.pekkoraft</groupId>
+          <artifactId>pekko-raft-server-app</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <!-- The three jars together are compared with the one jar of earlier releases. -->
+      <id>lint</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>com.github.siom79.japicmp</groupId>
+            <artifactId>japicmp-maven-plugin</artifactId>
+            <configuration>
+              <newVersions>
+                <newVersion>
+                  <file>
+                    <path>${project.basedir}/core/target/pekko-raft-core-${project.version}.jar</path>
+                  </file>
+                </newVersion>
+                <newVersion>
+                  <file>
+                    <path>${project.basedir}/journal/target/pekko-raft-journal-plugin-${project.version}.jar</path>
+                  </file>
+                </newVersion>
+                <newVersion>
+                  <file>
+                    <path>${project.basedir}/server/target/pekko-raft-server-app-${project.version}.jar</path>
+                  </file>
+                </newVersion>
+              </newVersions>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Maven Central wants a jar of Javadoc even beside a jar without code. -->
+      <id>release</id>
+      <activation>
+        <property>
+          <name>altDeploymentRepository</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>empty-javadoc</id>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+                <configuration>
+                  <classifier>javadoc</classifier>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- target/pekko-raft-VERSION.tar.gz, described in src/archive. -DskipArchive leaves it out. -->
       <id>archive</id>

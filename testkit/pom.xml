@@ -69,7 +69,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- The code that runs mutants, and a few helpers, are shared by the tests of testkit and cluster-bootstrap. -->
+        <!-- The code that runs mutants is shared by the tests of testkit and cluster-bootstrap. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
         <executions>
@@ -90,28 +90,35 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
       </plugin>
-      <plugin>
-        <!-- An application's project, built with nothing but what is published: src/it. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-invoker-plugin</artifactId>
-        <configuration>
-          <goals>
-            <goal>test</goal>
-          </goals>
-        </configuration>
-        <executions>
-          <execution>
-            <goals>
-              <goal>install</goal>
-              <goal>run</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 
   <profiles>
+    <profile>
+      <id>ci</id>
+      <build>
+        <plugins>
+          <plugin>
+            <!-- An application's project, built with nothing but what is published: src/it. -->
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-invoker-plugin</artifactId>
+            <configuration>
+              <goals>
+                <goal>test</goal>
+              </goals>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>install</goal>
+                  <goal>run</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- Much more of what is tested at random: mvn -Psoak -pl testkit -am verify; each number can be given. -->
       <id>soak</id>

@@ -51,7 +51,12 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
-      <source>src/main/resources/reference.conf</source>
+      <sources>
+        <source>core/src/main/resources/reference.conf</source>
+        <source>journal/src/main/resources/reference.conf</source>
+        <source>server/src/main/resources/reference.conf</source>
+      </sources>
+      <destName>reference.conf</destName>
       <outputDirectory>conf</outputDirectory>
       <fileMode>0644</fileMode>
     </file>

@@ -32,8 +32,7 @@
   <dependencies>
     <dependency>
       <groupId>io.pekkoraft</groupId>
-      <artifactId>pekko-raft-journal</artifactId>
-      <type>pom</type>
+      <artifactId>pekko-raft-journal-plugin</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>

@@ -36,7 +36,7 @@
   <dependencies>
     <dependency>
       <groupId>io.pekkoraft</groupId>
-      <artifactId>pekko-raft-cluster-bootstrap</artifactId>
+      <artifactId>pekko-raft-core</artifactId>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>

@@ -46,7 +46,7 @@
     </dependency>
     <dependency>
       <groupId>io.pekkoraft</groupId>
-      <artifactId>pekko-raft-cluster-bootstrap</artifactId>
+      <artifactId>pekko-raft-core</artifactId>
     </dependency>
   </dependencies>
 

@@ -32,7 +32,7 @@
   <dependencies>
     <dependency>
       <groupId>io.pekkoraft</groupId>
-      <artifactId>pekko-raft-cluster-bootstrap</artifactId>
+      <artifactId>pekko-raft-core</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>

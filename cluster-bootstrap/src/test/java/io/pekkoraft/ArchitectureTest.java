@@ -21,7 +21,9 @@ import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
+import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
@@ -44,11 +46,20 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The structure of the production code of all four modules, as {@code ARCHITECTURE.md} describes
- * it. It stands in this module because this one sees all the others.
+ * The structure of the production code of all modules, as {@code ARCHITECTURE.md} describes it. It
+ * stands in this module because this one sees all the others.
  */
-@AnalyzeClasses(packages = "io.pekkoraft", importOptions = DoNotIncludeTests.class)
+@AnalyzeClasses(
+    packages = "io.pekkoraft",
+    importOptions = {DoNotIncludeTests.class, ArchitectureTest.WithoutTestJars.class})
 final class ArchitectureTest {
+  static final class WithoutTestJars implements ImportOption {
+    @Override
+    public boolean includes(Location location) {
+      return !location.contains("-tests.jar");
+    }
+  }
+
   private static final String ROOT = "io.pekkoraft.";
   private static final String TESTKIT = "io.pekkoraft.testkit..";
   private static final String LEASE_CONTRACT = "io.pekkoraft.testkit.lease..";

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.File;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.xpath.XPathFactory;
@@ -17,12 +19,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.w3c.dom.Document;
 
 /**
- * The POMs in {@code src/poms} agree with the modules. The build never resolves their dependencies,
+ * The POMs in {@code starters} agree with the modules. The build never resolves their dependencies,
  * so nothing else would notice a difference.
  */
 class PublishedPomsTest {
   private static final String ROOT = "..";
-  private static final String POMS = "src/poms";
+  private static final String POMS = "starters";
 
   /** Selects the dependencies that Maven passes on to an application. */
   private static final String PASSED_ON =
@@ -42,13 +44,37 @@ class PublishedPomsTest {
     return texts;
   }
 
+  /** Returns the directory of each module with a jar, by the name of its artifact. */
+  private static Map<String, String> modules() throws Exception {
+    Map<String, String> modules = new TreeMap<>();
+    for (String module : select(ROOT, "/project/modules/module[not(contains(., 'starters'))]")) {
+      modules.put(select(ROOT + "/" + module, "/project/artifactId").get(0), ROOT + "/" + module);
+    }
+    return modules;
+  }
+
+  /** Returns the artifacts that Maven gives a project which depends on this one of ours. */
+  private static Set<String> brought(String artifact) throws Exception {
+    String directory =
+        modules().getOrDefault(artifact, POMS + "/" + artifact.substring("pekko-raft-".length()));
+    Set<String> all = new TreeSet<>();
+    for (String dependency : select(directory, PASSED_ON + "/artifactId")) {
+      all.add(dependency);
+      if (dependency.startsWith("pekko-raft-")) {
+        Set<String> further = brought(dependency);
+        String excluded = PASSED_ON + "[artifactId='" + dependency + "']//exclusion/artifactId";
+        select(directory, excluded).forEach(further::remove);
+        all.addAll(further);
+      }
+    }
+    return all;
+  }
+
   /** Returns the Scala libraries that a module brings, with those of the modules below it. */
   private static Set<String> scala3Libraries(String module) throws Exception {
     Set<String> libraries = new TreeSet<>();
-    for (String artifact : select(ROOT + "/" + module, PASSED_ON + "/artifactId")) {
-      if (artifact.startsWith("pekko-raft-")) {
-        libraries.addAll(scala3Libraries(artifact.substring("pekko-raft-".length())));
-      } else if (artifact.contains("_")) {
+    for (String artifact : brought("pekko-raft-" + module)) {
+      if (artifact.contains("_")) {
         libraries.add(artifact.substring(0, artifact.indexOf('_')) + "_3");
       }
     }
@@ -73,6 +99,7 @@ class PublishedPomsTest {
         "version",
         "properties/pekko.version",
         "properties/rocksdb.version",
+        "properties/project.build.outputTimestamp",
         "url",
         "licenses",
         "developers"
@@ -95,11 +122,22 @@ class PublishedPomsTest {
         .containsExactly("pekko-raft-" + library, "rocksdbjni");
   }
 
-  /** With any other scope, its 92 MB would be in the archive of the runnable node. */
   @Test
-  void the_library_itself_only_compiles_against_rocksdb() throws Exception {
-    assertThat(select(".", "//dependency[artifactId='rocksdbjni']/scope"))
-        .containsExactly("provided");
+  void an_application_can_do_without_the_server_and_picocli() throws Exception {
+    assertThat(brought("pekko-raft-core"))
+        .noneMatch(name -> name.matches(".*(server|picocli|http|journal|rocksdb|logback).*"));
+    assertThat(brought("pekko-raft-journal-plugin"))
+        .contains("pekko-raft-core", "rocksdbjni")
+        .noneMatch(name -> name.matches(".*(server|picocli|http|logback).*"));
+  }
+
+  /** RocksDB, for one, would add 92 MB to these projects and to the archive of the server. */
+  @Test
+  void the_released_artifact_brings_all_our_classes_and_no_new_library() throws Exception {
+    assertThat(brought("pekko-raft-cluster-bootstrap"))
+        .contains("pekko-raft-core", "pekko-raft-journal-plugin", "pekko-raft-server-app")
+        .contains("picocli", "jackson-core")
+        .noneMatch(name -> name.matches(".*(http|rocksdb|logback|micrometer|testkit).*"));
   }
 
   /** If both "x" and "x_3" are resolved, sbt stops with "Conflicting cross-version suffixes". */
@@ -107,17 +145,32 @@ class PublishedPomsTest {
   void no_pom_for_scala_has_the_name_of_a_jar() throws Exception {
     assertThat(select(POMS, "/project/modules/module[contains(., '_')]"))
         .isNotEmpty()
-        .map(name -> name.substring(0, name.indexOf('_')))
-        .doesNotContainAnyElementsOf(select(ROOT, "/project/modules/module"));
+        .map(name -> "pekko-raft-" + name.substring(0, name.indexOf('_')))
+        .doesNotContainAnyElementsOf(modules().keySet());
   }
 
   @Test
-  void the_bom_lists_every_artifact() throws Exception {
-    List<String> artifacts = new ArrayList<>(List.of("server"));
-    artifacts.addAll(select(ROOT, "/project/modules/module"));
-    artifacts.addAll(select(POMS, "/project/modules/module[.!='bom']"));
-    assertThat(select(POMS + "/bom", "//dependency/artifactId"))
-        .containsExactlyInAnyOrderElementsOf(
-            artifacts.stream().map(name -> "pekko-raft-" + name).toList());
+  void the_bom_lists_every_artifact_and_the_starters_also_with_their_released_type()
+      throws Exception {
+    List<String> starters =
+        select(POMS, "/project/modules/module[.!='bom']").stream()
+            .map(name -> "pekko-raft-" + name)
+            .toList();
+    List<String> artifacts = new ArrayList<>(modules().keySet());
+    artifacts.addAll(starters);
+    String ours = "//dependency[groupId='io.pekkoraft']";
+
+    assertThat(select(POMS + "/bom", ours + "[not(type)]/artifactId"))
+        .containsExactlyInAnyOrderElementsOf(artifacts);
+    assertThat(select(POMS + "/bom", ours + "[type='pom']/artifactId"))
+        .containsExactlyInAnyOrderElementsOf(starters);
+  }
+
+  /** A project that names a starter with the type {@code pom} does not get its jar. */
+  @Test
+  void no_starter_has_code() throws Exception {
+    assertThat(select(POMS, "/project/modules/module"))
+        .isNotEmpty()
+        .allSatisfy(name -> assertThat(new File(POMS, name + "/src/main")).doesNotExist());
   }
 }

@@ -29,9 +29,9 @@ class DocumentedBlocksTest {
   static void read() throws IOException {
     List<Path> files = new ArrayList<>(List.of(PROJECT.resolve("pom.xml")));
     for (String module : List.of("persistence", "node", "testkit", "cluster-bootstrap")) {
-      files.add(PROJECT.resolve(module).resolve("pom.xml"));
-      try (Stream<Path> all = Files.walk(PROJECT.resolve(module).resolve("src"))) {
+      try (Stream<Path> all = Files.walk(PROJECT.resolve(module))) {
         all.filter(file -> file.toString().matches(".*\\.(java|scala|xml|sbt|kts)"))
+            .filter(file -> !file.toString().contains("/target/"))
             .forEach(files::add);
       }
     }

@@ -18,10 +18,12 @@ class DocumentedSettingsTest {
   private static final Path PAGE = Path.of("../docs/configuration.md");
   private static final List<Path> FILES =
       List.of(
-          Path.of("src/main/resources/reference.conf"),
+          Path.of("core/src/main/resources/reference.conf"),
+          Path.of("journal/src/main/resources/reference.conf"),
+          Path.of("server/src/main/resources/reference.conf"),
           Path.of("../node/src/main/resources/reference.conf"),
           Path.of("../persistence/src/main/resources/reference.conf"),
-          Path.of("src/main/resources/pekko-raft-application.conf"));
+          Path.of("core/src/main/resources/pekko-raft-application.conf"));
 
   private static final String INTRODUCTION =
       """
@@ -66,6 +68,7 @@ class DocumentedSettingsTest {
             .map(Map.Entry::getKey)
             .filter(path -> !path.startsWith("pekko.actor.serializ"))
             .filter(path -> !path.equals("pekko.actor.typed.library-extensions"))
+            .filter(path -> !path.startsWith("pekko-raft.system-services."))
             .toList();
     assertThat(generate().described())
         .as("the settings that stand on one line, below a \"##\" heading and a comment")

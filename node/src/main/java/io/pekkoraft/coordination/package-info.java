@@ -3,12 +3,11 @@
  * Pure: no actor, no clock of its own. Start at {@link io.pekkoraft.coordination.SessionId}.
  *
  * <p>All of the protocol is here. The actors that run it are in {@code
- * io.pekkoraft.coordination.actor}, in the module {@code cluster-bootstrap}, and released types
- * keep the two apart. This package cannot move there, because {@code Ping} and {@code SessionId}
- * are released in the jar of {@code node}, and because the test kit, which does not depend on
- * {@code cluster-bootstrap}, simulates the protocol. The actors cannot move here, because they
- * implement {@code io.pekkoraft.session.Session}, which is released in the jar of {@code
- * cluster-bootstrap}.
+ * io.pekkoraft.coordination.actor}, in the module {@code core}, and released types keep the two
+ * apart. This package cannot move there, because {@code Ping} and {@code SessionId} are released in
+ * the jar of {@code node}, and because the test kit, which does not depend on {@code core},
+ * simulates the protocol. The actors cannot move here, because they implement {@code
+ * io.pekkoraft.session.Session}, which is released in the jar of {@code core}.
  *
  * <p>Locks ({@code io.pekkoraft.structures}) are another mechanism: they are renewed through the
  * log. The two share only {@link io.pekkoraft.rules.ClockDrift} and {@link

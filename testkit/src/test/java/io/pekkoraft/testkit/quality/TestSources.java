@@ -17,7 +17,15 @@ public final class TestSources {
   /** Names of classes in the test sources of all modules, without packages. */
   public static Set<String> names() throws IOException {
     Set<String> names = new TreeSet<>();
-    for (String module : List.of("persistence", "node", "testkit", "cluster-bootstrap")) {
+    for (String module :
+        List.of(
+            "persistence",
+            "node",
+            "testkit",
+            "cluster-bootstrap",
+            "cluster-bootstrap/core",
+            "cluster-bootstrap/journal",
+            "cluster-bootstrap/server")) {
       try (Stream<Path> paths = Files.walk(Path.of("..", module, "src/test/java"))) {
         paths
             .map(path -> String.valueOf(path.getFileName()))

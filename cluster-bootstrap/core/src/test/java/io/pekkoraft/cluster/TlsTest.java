@@ -1,0 +1,194 @@
+package io.pekkoraft.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.metrics.RaftMetrics;
+import io.pekkoraft.testing.Checkout;
+import io.pekkoraft.transport.Transport;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.KeyStore;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManagerFactory;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Members whose Artery uses TLS: what they say beside it is protected by the same keys. */
+@Tag("slow")
+class TlsTest {
+  private static final String[] TRUSTED = {"a", "b", "c", "shop", "elsewhere"};
+
+  private static final double DAY = 86_400;
+
+  /** So that a busy machine changes no term. */
+  private static final String PATIENT = "pekko-raft.election-timeout = 2 s";
+
+  /** By the certificate that is shown. */
+  private static final Map<String, String> CONFIGURATIONS = new HashMap<>();
+
+  @TempDir static Path keys;
+  @TempDir Path temp;
+
+  @BeforeAll
+  static void create() throws Exception {
+    Certificates certificates = new Certificates(keys);
+    for (String member : List.of("a", "b", "c")) {
+      certificates.create(member, "ip:127.0.0.1,dns:" + member + ".example");
+    }
+    certificates.create("shop", "dns:shop.example");
+    certificates.create("elsewhere", "dns:elsewhere.example");
+    certificates.create("foreign", "ip:127.0.0.1");
+    for (String name : List.of("a", "b", "c", "shop", "elsewhere", "foreign")) {
+      CONFIGURATIONS.put(name, certificates.configuration(name, TRUSTED));
+    }
+  }
+
+  private static RaftMember start(Systems systems, String id, String certificate) {
+    String tls = Objects.requireNonNull(CONFIGURATIONS.get(certificate));
+    return PekkoRaft.get(systems.start(id, tls + PATIENT)).start("counter", new Counter());
+  }
+
+  private static boolean areConnected(Systems systems, String one, String other) {
+    ActorSystem<Void> system = systems.running(one);
+    String address = "pekko://" + Systems.NAME + "@127.0.0.1:" + systems.port(other);
+    return Transport.of(system).isConnected(address);
+  }
+
+  private static long term(RaftMember member) {
+    return member.status().toCompletableFuture().join().term();
+  }
+
+  @Test
+  void who_has_a_foreign_certificate_gets_nothing_through() throws Exception {
+    try (Systems systems = new Systems(temp, "a", "b", "c")) {
+      List<RaftMember> members = new ArrayList<>();
+      for (String id : List.of("a", "b", "c")) {
+        members.add(start(systems, id, id));
+      }
+      Systems.count(members.get(0), "first");
+      Systems.await(
+          "c is connected to the leader, or is it",
+          () -> areConnected(systems, "c", "a") || areConnected(systems, "c", "b"));
+
+      systems.kill("c");
+      Systems.count(members.get(0), "without c"); // there is a leader again if it was c
+      long term = term(members.get(0));
+      RaftMember foreign = start(systems, "c", "foreign");
+      Systems.await("c wants votes", () -> role(foreign) == RaftStatus.Role.PRE_CANDIDATE);
+      for (int i = 0; i < 20; i++) {
+        Systems.count(members.get(i % 2), "beside c " + i);
+      }
+      assertThat(term(members.get(0))).isEqualTo(term);
+      assertThat(foreign.status().toCompletableFuture().join().leader()).isNull();
+      assertThat(areConnected(systems, "c", "a") || areConnected(systems, "a", "c")).isFalse();
+
+      systems.kill("c");
+      Systems.count(start(systems, "c", "c"), "with c again");
+    }
+  }
+
+  @Test
+  void a_renewed_certificate_is_used_by_artery_and_by_the_members_connections() throws Exception {
+    Certificates made = new Certificates(keys);
+    made.create("old", "ip:127.0.0.1", 2);
+    made.create("renewed", "ip:127.0.0.1", 90);
+    try (Systems systems = new Systems(temp, "a", "b")) {
+      ActorSystem<Void> system = systems.start("a", made.configuration("old", "b") + PATIENT);
+      PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+      RaftMetrics.bind(system, registry);
+      RaftMember a = PekkoRaft.get(system).start("counter", new Counter());
+      PekkoRaft.get(systems.start("b", made.configuration("b", "old") + PATIENT))
+          .start("counter", new Counter());
+      Systems.count(a, "first");
+      Gauge expiry = registry.get("pekko.raft.certificate.expiry").gauge();
+      assertThat(expiry.value()).isBetween(DAY, 2 * DAY);
+      assertThat(registry.scrape()).contains("pekko_raft_certificate_expiry_seconds{");
+
+      Files.copy(made.store("renewed"), made.store("old"), StandardCopyOption.REPLACE_EXISTING);
+      Systems.await("the metric shows the renewal", () -> expiry.value() > 80 * DAY);
+      shakeHands(systems.port("a"), made.keys("renewed"));
+
+      // As after the expiry: b no longer accepts the old certificate.
+      systems.kill("b");
+      RaftMember b =
+          PekkoRaft.get(systems.start("b", made.configuration("b", "renewed") + PATIENT))
+              .start("counter", new Counter());
+      Systems.count(b, "second");
+      Systems.await("they are connected", () -> areConnected(systems, "b", "a"));
+    }
+  }
+
+  /** Fails unless the port shows a trusted certificate. */
+  private static void shakeHands(int port, KeyStore trusted) throws Exception {
+    TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+    trust.init(trusted);
+    SSLContext context = SSLContext.getInstance("TLSv1.3");
+    context.init(null, trust.getTrustManagers(), null);
+    try (SSLSocket socket =
+        (SSLSocket)
+            context.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port)) {
+      socket.setSoTimeout(60_000);
+      socket.startHandshake();
+    }
+  }
+
+  private static RaftStatus.Role role(RaftMember member) {
+    return member.status().toCompletableFuture().join().role();
+  }
+
+  @Test
+  void certificates_are_made_as_the_manual_says() throws Exception {
+    String page = Files.readString(Checkout.file("docs/operations/secure.md"));
+    int begin = page.indexOf("# Once.");
+    String commands = page.substring(begin, page.indexOf("```", begin));
+    ProcessBuilder bash =
+        new ProcessBuilder("bash", "-euc", commands.replace("10.0.0.1", "127.0.0.1"))
+            .directory(temp.toFile())
+            .redirectErrorStream(true);
+    bash.environment().put("KEY_STORE_PASSWORD", Certificates.PASSWORD);
+    bash.environment().put("TRUST_STORE_PASSWORD", Certificates.PASSWORD);
+    Process made = bash.start();
+    String said = new String(made.getInputStream().readAllBytes(), UTF_8);
+    assertThat(made.waitFor()).as(said).isZero();
+
+    String tls =
+        Certificates.configuration(temp.resolve("node.p12"), temp.resolve("authority.p12"));
+    try (Systems systems = new Systems(temp, "a", "b")) {
+      PekkoRaft.get(systems.start("b", tls + PATIENT)).start("counter", new Counter());
+      Systems.count(
+          PekkoRaft.get(systems.start("a", tls + PATIENT)).start("counter", new Counter()),
+          "first");
+      Systems.await("they are connected", () -> areConnected(systems, "a", "b"));
+    }
+  }
+
+  @Test
+  void one_certificate_for_all_will_do_and_one_for_another_host_leaves_artery() throws Exception {
+    try (Systems systems = new Systems(temp, "a", "b", "c")) {
+      RaftMember a = start(systems, "a", "shop");
+      start(systems, "b", "shop");
+      RaftMember c = start(systems, "c", "elsewhere");
+      Systems.count(c, "first");
+      Systems.await("a and b are connected", () -> areConnected(systems, "a", "b"));
+      Systems.count(a, "second");
+      Systems.count(c, "third");
+      assertThat(areConnected(systems, "c", "a") || areConnected(systems, "a", "c")).isFalse();
+    }
+  }
+}

@@ -1,0 +1,67 @@
+package io.pekkoraft.server;
+
+import io.pekkoraft.testing.Checkout;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * A page of the documentation. Tests take from it what its readers copy.
+ *
+ * @param name below the project's directory
+ */
+public record Page(String name, String text) {
+  private static final Path PROJECT = Checkout.ROOT;
+  private static final Pattern BLOCK = Pattern.compile("(?ms)^```(\\w*)\\n(.*?)^```");
+
+  public static Page of(String name) throws IOException {
+    return new Page(name, Files.readString(PROJECT.resolve(name)));
+  }
+
+  /** All but the history, which names what is gone. */
+  static List<Page> all() throws IOException {
+    List<Page> pages = new ArrayList<>();
+    try (Stream<Path> top = Files.list(PROJECT);
+        Stream<Path> docs = Files.walk(PROJECT.resolve("docs"))) {
+      for (Path file : Stream.concat(top, docs).sorted().toList()) {
+        String name = PROJECT.relativize(file).toString();
+        if (name.endsWith(".md") && !name.equals("CHANGELOG.md")) {
+          pages.add(of(name));
+        }
+      }
+    }
+    return pages;
+  }
+
+  /**
+   * What stands between fences.
+   *
+   * @param language as behind the first fence; may be empty
+   */
+  public List<String> blocks(String language) {
+    return BLOCK
+        .matcher(text)
+        .results()
+        .filter(block -> block.group(1).equals(language))
+        .map(block -> block.group(2))
+        .toList();
+  }
+
+  /** All that a pattern finds, or its first group if it has one. */
+  public List<String> find(String pattern) {
+    return Pattern.compile(pattern)
+        .matcher(text)
+        .results()
+        .map(found -> found.group(Math.min(1, found.groupCount())))
+        .toList();
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

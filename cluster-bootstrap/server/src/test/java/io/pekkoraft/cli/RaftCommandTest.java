@@ -1,0 +1,84 @@
+package io.pekkoraft.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.cluster.config.ProductVersion;
+import io.pekkoraft.testing.Checkout;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** The command line itself, and the files that a command reads before it asks a node. */
+class RaftCommandTest {
+  private static final String UNUSED_ADDRESS = "127.0.0.1:1";
+
+  @TempDir Path directory;
+
+  @Test
+  void every_command_has_help_with_examples_and_json_and_is_in_the_manual() throws IOException {
+    String manual = Files.readString(Checkout.file("docs/cli.md"));
+    Map<String, CommandLine> commands =
+        new TreeMap<>(new CommandLine(new RaftCommand()).getSubcommands());
+    commands.remove("help");
+    commands.forEach(
+        (name, command) -> {
+          assertThat(command.getUsageMessage())
+              .contains("  raft " + name)
+              .containsAnyOf("--json", "raft server");
+          assertThat(manual).contains("raft " + name);
+        });
+    assertThat(Run.raft("put", "--help").done())
+        .startsWith("usage: raft put ")
+        .contains("Examples:");
+    assertThat(Run.raft("--help").done()).startsWith("usage: raft ").contains(commands.keySet());
+  }
+
+  @Test
+  void the_version_is_shown() {
+    assertThat(Run.raft("--version").done()).isEqualTo("pekko-raft " + ProductVersion.get() + "\n");
+  }
+
+  @Test
+  void wrong_use_says_where_the_help_is() {
+    assertThat(Run.raft().endsWith(2).err()).startsWith("usage: raft ");
+    assertThat(Run.raft("stats").endsWith(2).err())
+        .isEqualTo("raft: unknown command stats; see raft --help\n");
+    assertThat(Run.raft("status", "--stale").endsWith(2).err())
+        .contains("--stale", "raft status --help");
+    // The script would give such a server the options of a short command.
+    Run.raft("--config", "node.conf", "server").endsWith(2);
+  }
+
+  @Test
+  void a_token_file_that_cannot_be_used_is_named_and_not_quoted() throws IOException {
+    Path file = directory.resolve("token");
+    Map<String, String> variables = Map.of("PEKKO_RAFT_HTTP_TOKEN_FILE", file.toString());
+    Files.writeString(file, "sesame\nsecond line\n");
+    assertThat(
+            Run.raft(variables, new byte[0], "status", "--node", UNUSED_ADDRESS)
+                .endsWith(2)
+                .toString())
+        .contains(file.toString(), "more than one line")
+        .doesNotContain("sesame");
+    Files.writeString(file, "sesame", UTF_16);
+    assertThat(
+            Run.raft(variables, new byte[0], "get", "k", "--node", UNUSED_ADDRESS)
+                .endsWith(2)
+                .err())
+        .contains(file.toString(), "UTF-8");
+  }
+
+  @Test
+  void the_log_tool_keeps_its_exit_codes() {
+    assertThat(Run.raft("log", "verify", directory, "--json").endsWith(2).out())
+        .startsWith("{\"exitCode\":2,\"report\":[")
+        .contains(directory.toString());
+    assertThat(Run.raft("log", "repair", directory).endsWith(2).out()).contains("--torn-tail");
+  }
+}
