@@ -98,12 +98,6 @@
       <artifactId>pekko-coordination_${scala.binary.version}</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-discovery_${scala.binary.version}</artifactId>
-      <version>${pekko.discovery.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.rocksdb</groupId>
       <artifactId>rocksdbjni</artifactId>
       <version>${rocksdb.version}</version>
@@ -148,22 +142,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>io.opentelemetry</groupId>
-      <artifactId>opentelemetry-sdk-testing</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <scope>runtime</scope>
       <!-- For the runnable node; an application has a logger of its own. -->
       <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-management_${scala.binary.version}</artifactId>
-      <version>${pekko.management.version}</version>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
