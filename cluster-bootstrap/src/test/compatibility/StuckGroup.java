@@ -15,7 +15,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * Makes the data directories of a group that release f2333219 has left stuck at a command which
+ * Makes the data directories of a group that release 0.2.0 has left stuck at a command which
  * Jackson cannot read. The sum before that command is 42. The second run shows that a restart does
  * not help. {@code StuckGroupTest} opens the result. In an empty directory, with JACKSON as the class
  * path of pekko-serialization-jackson:

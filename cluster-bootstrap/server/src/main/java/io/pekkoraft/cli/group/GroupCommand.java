@@ -85,7 +85,7 @@ abstract class GroupCommand extends Subcommand {
     return member.isEmpty() && nodes.isOneNode();
   }
 
-  /** Returns whether the group is named in a way that release f2333219 did not have. */
+  /** Returns whether the group is named in a way that release 0.2.0 did not have. */
   boolean isAddressList(Console console) {
     return member.isEmpty() && !nodes.isOneNode() && !nodes.addresses(console).isEmpty();
   }

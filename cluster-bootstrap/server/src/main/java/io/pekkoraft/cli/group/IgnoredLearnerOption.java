@@ -5,7 +5,7 @@ import picocli.CommandLine.IModelTransformer;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Lets every command for a group accept {@code --learner}, as release f2333219 did. */
+/** Lets every command for a group accept {@code --learner}, as release 0.2.0 did. */
 public final class IgnoredLearnerOption implements IModelTransformer {
   private static final String NAME = "--learner";
 
