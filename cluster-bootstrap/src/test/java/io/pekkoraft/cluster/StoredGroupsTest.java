@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The present build opens data directories and backups that release f2333219 wrote, with sessions,
+ * The present build opens data directories and backups that release 0.2.0 wrote, with sessions,
  * timers, effects, structures and a changed membership. {@code
  * src/test/compatibility/StoredGroups.java} made them, and shows what they hold.
  */

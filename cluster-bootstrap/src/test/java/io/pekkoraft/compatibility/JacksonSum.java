@@ -13,7 +13,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
  * A sum whose commands Jackson serializes. Stored logs name these classes, and the file has to
- * compile against release f2333219 too.
+ * compile against release 0.2.0 too.
  */
 public final class JacksonSum
     extends TypedStateMachine<JacksonSum.Message, JacksonSum.Message, JacksonSum.Message> {

@@ -23,81 +23,109 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * A {@code switch} of a user names all constants of an enum, all types that a sealed one permits,
- * and takes records apart. It no longer compiles, or throws, when there is one more. japicmp, which
- * compares everything else of these types, takes additions for harmless.
+ * A user's {@code switch} names all constants of an enum or all cases of a sealed type, and a
+ * pattern names all components of a record. Such code no longer compiles, or throws, when there is
+ * one more. japicmp, which compares everything else of these types, takes additions for harmless.
  */
 class OfferedTypesTest {
-  /** Types of the protocol and of its recordings. Tests name single cases, and never all. */
-  private static final Set<String> MAY_GROW =
-      Set.of(
-          "io.pekkoraft.log.JournalEvent",
-          "io.pekkoraft.log.LogEntry$Kind",
-          "io.pekkoraft.message.NodeCommand",
-          "io.pekkoraft.message.NodeCommand$Timeout",
-          "io.pekkoraft.message.PeerMessage",
-          "io.pekkoraft.message.VoteVerdict",
-          "io.pekkoraft.testkit.Asked",
-          "io.pekkoraft.testkit.Counters$Kind",
-          "io.pekkoraft.testkit.picture.Recording$Answer",
-          "io.pekkoraft.testkit.picture.Recording$Fate",
-          "io.pekkoraft.testkit.picture.Recording$Sort");
+  /**
+   * Records that 0.3.0 gave more components. Their constructors and accessors work, but a record
+   * has only one pattern, so this cannot be repaired.
+   */
+  private static final List<String> RECORDS_GROWN_IN_0_3_0 =
+      List.of(
+          "api.Effect",
+          "message.NodeCommand$Applied",
+          "message.PeerMessage$Heartbeat",
+          "rules.AutopilotSettings",
+          "structures.RaftMap$Entries");
+
+  /** Messages of the protocol, which 0.3.0 gave more cases. */
+  private static final List<String> MESSAGES_GROWN_IN_0_3_0 =
+      List.of("message.NodeCommand", "message.NodeCommand$Timeout", "message.PeerMessage");
+
+  /** All types of 0.1.0 that had changed by 0.3.0. */
+  private static final List<String> CHANGED_SINCE_0_1_0 =
+      List.of(
+          "api.RaftStatus",
+          "coordination.Ping",
+          "log.Configuration",
+          "log.HardState",
+          "log.LogEntry$Kind",
+          "log.Member",
+          "message.Header",
+          "message.NodeCommand",
+          "message.NodeCommand$Timeout",
+          "message.PeerMessage",
+          "message.PeerMessage$AppendEntries",
+          "message.PeerMessage$AppendReply",
+          "message.PeerMessage$ForwardProposal",
+          "message.PeerMessage$ForwardReply",
+          "message.PeerMessage$Heartbeat",
+          "message.PeerMessage$HeartbeatReply",
+          "message.PeerMessage$TimeoutNow",
+          "role.NodeSettings",
+          "testkit.Asked",
+          "testkit.Counters$Kind");
 
   /**
-   * The components that records have gained since f2333219. The released constructors and accessors
-   * work, but record patterns do not. Put further values into a new type, and not into this list.
+   * The lists are closed: they say what 0.3.0 had already changed, and nothing is excused against
+   * that release or a later one. Put further values and cases into a new type.
    */
-  private static final Map<String, List<String>> ADDED_COMPONENTS =
-      Map.of(
-          "io.pekkoraft.api.Effect", List.of("long origin"),
-          "io.pekkoraft.message.NodeCommand$Applied", List.of("long epoch", "boolean needsEpoch"),
-          "io.pekkoraft.message.PeerMessage$Heartbeat", List.of("long sharedIndex"),
-          "io.pekkoraft.rules.AutopilotSettings", List.of("boolean demoteExtraVoters"),
-          "io.pekkoraft.structures.RaftMap$Entries", List.of("long epoch"));
+  private static List<String> knownBreaks(Release release) {
+    List<String> names = new ArrayList<>();
+    if (release == Release.V0_1_0) {
+      names.addAll(CHANGED_SINCE_0_1_0);
+    } else if (release == Release.V0_2_0) {
+      names.addAll(RECORDS_GROWN_IN_0_3_0);
+      names.addAll(MESSAGES_GROWN_IN_0_3_0);
+    }
+    return names.stream().map(name -> "io.pekkoraft." + name).toList();
+  }
 
   @ParameterizedTest
   @EnumSource
-  void sealed_types_and_enums_have_the_cases_of_the_release(Release release) throws Exception {
-    List<Path> jars = jars(release.baselines());
-    TreeMap<String, List<String>> before = new TreeMap<>();
-    TreeMap<String, List<String>> now = new TreeMap<>();
-    try (URLClassLoader baselines = loader(jars)) {
-      for (String name : names(jars)) {
-        List<String> cases = cases(Class.forName(name, false, baselines));
-        if (!cases.isEmpty()) {
-          before.put(name, cases);
-          now.put(name, cases(Class.forName(name)));
-        }
+  void records_sealed_types_and_enums_have_the_parts_of_the_release(Release release)
+      throws Exception {
+    Map<String, List<String>> released = partsByType(release);
+    assertThat(released).containsKey("io.pekkoraft.api.Outcome").hasSizeGreaterThan(50);
+    Map<String, String> changed = new TreeMap<>();
+    for (Map.Entry<String, List<String>> type : released.entrySet()) {
+      List<String> now = parts(Class.forName(type.getKey(), false, getClass().getClassLoader()));
+      if (!now.equals(type.getValue())) {
+        changed.put(type.getKey(), "was " + type.getValue() + ", is " + now);
       }
     }
-    assertThat(before).containsKey("io.pekkoraft.api.Outcome").hasSizeGreaterThan(20);
-    assertThat(now).isEqualTo(before);
+    assertThat(changed)
+        .as("the types that have changed since %s", release)
+        .containsOnlyKeys(knownBreaks(release));
   }
 
-  /** A record cannot match both releases where they differ, so the newer one counts. */
   @Test
-  void records_have_the_components_of_the_newest_release_that_has_them() throws Exception {
-    List<Path> jars = jars(Release.V0_2_0.baselines());
-    jars.addAll(jars(Release.V0_1_0.baselines()));
-    List<String> records = new ArrayList<>();
+  void each_known_break_is_of_a_type_that_a_later_release_keeps_from_changing_again()
+      throws Exception {
+    Set<String> fixed = partsByType(Release.V0_3_0).keySet();
+    for (Release release : Release.values()) {
+      assertThat(knownBreaks(release)).isSubsetOf(fixed);
+    }
+  }
+
+  private static Map<String, List<String>> partsByType(Release release) throws Exception {
+    List<Path> jars = jars(release.baselines());
+    Map<String, List<String>> types = new TreeMap<>();
     try (URLClassLoader baselines = loader(jars)) {
       for (String name : names(jars)) {
-        Class<?> released = Class.forName(name, false, baselines);
-        if (released.isRecord()) {
-          List<String> expected = new ArrayList<>(components(released));
-          expected.addAll(ADDED_COMPONENTS.getOrDefault(name, List.of()));
-          assertThat(components(Class.forName(name))).as(name).isEqualTo(expected);
-          records.add(name);
+        Class<?> type = Class.forName(name, false, baselines);
+        if (type.isEnum() || type.isSealed() || type.isRecord()) {
+          types.put(name, parts(type));
         }
       }
     }
-    assertThat(records).containsAll(ADDED_COMPONENTS.keySet()).hasSizeGreaterThan(100);
+    return types;
   }
 
-  private static List<String> cases(Class<?> type) {
-    if (MAY_GROW.contains(type.getName())) {
-      return List.of();
-    }
+  /** Returns the constants of an enum, the cases of a sealed type or the components of a record. */
+  private static List<String> parts(Class<?> type) {
     if (type.isEnum()) {
       return Arrays.stream(type.getFields())
           .filter(Field::isEnumConstant)
@@ -108,14 +136,6 @@ class OfferedTypesTest {
     if (type.isSealed()) {
       return Arrays.stream(type.getPermittedSubclasses()).map(Class::getName).sorted().toList();
     }
-    boolean isCase =
-        type.isRecord()
-            && Arrays.stream(type.getInterfaces())
-                .anyMatch(all -> all.isSealed() && !MAY_GROW.contains(all.getName()));
-    return isCase ? components(type) : List.of();
-  }
-
-  private static List<String> components(Class<?> type) {
     return type.isRecord()
         ? Arrays.stream(type.getRecordComponents())
             .map(part -> part.getType().getName() + " " + part.getName())

@@ -17,8 +17,7 @@
  * sections of Diego Ongaro's dissertation, <i>Consensus: Bridging Theory and Practice</i>.
  *
  * <p>A sealed type gets no new cases unless its documentation says so, so a {@code switch} may rely
- * on the present ones. Records that report a status will get more components: call their accessors,
- * and do not use them in record patterns.
+ * on the present ones. A record keeps its components, so record patterns keep working too.
  */
 @NullMarked
 package io.pekkoraft.api;

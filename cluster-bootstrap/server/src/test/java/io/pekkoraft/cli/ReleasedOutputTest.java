@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Scripts read what the commands of release f2333219 print, so these lines and exit codes must not
+ * Scripts read what the commands of release 0.2.0 print, so these lines and exit codes must not
  * change. The file of the local cluster lists c and a, in that order, but not the member b.
  */
 class ReleasedOutputTest {
