@@ -5,13 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import io.pekkoraft.bootstrap.Main;
 import io.pekkoraft.bootstrap.local.RaftTool;
 import io.pekkoraft.bootstrap.local.RecoverTool;
 import io.pekkoraft.bootstrap.local.RestoreTool;
+import io.pekkoraft.cli.MigrateJournal;
+import io.pekkoraft.cli.RaftCommand;
 import io.pekkoraft.cluster.Release;
 import io.pekkoraft.persistence.tool.LogTool;
+import io.pekkoraft.testing.Checkout;
+import io.pekkoraft.testing.Program;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -34,7 +38,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 
 /**
  * Existing configurations, scripts and unit files keep working: {@code offered-settings.conf} of
@@ -42,11 +49,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * HttpApiTest} and {@code OfferedRoutesTest} check the HTTP routes.
  */
 class OfferedSettingsTest {
-  private static final Path ROOT = Release.checkout();
   private static final Config FIRST = read(Release.V0_1_0);
-
-  /** Has all variables and arguments of the first release too. */
-  private static final Config OFFERED = read(Release.V0_2_0);
 
   /** Defaults of the first release that did harm. Each key is still there. */
   private static final Set<String> CORRECTED =
@@ -62,20 +65,42 @@ class OfferedSettingsTest {
     return ConfigFactory.parseFile(release.baselines().resolve("offered-settings.conf").toFile());
   }
 
-  @Test
-  void each_key_has_the_default_that_it_had() {
+  /** The file of 0.2.0 has all variables and arguments of the first release too. */
+  static List<Release> releases() {
+    return Release.since(Release.V0_2_0);
+  }
+
+  /** Earlier files have no lists of includes, options and scripts. */
+  static List<Release> releasesWithFullLists() {
+    return Release.since(Release.V0_3_0);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void each_key_has_the_default_that_it_had(Release release) {
     Config packaged = ConfigFactory.defaultReference();
-    assertThat(changed(FIRST, packaged, key -> CORRECTED.contains(key) || isRaised(key, packaged)))
-        .isEmpty();
-    assertThat(changed(OFFERED, packaged, key -> false)).isEmpty();
+    Config keys = read(release).withOnlyPath("pekko-raft");
+    assertThat(keys.entrySet()).hasSizeGreaterThan(60);
+    Predicate<String> mayChange =
+        key -> release == Release.V0_1_0 && (CORRECTED.contains(key) || isRaised(key, packaged));
+    assertThat(changed(keys, packaged, mayChange)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @MethodSource("releasesWithFullLists")
+  void each_included_file_sets_what_it_did(Release release) {
+    Config includes = read(release).getConfig("includes");
+    assertThat(includes.root()).hasSizeGreaterThan(3);
+    for (String name : includes.root().keySet()) {
+      Config packaged = ConfigFactory.parseResources(name + ".conf").resolve();
+      assertThat(changed(includes.getConfig(name), packaged, key -> false)).as(name).isEmpty();
+    }
   }
 
   private static Map<String, String> changed(
       Config release, Config packaged, Predicate<String> mayChange) {
     Map<String, String> changed = new TreeMap<>();
-    Set<Map.Entry<String, ConfigValue>> keys = release.withOnlyPath("pekko-raft").entrySet();
-    assertThat(keys).hasSizeGreaterThan(60);
-    for (Map.Entry<String, ConfigValue> key : keys) {
+    for (Map.Entry<String, ConfigValue> key : release.entrySet()) {
       Object before = key.getValue().unwrapped();
       Object now = packaged.hasPath(key.getKey()) ? packaged.getAnyRef(key.getKey()) : "no key";
       if (!now.equals(before) && (now.equals("no key") || !mayChange.test(key.getKey()))) {
@@ -90,9 +115,14 @@ class OfferedSettingsTest {
   }
 
   @Test
-  void each_variable_sets_its_key() {
+  void each_variable_of_the_first_release_reaches_the_loaded_configuration() {
     checkVariables(FIRST, environment -> ConfigurationLoader.load(null, environment).all());
-    checkVariables(OFFERED, Environment::read); // the loader would open the files that these name
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void each_variable_sets_its_key(Release release) {
+    checkVariables(read(release), Environment::read); // the loader would open the files they name
   }
 
   private static void checkVariables(Config release, Function<Map<String, String>, Config> reader) {
@@ -114,74 +144,120 @@ class OfferedSettingsTest {
     }
   }
 
-  @Test
-  void the_variables_without_a_key_are_known() {
-    assertThat(OFFERED.getStringList("other-variables")).allMatch(Environment::isKnown);
+  @ParameterizedTest
+  @MethodSource("releases")
+  void the_variables_without_a_key_are_known(Release release) {
+    assertThat(read(release).getStringList("other-variables")).allMatch(Environment::isKnown);
   }
 
   @Test
-  void the_variable_for_the_file_and_the_flag_name_it() throws Exception {
-    for (String variable : List.of("PEKKO_RAFT_CONFIG", "")) {
-      ProcessBuilder node = java(Main.class.getName());
-      if (variable.isEmpty()) {
-        node.command().addAll(List.of("--config", "none.conf"));
-      } else {
-        node.environment().put(variable, "none.conf");
-      }
-      assertThat(output(node)).contains("none.conf does not exist");
-    }
+  void the_variable_for_the_file_and_the_flag_name_it() {
+    assertThat(java(Main.class.getName()).variable("PEKKO_RAFT_CONFIG", "none.conf").run().output())
+        .contains("none.conf does not exist");
+    assertThat(java(Main.class.getName()).with("--config", "none.conf").run().output())
+        .contains("none.conf does not exist");
   }
 
-  static Stream<String> commands() {
-    return OFFERED.getObject("commands").keySet().stream();
+  /** A command in {@code bin}, with arguments that it takes. */
+  record Call(String command, List<String> arguments) {}
+
+  static Stream<Call> calls() {
+    return releases().stream()
+        .flatMap(release -> read(release).getConfig("commands").entrySet().stream())
+        .map(
+            one ->
+                new Call(one.getKey(), List.of(one.getValue().unwrapped().toString().split(" "))))
+        .distinct();
   }
 
   /** It complains of the last argument alone, so it has understood those before. */
   @ParameterizedTest
-  @MethodSource("commands")
-  void each_command_takes_its_arguments(String command) throws Exception {
+  @MethodSource("calls")
+  void each_command_takes_its_arguments(Call call) throws IOException {
     Matcher main =
         Pattern.compile("io\\.pekkoraft\\.\\S+")
-            .matcher(Files.readString(ROOT.resolve("bin").resolve(command)));
+            .matcher(Files.readString(Checkout.file("bin/" + call.command())));
     assertThat(main.find()).isTrue();
-    ProcessBuilder process = java(main.group());
-    process.command().addAll(List.of(OFFERED.getString("commands." + command).split(" ")));
-    process.command().addAll(List.of("--not-one-of-its-arguments", "x"));
-    assertThat(output(process)).containsPattern("unknown.*--not-one-of-its-arguments");
+    Program command = java(main.group()).with(call.arguments());
+    assertThat(command.with("--not-one-of-its-arguments", "x").run().output())
+        .containsPattern("unknown.*--not-one-of-its-arguments");
   }
 
   @Test
-  void each_command_explains_itself_without_building_anything() throws Exception {
-    try (Stream<Path> commands = Files.list(ROOT.resolve("bin"))) {
+  void each_command_explains_itself_without_building_anything() throws IOException {
+    try (Stream<Path> commands = Files.list(Checkout.file("bin"))) {
       for (Path command : commands.toList()) {
-        ProcessBuilder help = new ProcessBuilder("bash", command.toString(), "--help");
         String name = command.getFileName().toString();
-        // The help of raft comes from the program, which the script would have to build.
-        String said = name.equals("raft") ? raft("--help") : output(help.redirectErrorStream(true));
-        assertThat(said).startsWith("usage: " + name);
-        String offered = "commands." + name;
-        assertThat((OFFERED.hasPath(offered) ? OFFERED.getString(offered) : "").split(" "))
-            .filteredOn(argument -> argument.startsWith("--"))
-            .allMatch(said::contains);
+        assertThat(help(name)).startsWith("usage: " + name);
       }
+    }
+    calls()
+        .forEach(
+            call ->
+                assertThat(call.arguments())
+                    .filteredOn(argument -> argument.startsWith("--"))
+                    .allMatch(help(call.command())::contains));
+  }
+
+  @ParameterizedTest
+  @MethodSource("releasesWithFullLists")
+  void each_script_still_offers_its_arguments(Release release) {
+    Config scripts = read(release).getConfig("scripts");
+    for (String name : scripts.root().keySet()) {
+      assertThat(help(name)).contains(scripts.getStringList(name));
     }
   }
 
-  @Test
-  void run_node_has_its_flags() throws IOException {
-    String script = Files.readString(ROOT.resolve("bin/run-node"));
-    assertThat(OFFERED.getStringList("run-node")).allMatch(flag -> script.contains(flag + ") "));
+  /** The help of raft comes from the program, which the script would have to build. */
+  private static String help(String command) {
+    return command.equals("raft")
+        ? raft("--help")
+        : Program.of("bash", Checkout.file("bin/" + command), "--help").run().output();
+  }
+
+  @ParameterizedTest
+  @MethodSource("releasesWithFullLists")
+  void each_command_has_its_options(Release release) {
+    Map<String, List<String>> present = new HashMap<>();
+    addOptions(new CommandLine(RaftCommand.class).getCommandSpec(), present);
+    addOptions(new CommandLine(MigrateJournal.class).getCommandSpec(), present);
+    Config offered = read(release).getConfig("options");
+    assertThat(offered.root()).hasSizeGreaterThan(20);
+    for (String command : offered.root().keySet()) {
+      assertThat(present.get(command))
+          .as(command)
+          .containsAll(offered.getStringList(ConfigUtil.joinPath(command)));
+    }
+  }
+
+  /** An option that takes a value ends in {@code =}. */
+  private static void addOptions(CommandSpec command, Map<String, List<String>> byCommand) {
+    List<String> options = new ArrayList<>();
+    command
+        .optionsMap()
+        .forEach((name, option) -> options.add(option.arity().min() > 0 ? name + "=" : name));
+    byCommand.put(command.qualifiedName(), options);
+    command.subcommands().values().forEach(next -> addOptions(next.getCommandSpec(), byCommand));
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void run_node_has_its_flags(Release release) throws IOException {
+    String script = Files.readString(Checkout.file("bin/run-node"));
+    assertThat(read(release).getStringList("run-node"))
+        .allMatch(flag -> script.contains(flag + ") "));
   }
 
   /** It complains of the missing directory, so it has understood the command line. */
-  @Test
-  void the_raft_tool_takes_its_commands() {
+  @ParameterizedTest
+  @MethodSource("releases")
+  void the_raft_tool_takes_its_commands(Release release) {
     String missing = temporary.resolve("missing").toString();
-    for (String line : OFFERED.getStringList("raft")) {
+    for (String line : read(release).getStringList("raft")) {
       String given = line.replace("NEW", temporary.resolve("new").toString());
       assertThat(raft(given.replace("DIR", missing))).as(line).contains(missing);
     }
-    for (String option : OFFERED.getStringList("raft-options")) {
+    for (String option : read(release).getStringList("raft-options")) {
       assertThat(raft("status " + option + " x --not-one-of-its-arguments"))
           .as(option)
           .containsPattern("unknown.*--not-one-of-its-arguments");
@@ -200,11 +276,12 @@ class OfferedSettingsTest {
     return said.toString(UTF_8);
   }
 
-  @Test
-  void the_log_tool_takes_its_commands() throws IOException {
+  @ParameterizedTest
+  @MethodSource("releases")
+  void the_log_tool_takes_its_commands(Release release) throws IOException {
     List<String> shown = Page.of("docs/storage.md").find("(?m)^bin/log-tool (.*?) +#");
     assertThat(shown).hasSize(4);
-    List<String> lines = new ArrayList<>(OFFERED.getStringList("log-tool"));
+    List<String> lines = new ArrayList<>(read(release).getStringList("log-tool"));
     shown.forEach(line -> lines.add(line.replace("data/a", "DIR")));
     for (String line : lines) {
       ByteArrayOutputStream said = new ByteArrayOutputStream();
@@ -215,36 +292,20 @@ class OfferedSettingsTest {
     }
   }
 
-  @Test
-  void the_test_kit_reads_its_properties() throws IOException {
+  @ParameterizedTest
+  @MethodSource("releases")
+  void the_test_kit_reads_its_properties(Release release) throws IOException {
     StringBuilder sources = new StringBuilder();
-    try (Stream<Path> files = Files.walk(ROOT.resolve("testkit/src/main/java"))) {
+    try (Stream<Path> files = Files.walk(Checkout.file("testkit/src/main/java"))) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
         sources.append(Files.readString(file));
       }
     }
-    assertThat(OFFERED.getStringList("properties"))
+    assertThat(read(release).getStringList("properties"))
         .allMatch(property -> sources.indexOf("\"" + property + "\"") > 0);
   }
 
-  private ProcessBuilder java(String main) {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-XX:TieredStopAtLevel=1", "-Xshare:auto", "-cp"));
-    command.add(System.getProperty("java.class.path"));
-    command.add(main);
-    return new ProcessBuilder(command).directory(temporary.toFile()).redirectErrorStream(true);
-  }
-
-  private static String output(ProcessBuilder builder) throws Exception {
-    Process process = builder.start();
-    process.getOutputStream().close();
-    try (InputStream said = process.getInputStream()) {
-      String text = new String(said.readAllBytes(), UTF_8);
-      assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
-      return text;
-    } finally {
-      process.destroyForcibly();
-    }
+  private Program java(String main) {
+    return Program.java(Program.CLASS_PATH, main, List.of("-XX:TieredStopAtLevel=1")).in(temporary);
   }
 }

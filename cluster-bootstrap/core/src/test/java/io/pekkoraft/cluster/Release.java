@@ -1,10 +1,10 @@
 package io.pekkoraft.cluster;
 
+import io.pekkoraft.testing.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -36,22 +36,13 @@ public enum Release {
     return values()[values().length - 1];
   }
 
-  /** Returns the root of the checkout, whichever module's tests are running. */
-  public static Path checkout() {
-    Path directory = Path.of("").toAbsolutePath();
-    while (!Files.isDirectory(directory.resolve(BASELINES))) {
-      directory = Objects.requireNonNull(directory.getParent(), "not inside the checkout");
-    }
-    return directory;
-  }
-
   public String commit() {
     return commit;
   }
 
   /** Returns the directory of this release's baselines. */
   public Path baselines() {
-    return checkout().resolve(BASELINES).resolve(toString());
+    return Checkout.file(BASELINES).resolve(toString());
   }
 
   /** Unpacks a zip file of the baselines. */

@@ -10,6 +10,7 @@ import io.pekkoraft.log.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -19,7 +20,9 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.Materializer;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The HTTP requests of a release keep their answers. Each line of its {@code requests.txt} has a
@@ -27,7 +30,6 @@ import org.junit.jupiter.api.Test;
  * Answers may gain headers and fields.
  */
 class OfferedRoutesTest {
-  private static final Path REQUESTS = Release.V0_2_0.baselines().resolve("requests.txt");
   private static final Pattern FIELD = Pattern.compile("\"outcome\":\"\\w+\"|\"\\w+\":");
 
   private final ActorTestKit kit = ActorTestKit.create();
@@ -39,22 +41,61 @@ class OfferedRoutesTest {
     kit.shutdownTestKit();
   }
 
-  @Test
-  void each_request_gets_the_status_headers_and_fields_that_the_release_gave() throws IOException {
+  @BeforeEach
+  void giveTheNodeMembersAndABackup() {
     List<Member> members =
         Stream.of("a", "b", "c", "d")
             .map(id -> new Member(NodeId.of(id), 1, "pekko://s@h"))
             .toList();
     node.members = new Configuration(members.subList(0, 3), members.subList(3, 4));
     node.backup = new byte[] {1};
-    List<String> lines = Files.readAllLines(REQUESTS);
+  }
+
+  /** {@code HttpApiTest} checks the six routes of 0.1.0. */
+  static List<Release> releases() {
+    return Release.since(Release.V0_2_0);
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void each_request_gets_the_status_headers_and_fields_that_the_release_gave(Release release)
+      throws IOException {
+    if (release != Release.V0_2_0) { // which knew only version 1 of the store
+      useNewestVersion();
+    }
+    List<String> lines = Files.readAllLines(release.baselines().resolve("requests.txt"));
     assertThat(lines).hasSizeGreaterThan(40);
     for (String line : lines) {
       String[] parts = line.split(" +# ", 2);
-      node.stopped =
-          line.contains("/skip") ? new StoppedApplying(17, 0x89abcdef01234567L, "a", "b") : null;
-      assertThat(shape(curl.ask(parts[0]).join())).as(line).contains(parts[1].split(" ", -1));
+      assertThat(shape(ask(parts[0]))).as(line).contains(parts[1].split(" ", -1));
     }
+  }
+
+  /** Records the answers of a new release. The argument is a file with one request on each line. */
+  public static void main(String[] arguments) throws IOException {
+    OfferedRoutesTest test = new OfferedRoutesTest();
+    try {
+      test.giveTheNodeMembersAndABackup();
+      test.useNewestVersion();
+      List<String> lines = new ArrayList<>();
+      for (String line : Files.readAllLines(Path.of(arguments[0]))) {
+        String request = line.split(" +# ", 2)[0];
+        lines.add(request + "  # " + String.join(" ", test.shape(test.ask(request))));
+      }
+      Files.write(Path.of(arguments[0]), lines);
+    } finally {
+      test.stop();
+    }
+  }
+
+  private void useNewestVersion() {
+    node.state.useVersion(node.state.newestVersion());
+  }
+
+  private HttpResponse ask(String request) {
+    node.stopped =
+        request.contains("/skip") ? new StoppedApplying(17, 0x89abcdef01234567L, "a", "b") : null;
+    return curl.ask(request).join();
   }
 
   private Set<String> shape(HttpResponse response) {

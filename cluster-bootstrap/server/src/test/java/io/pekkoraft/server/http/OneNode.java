@@ -198,6 +198,11 @@ final class OneNode implements ServedNode, RaftGroup {
   }
 
   @Override
+  public CompletionStage<InputStream> staleBackup(Duration timeout) {
+    return backup(timeout);
+  }
+
+  @Override
   public @Nullable Leadership leadership() {
     return null;
   }
