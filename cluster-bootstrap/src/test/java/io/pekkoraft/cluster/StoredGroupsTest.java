@@ -28,14 +28,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The present build opens data directories and backups that release 0.2.0 wrote, with sessions,
- * timers, effects, structures and a changed membership. {@code
- * src/test/compatibility/StoredGroups.java} made them, and shows what they hold.
+ * The present build opens data directories and backups that a release wrote, with sessions, timers,
+ * effects, structures and a changed membership. {@code src/test/compatibility/StoredGroups.java}
+ * made them, and shows what they hold.
  */
 class StoredGroupsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -49,13 +49,15 @@ class StoredGroupsTest {
 
   private record Node(RaftGroup group, RaftStructures shared, RaftGroup orders, Orders state) {}
 
-  @BeforeEach
-  void unpack() throws IOException {
-    Release.V0_2_0.unpack("groups.zip", temp);
+  static List<Release> releases() {
+    return Release.since(Release.V0_2_0);
   }
 
-  @Test
-  void each_member_has_everything_whether_it_was_in_a_snapshot_or_in_the_log() throws IOException {
+  @ParameterizedTest
+  @MethodSource("releases")
+  void each_member_has_everything_whether_it_was_in_a_snapshot_or_in_the_log(Release release)
+      throws IOException {
+    release.unpack("groups.zip", temp);
     try (Systems systems = new Systems(temp, "a", "b", "c", "d")) {
       List<Node> nodes = List.of(start(systems, "a"), start(systems, "b"), start(systems, "d"));
       for (Node node : nodes) {
@@ -71,8 +73,11 @@ class StoredGroupsTest {
     }
   }
 
-  @Test
-  void a_group_that_is_restored_from_the_backups_has_everything() throws IOException {
+  @ParameterizedTest
+  @MethodSource("releases")
+  void a_group_that_is_restored_from_the_backups_has_everything(Release release)
+      throws IOException {
+    release.unpack("groups.zip", temp);
     ByteArrayOutputStream said = new ByteArrayOutputStream();
     String backups = temp.resolve("backups").toString();
     int code = RestoreTool.run(said, backups, "--into", temp.resolve("e").toString(), "--id", "e");
