@@ -5,13 +5,13 @@ import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.replicated.ReplicatedRef;
+import io.pekkoraft.testing.Waiting;
 import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,7 +70,7 @@ final class ClosedLoop {
       }
       if (failures.get() > failuresSeen) {
         failuresSeen = failures.get();
-        LockSupport.parkNanos(PAUSE_AFTER_FAILURE_NANOS);
+        Waiting.letPass(Duration.ofNanos(PAUSE_AFTER_FAILURE_NANOS));
       }
       switch (load.what()) {
         case WRITES -> propose(now);

@@ -1,6 +1,7 @@
 package io.pekkoraft.bench;
 
 import io.pekkoraft.failover.compare.Samples;
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
@@ -9,6 +10,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -276,7 +278,7 @@ public final class ClusterBenchmark {
         int leader = group.awaitComplete();
         // A member votes again an election timeout after its start; and no kill is to come in step
         // with the heartbeats.
-        Thread.sleep(1000 + random.nextInt(100));
+        Waiting.letPass(Duration.ofMillis(1000 + random.nextInt(100)));
         samples.add(group.kill(leader));
       }
     }

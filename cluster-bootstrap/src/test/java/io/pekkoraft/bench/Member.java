@@ -8,6 +8,7 @@ import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.persistence.wal.WalStores;
 import io.pekkoraft.replicated.ReplicatedRef;
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -15,8 +16,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -122,7 +121,7 @@ final class Member implements AutoCloseable {
                       written.complete(outcome);
                     }
                   });
-      LockSupport.parkNanos(written, TimeUnit.MILLISECONDS.toNanos(ASK_EVERY_MILLIS));
+      Waiting.letPass(Duration.ofMillis(ASK_EVERY_MILLIS));
     }
   }
 

@@ -1,45 +1,35 @@
 package io.pekkoraft.bench;
 
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
+import io.pekkoraft.testing.Program;
+import io.pekkoraft.testing.RunningProgram;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** A {@link MemberProcess} as its parent sees it. Used by one thread. */
 final class MemberHandle implements AutoCloseable {
-  private final Process process;
-  private final PrintStream orders;
+  private final RunningProgram process;
   private final Map<String, CompletableFuture<String>> waiting = new ConcurrentHashMap<>();
 
-  MemberHandle(ProcessBuilder command) throws IOException {
-    this.process = command.redirectError(ProcessBuilder.Redirect.INHERIT).start();
-    this.orders = new PrintStream(process.getOutputStream(), true, StandardCharsets.UTF_8);
-    Thread reader = new Thread(this::readAnswers, "answers of " + process.pid());
-    reader.setDaemon(true);
-    reader.start();
+  MemberHandle(Program member) {
+    process = member.onLine(this::hear).start();
+    var unused =
+        process
+            .endOfOutput()
+            .thenRun(
+                () -> {
+                  IllegalStateException gone =
+                      new IllegalStateException("a member's process has ended");
+                  waiting.values().forEach(answer -> answer.completeExceptionally(gone));
+                });
   }
 
-  private void readAnswers() {
-    try (BufferedReader answers =
-        new BufferedReader(
-            new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
-      for (String line = answers.readLine(); line != null; line = answers.readLine()) {
-        if (line.startsWith(MemberProcess.ANSWER)) {
-          String[] answer = line.substring(MemberProcess.ANSWER.length()).split(" ", 2);
-          complete(answer[0], answer[1]);
-        } else {
-          System.err.println(line);
-        }
-      }
-    } catch (IOException ended) {
-      // The process is gone, and with it its output.
-    } finally {
-      IllegalStateException gone = new IllegalStateException("a member's process has ended");
-      waiting.values().forEach(answer -> answer.completeExceptionally(gone));
+  private void hear(String line) {
+    if (line.startsWith(MemberProcess.ANSWER)) {
+      String[] answer = line.substring(MemberProcess.ANSWER.length()).split(" ", 2);
+      complete(answer[0], answer[1]);
+    } else {
+      System.err.println(line);
     }
   }
 
@@ -61,7 +51,7 @@ final class MemberHandle implements AutoCloseable {
     if (!process.isAlive()) {
       answer.completeExceptionally(new IllegalStateException("a member's process has ended"));
     }
-    orders.println(order);
+    process.tell(order);
     return answer;
   }
 
@@ -71,13 +61,13 @@ final class MemberHandle implements AutoCloseable {
 
   /** As {@code kill -9}; returns at once. */
   void kill() {
-    process.destroyForcibly();
+    process.kill();
   }
 
   /** Waits for its end. */
   @Override
   public void close() {
-    orders.close();
-    process.onExit().join();
+    process.closeInput();
+    process.awaitEnd();
   }
 }

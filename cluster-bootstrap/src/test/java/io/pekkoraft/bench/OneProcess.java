@@ -1,13 +1,13 @@
 package io.pekkoraft.bench;
 
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /** Three members in this process. */
 final class OneProcess implements Group {
@@ -41,14 +41,11 @@ final class OneProcess implements Group {
   }
 
   private Member leader() {
-    while (true) {
-      for (Member member : members) {
-        if (member.standing().leads()) {
-          return member;
-        }
-      }
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
-    }
+    return Waiting.await("a leader")
+        .until(
+            () -> members.stream().filter(member -> member.standing().leads()).findFirst(),
+            Optional::isPresent)
+        .orElseThrow();
   }
 
   @Override

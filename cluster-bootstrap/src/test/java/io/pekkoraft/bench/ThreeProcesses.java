@@ -1,13 +1,14 @@
 package io.pekkoraft.bench;
 
+import io.pekkoraft.testing.Program;
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** Three members in processes of their own; the load is put on in the process that leads. */
@@ -30,28 +31,23 @@ final class ThreeProcesses implements Group {
       for (int i = 0; i < ports.size(); i++) {
         members.add(process(i));
       }
-    } catch (IOException e) {
+    } catch (UncheckedIOException e) {
       close();
       throw e;
     }
   }
 
-  private MemberHandle process(int index) throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.add("-Xmx" + heap);
-    command.add("-XX:+ExitOnOutOfMemoryError");
-    // JDK 24 and later warn of what Pekko uses; older ones do not know the option.
-    command.add("-XX:+IgnoreUnrecognizedVMOptions");
-    command.add("--sun-misc-unsafe-memory-access=allow");
-    command.add("-cp");
-    command.add(System.getProperty("java.class.path"));
-    command.add(MemberProcess.class.getName());
-    command.add(String.valueOf(index));
-    command.add(directory.resolve("n" + index).toString());
-    command.add(settings);
-    ports.forEach(port -> command.add(port.toString()));
-    return new MemberHandle(new ProcessBuilder(command));
+  private MemberHandle process(int index) {
+    return new MemberHandle(
+        Program.java(
+                MemberProcess.class,
+                "-Xmx" + heap,
+                "-XX:+ExitOnOutOfMemoryError",
+                // JDK 24 and later warn of what Pekko uses; older ones do not know the option.
+                "-XX:+IgnoreUnrecognizedVMOptions",
+                "--sun-misc-unsafe-memory-access=allow")
+            .with(index, directory.resolve("n" + index), settings)
+            .with(ports));
   }
 
   @Override
@@ -61,14 +57,15 @@ final class ThreeProcesses implements Group {
 
   /** Waits for a member to lead. */
   private int leader() {
-    while (true) {
-      for (int i = 0; i < members.size(); i++) {
-        if (members.get(i).standing().leads()) {
-          return i;
-        }
-      }
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
-    }
+    return Waiting.await("a leader").until(() -> indexOfLeader(standings()), index -> index >= 0);
+  }
+
+  private List<Standing> standings() {
+    return members.stream().map(MemberHandle::standing).toList();
+  }
+
+  private static int indexOfLeader(List<Standing> all) {
+    return all.stream().map(Standing::leads).toList().indexOf(true);
   }
 
   /**
@@ -77,14 +74,15 @@ final class ThreeProcesses implements Group {
    * @return the one that leads
    */
   int awaitComplete() {
-    while (true) {
-      List<Standing> all = members.stream().map(MemberHandle::standing).toList();
-      if (all.stream().filter(Standing::leads).count() == 1
-          && all.stream().mapToLong(Standing::applied).distinct().count() == 1) {
-        return all.stream().map(Standing::leads).toList().indexOf(true);
-      }
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
-    }
+    // The options set no limit on the log that the members have to apply.
+    return indexOfLeader(
+        Waiting.await("all have applied the same")
+            .forever()
+            .until(
+                this::standings,
+                all ->
+                    all.stream().filter(Standing::leads).count() == 1
+                        && all.stream().mapToLong(Standing::applied).distinct().count() == 1));
   }
 
   /** The least that a member has in its log. */
@@ -97,7 +95,7 @@ final class ThreeProcesses implements Group {
    *
    * @return nanoseconds from the kill to the acknowledgement
    */
-  long kill(int index) throws IOException {
+  long kill(int index) {
     MemberHandle killed = members.get(index);
     List<MemberHandle> others = members.stream().filter(member -> member != killed).toList();
     long start = System.nanoTime();
@@ -113,7 +111,7 @@ final class ThreeProcesses implements Group {
    *
    * @return nanoseconds from the start of the first process to the first acknowledged write
    */
-  long restart() throws IOException {
+  long restart() {
     close();
     long start = System.nanoTime();
     for (int i = 0; i < members.size(); i++) {

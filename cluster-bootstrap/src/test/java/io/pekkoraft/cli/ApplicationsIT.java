@@ -3,21 +3,20 @@ package io.pekkoraft.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.cluster.FreePorts;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.pekkoraft.testing.Program;
+import io.pekkoraft.testing.RunningProgram;
+import io.pekkoraft.testing.Waiting;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -43,12 +42,11 @@ class ApplicationsIT {
 
   @TempDir private Path directory;
 
-  /** With the file that each one writes to. */
-  private final Map<Process, Path> processes = new LinkedHashMap<>();
+  private final List<RunningProgram> processes = new ArrayList<>();
 
   @AfterEach
   void end() {
-    processes.keySet().forEach(Process::destroyForcibly);
+    processes.forEach(RunningProgram::close);
   }
 
   @Test
@@ -107,35 +105,33 @@ class ApplicationsIT {
         .toList();
   }
 
-  private void start(String java, String application, Map<String, String> variables)
-      throws IOException {
+  private void start(String java, String application, Map<String, String> variables) {
     Path jar =
         Path.of(System.getProperty("raft.applications"), application, "target", "application.jar");
-    ProcessBuilder builder =
-        new ProcessBuilder(
-            java,
-            "-Xmx256m",
-            // As docs/embedding.md says.
-            "-XX:+IgnoreUnrecognizedVMOptions",
-            "--sun-misc-unsafe-memory-access=allow",
-            // With less than two, as on a small machine, the common pool is not used.
-            "-Djava.util.concurrent.ForkJoinPool.common.parallelism=2",
-            "-jar",
-            jar.toString());
-    builder.environment().putAll(variables);
-    Path log = Files.createTempFile(directory, application, ".log");
-    processes.put(builder.redirectErrorStream(true).redirectOutput(log.toFile()).start(), log);
+    processes.add(
+        Program.of(
+                java,
+                "-Xmx256m",
+                // As docs/embedding.md says.
+                "-XX:+IgnoreUnrecognizedVMOptions",
+                "--sun-misc-unsafe-memory-access=allow",
+                // With less than two, as on a small machine, the common pool is not used.
+                "-Djava.util.concurrent.ForkJoinPool.common.parallelism=2",
+                "-jar",
+                jar)
+            .variables(variables)
+            .start());
   }
 
   /** Waits until the pattern was written so often; its first group, each time. */
   private List<String> await(Pattern pattern, int times) {
     List<String> found = new ArrayList<>();
-    Await.until(
+    Waiting.until(
         times + " times " + pattern,
         () -> {
           found.clear();
           pattern.matcher(output()).results().forEach(match -> found.add(match.group(1)));
-          return found.size() == times || !processes.keySet().stream().allMatch(Process::isAlive);
+          return found.size() == times || !processes.stream().allMatch(RunningProgram::isAlive);
         },
         this::output);
     assertThat(found).as("%s", output()).hasSize(times);
@@ -147,7 +143,7 @@ class ApplicationsIT {
     HttpClient client = HttpClient.newHttpClient();
     HttpRequest request =
         HttpRequest.newBuilder(address).POST(HttpRequest.BodyPublishers.noBody()).build();
-    Await.until(
+    Waiting.until(
         "an answer",
         () -> {
           HttpResponse<String> answer =
@@ -159,11 +155,12 @@ class ApplicationsIT {
     return answers.get(answers.size() - 1);
   }
 
-  private void stop() throws InterruptedException {
-    processes.keySet().forEach(Process::destroy);
-    for (Process process : processes.keySet()) {
-      assertThat(process.waitFor(1, TimeUnit.MINUTES)).as("it ends; %s", output()).isTrue();
-      assertThat(process.exitValue()).as("%s", output()).isEqualTo(ENDED_BY_SIGTERM);
+  private void stop() {
+    processes.forEach(RunningProgram::terminate);
+    for (RunningProgram process : processes) {
+      assertThat(process.awaitEnd(Duration.ofMinutes(1)))
+          .as("%s", output())
+          .isEqualTo(ENDED_BY_SIGTERM);
     }
     assertThat(output().lines()).noneMatch(line -> WARNING.matcher(line).find());
     processes.clear();
@@ -171,14 +168,6 @@ class ApplicationsIT {
 
   /** All that the running processes have written so far. */
   private String output() {
-    StringBuilder output = new StringBuilder();
-    try {
-      for (Path log : processes.values()) {
-        output.append(Files.readString(log));
-      }
-    } catch (IOException failed) {
-      throw new UncheckedIOException(failed);
-    }
-    return output.toString();
+    return String.join("\n", processes.stream().map(RunningProgram::output).toList());
   }
 }

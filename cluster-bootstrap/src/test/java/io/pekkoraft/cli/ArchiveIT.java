@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.cluster.FreePorts;
 import io.pekkoraft.cluster.config.ProductVersion;
+import io.pekkoraft.testing.Program;
+import io.pekkoraft.testing.RunningProgram;
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -28,7 +31,7 @@ class ArchiveIT {
 
   @TempDir static Path temp;
 
-  private final List<Tool> nodes = new ArrayList<>();
+  private final List<RunningProgram> nodes = new ArrayList<>();
 
   private static Path home() {
     return temp.resolve("my programs").resolve(NAME);
@@ -49,24 +52,19 @@ class ArchiveIT {
 
   @AfterEach
   void endNodes() {
-    nodes.forEach(Tool::close);
+    nodes.forEach(RunningProgram::close);
   }
 
-  private static Tool start(String... command) throws IOException {
-    ProcessBuilder builder = new ProcessBuilder(command).directory(temp.toFile());
-    builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    // On one processor, the JVM's own choice would be the serial collector.
-    builder
-        .environment()
-        .put("JAVA_OPTS", "-Xmx160m -XX:TieredStopAtLevel=1 -XX:ActiveProcessorCount=1");
-    return Tool.start(builder);
+  private static Program program(String... command) {
+    return Program.of(List.of(command))
+        .in(temp)
+        .variable("JAVA_HOME", System.getProperty("java.home"))
+        // On one processor, the JVM's own choice would be the serial collector.
+        .variable("JAVA_OPTS", "-Xmx160m -XX:TieredStopAtLevel=1 -XX:ActiveProcessorCount=1");
   }
 
-  private static String run(String... command) throws Exception {
-    try (Tool tool = start(command)) {
-      assertThat(tool.awaitEnd()).as(tool.said()).isZero();
-      return tool.said();
-    }
+  private static String run(String... command) {
+    return program(command).output();
   }
 
   /** The sample configuration, with addresses on this machine. */
@@ -94,7 +92,7 @@ class ArchiveIT {
   /** Repeats a request until it succeeds, and returns the body. */
   private String send(HttpRequest.Builder request) {
     List<String> bodies = new ArrayList<>();
-    Await.until(
+    Waiting.until(
         request.build() + " succeeds",
         () ->
             HTTP.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
@@ -102,7 +100,7 @@ class ArchiveIT {
                     (answer, failure) ->
                         failure == null && answer.statusCode() < 300 && bodies.add(answer.body()))
                 .join(),
-        () -> nodes.stream().map(Tool::said).toList());
+        () -> nodes.stream().map(RunningProgram::output).toList());
     return bodies.get(0);
   }
 
@@ -110,10 +108,10 @@ class ArchiveIT {
   void three_nodes_run_with_the_sample_configuration_and_tell_their_version() throws Exception {
     List<Integer> ports = FreePorts.take(6);
     for (String id : List.of("a", "b", "c")) {
-      nodes.add(start(raft(), "server", "--config", configuration(id, ports)));
+      nodes.add(program(raft(), "server", "--config", configuration(id, ports)).start());
     }
-    for (Tool node : nodes) {
-      node.awaitSaid("HTTP at");
+    for (RunningProgram node : nodes) {
+      node.awaitOutput("HTTP at");
     }
     send(request(ports.get(0), "/kv/greeting").PUT(HttpRequest.BodyPublishers.ofString("hello")));
     assertThat(send(request(ports.get(1), "/kv/greeting"))).isEqualTo("hello");
@@ -121,15 +119,15 @@ class ArchiveIT {
         .isEqualTo("hello");
 
     String version = ProductVersion.get();
-    assertThat(nodes.get(0).said().lines().findFirst().orElseThrow()).contains(version);
+    assertThat(nodes.get(0).output().lines().findFirst().orElseThrow()).contains(version);
     assertThat(send(request(ports.get(0), "/status"))).contains("\"version\":\"" + version + "\"");
     assertThat(send(request(ports.get(0), "/metrics")))
         .containsPattern("pekko_raft_build_info\\{.*version=\"" + version + "\"")
         .contains("G1 Old Gen");
 
-    for (Tool node : nodes) {
-      node.stop();
-      assertThat(node.awaitEnd()).as(node.said()).isZero();
+    for (RunningProgram node : nodes) {
+      node.terminate();
+      assertThat(node.awaitEnd()).as(node.output()).isZero();
     }
   }
 

@@ -3,7 +3,9 @@ package io.pekkoraft.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.cluster.FreePorts;
-import java.io.IOException;
+import io.pekkoraft.testing.Program;
+import io.pekkoraft.testing.RunningProgram;
+import io.pekkoraft.testing.Waiting;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -41,8 +43,8 @@ class CartsIT {
 
   @Test
   void the_carts_and_their_projection_survive_a_killed_node() throws Exception {
-    try (Tool sample = run()) {
-      sample.awaitSaid("Try this");
+    try (RunningProgram sample = run()) {
+      sample.awaitOutput("Try this");
       for (int n = 1; n <= CARTS; n++) {
         assertThat(answer(sample, put(n % 3, "/carts/" + n + "/tea", n))).isEqualTo(tea(n));
       }
@@ -53,11 +55,11 @@ class CartsIT {
 
       // Node a is the oldest, so it runs the projection and the shard coordinators.
       nodes(sample, "a").forEach(ProcessHandle::destroyForcibly);
-      sample.awaitSaid("Node a has ended");
+      sample.awaitOutput("Node a has ended");
       assertIntact(sample, B, 1000);
 
-      try (Tool restart = run("--restart")) {
-        assertThat(restart.awaitEnd()).as(restart.said()).isZero();
+      try (RunningProgram restart = run("--restart")) {
+        assertThat(restart.awaitEnd()).as(restart.output()).isZero();
       }
       assertIntact(sample, A, 2000);
 
@@ -66,41 +68,41 @@ class CartsIT {
       assertThat(answer(sample, put(A, "/carts/1/a%7Cb", 1))).startsWith("400 A name");
 
       List<ProcessHandle> running = nodes(sample, "[abc]");
-      sample.stop();
-      assertThat(sample.awaitEnd()).as(sample.said()).isZero();
+      sample.terminate();
+      assertThat(sample.awaitEnd()).as(sample.output()).isZero();
       assertThat(running).isNotEmpty().noneMatch(ProcessHandle::isAlive);
       assertThat(project.resolve("target/run")).doesNotExist();
     }
   }
 
   /** A further cart gets a new quantity, which shows that the projection is still running. */
-  private void assertIntact(Tool sample, int node, int further) {
+  private void assertIntact(RunningProgram sample, int node, int further) {
     for (int n = 1; n <= CARTS; n++) {
       assertThat(answer(sample, request(node, "/carts/" + n))).isEqualTo(tea(n));
     }
     assertThat(answer(sample, put(node, "/carts/further/tea", further))).isEqualTo(tea(further));
     String total = "200 {\"inCarts\":" + (CARTS * (CARTS + 1) / 2 + further) + "}";
     HttpRequest.Builder product = request(node, "/products/tea");
-    Await.until(total, () -> answer(sample, product).equals(total), () -> send(product));
+    Waiting.until(total, () -> answer(sample, product).equals(total), () -> send(product));
   }
 
   private static String tea(int quantity) {
     return "200 {\"items\":{\"tea\":" + quantity + "}}";
   }
 
-  private Tool run(String... arguments) throws IOException {
-    ProcessBuilder script = new ProcessBuilder("bash", project.resolve("run").toString());
-    script.command().addAll(List.of(arguments));
-    script.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    script.environment().put("CARTS_PORT", Integer.toString(port));
-    script.environment().put("CARTS_HTTP_PORT", Integer.toString(httpPort));
-    script.environment().put("JAVA_TOOL_OPTIONS", PATIENT);
-    return Tool.start(script);
+  private RunningProgram run(String... arguments) {
+    return Program.of("bash", project.resolve("run"))
+        .with(List.of(arguments))
+        .variable("JAVA_HOME", System.getProperty("java.home"))
+        .variable("CARTS_PORT", port)
+        .variable("CARTS_HTTP_PORT", httpPort)
+        .variable("JAVA_TOOL_OPTIONS", PATIENT)
+        .start();
   }
 
-  private static List<ProcessHandle> nodes(Tool sample, String idPattern) {
+  private static List<ProcessHandle> nodes(RunningProgram sample, String idPattern) {
     return Pattern.compile("Node " + idPattern + " is ready .* pid (\\d+)")
-        .matcher(sample.said())
+        .matcher(sample.output())
         .results()
         .flatMap(line -> ProcessHandle.of(Long.parseLong(line.group(1))).stream())
         .toList();
@@ -118,15 +120,15 @@ class CartsIT {
   }
 
   /** Repeats the request while the node is unavailable, and returns the status and the body. */
-  private String answer(Tool sample, HttpRequest.Builder request) {
+  private String answer(RunningProgram sample, HttpRequest.Builder request) {
     List<String> answers = new ArrayList<>();
-    Await.until(
+    Waiting.until(
         "an answer to " + request.build(),
         () -> {
           send(request).ifPresent(answers::add);
           return !answers.isEmpty();
         },
-        sample::said);
+        sample::output);
     return answers.get(0);
   }
 

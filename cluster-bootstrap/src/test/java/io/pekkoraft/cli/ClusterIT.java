@@ -8,6 +8,7 @@ import io.pekkoraft.cli.demo.ChildNode;
 import io.pekkoraft.cli.load.Loader;
 import io.pekkoraft.cli.load.Verification;
 import io.pekkoraft.cluster.FreePorts;
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -85,7 +86,7 @@ class ClusterIT {
     Map<String, byte[]> pairs = new LinkedHashMap<>();
     AtomicBoolean killed = new AtomicBoolean();
     CompletableFuture<Void> loading = loadUntil(killed, "killed leader", loader, pairs);
-    Await.until("a part is loaded", () -> loader.acknowledged() > KEYS / 4, group::output);
+    Waiting.until("a part is loaded", () -> loader.acknowledged() > KEYS / 4, group::output);
     group.kill(leader);
     int atTheKill = loader.acknowledged();
     killed.set(true);
@@ -198,7 +199,7 @@ class ClusterIT {
       Supplier<CompletableFuture<HttpResponse<String>>> asking,
       Predicate<HttpResponse<String>> meant) {
     List<HttpResponse<String>> answers = new ArrayList<>();
-    Await.until(
+    Waiting.until(
         what,
         () -> {
           asking
@@ -215,7 +216,7 @@ class ClusterIT {
 
   private long term(NodeClient node) {
     AtomicLong term = new AtomicLong(-1);
-    Await.until(
+    Waiting.until(
         "a status",
         () -> {
           node.status().ifPresent(status -> term.set(status.term()));

@@ -7,9 +7,9 @@ import io.pekkoraft.cluster.FreePorts;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageProvider;
+import io.pekkoraft.testing.Program;
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -67,18 +67,11 @@ class ErrorAtStartIT {
         Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
             .filter(entry -> !entry.matches(".*(pekko-http|micrometer|prometheus|logback).*"))
             .collect(Collectors.joining(File.pathSeparator));
-    Process node =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                libraries,
-                "io.pekkoraft.bootstrap.Main")
-            .redirectErrorStream(true)
-            .start();
-    String output = new String(node.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(node.waitFor()).as(output).isEqualTo(OperatorException.CONFIGURATION);
-    assertThat(output)
+    Program.Ended node =
+        Program.java(libraries, "io.pekkoraft.bootstrap.Main", List.of("-XX:TieredStopAtLevel=1"))
+            .run();
+    assertThat(node.exitCode()).as(node.output()).isEqualTo(OperatorException.CONFIGURATION);
+    assertThat(node.output())
         .startsWith("pekko-raft: ")
         .hasLineCount(1)
         .contains(

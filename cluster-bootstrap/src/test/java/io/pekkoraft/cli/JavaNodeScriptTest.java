@@ -2,6 +2,7 @@ package io.pekkoraft.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.testing.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,17 +38,17 @@ class JavaNodeScriptTest {
     assertThat(java.toFile().setExecutable(true)).isTrue();
   }
 
-  private List<String> run(int code, Map<String, String> environment, String... command)
-      throws Exception {
-    ProcessBuilder builder = new ProcessBuilder(command).directory(temp.toFile());
-    builder.command().set(0, temp.resolve(command[0]).resolve("link").toString());
-    builder.environment().keySet().removeAll(VARIABLES);
-    builder.environment().put("JAVA_HOME", temp.resolve("a jre").toString());
-    builder.environment().putAll(environment);
-    try (Tool script = Tool.start(builder)) {
-      assertThat(script.awaitEnd()).as(script.said()).isEqualTo(code);
-      return script.said().lines().toList();
-    }
+  private List<String> run(int code, Map<String, String> environment, String... command) {
+    Program.Ended script =
+        Program.of(temp.resolve(command[0]).resolve("link"))
+            .with(List.of(command).subList(1, command.length))
+            .in(temp)
+            .withoutVariables(VARIABLES)
+            .variable("JAVA_HOME", temp.resolve("a jre"))
+            .variables(environment)
+            .run();
+    assertThat(script.exitCode()).as(script.output()).isEqualTo(code);
+    return script.output().lines().toList();
   }
 
   private List<String> collectors(Map<String, String> environment, String... command)

@@ -2,6 +2,9 @@ package io.pekkoraft.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.testing.Program;
+import io.pekkoraft.testing.RunningProgram;
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -31,13 +34,13 @@ class KubernetesIT {
 
   @TempDir Path home;
 
-  private final List<Process> servers = new ArrayList<>();
+  private final List<RunningProgram> servers = new ArrayList<>();
 
   @AfterEach
   void end() {
     Collections.reverse(servers);
-    servers.forEach(server -> server.destroy());
-    servers.forEach(server -> server.onExit().join());
+    servers.forEach(RunningProgram::terminate);
+    servers.forEach(RunningProgram::awaitEnd);
   }
 
   private static int freePort() throws IOException {
@@ -46,22 +49,14 @@ class KubernetesIT {
     }
   }
 
-  private ProcessBuilder program(String name, String... arguments) {
-    List<String> command = new ArrayList<>(List.of(PROGRAMS.resolve(name).toString()));
-    command.addAll(List.of(arguments));
-    return new ProcessBuilder(command)
-        .directory(home.toFile())
-        .redirectErrorStream(true)
-        .redirectOutput(home.resolve(name + ".log").toFile());
+  private Program program(String name, Object... arguments) {
+    return Program.of(PROGRAMS.resolve(name)).with(arguments).in(home);
   }
 
-  private int kubectl(String server, String... arguments) throws Exception {
-    ProcessBuilder program = program("kubectl", arguments);
-    program
-        .command()
-        .addAll(List.of("--server", server, "--token", "secret", "--insecure-skip-tls-verify"));
-    program.environment().put("KUBECONFIG", home.resolve("none").toString());
-    return program.start().waitFor();
+  private Program kubectl(String server, Object... arguments) {
+    return program("kubectl", arguments)
+        .with("--server", server, "--token", "secret", "--insecure-skip-tls-verify")
+        .variable("KUBECONFIG", home.resolve("none"));
   }
 
   @Test
@@ -104,17 +99,11 @@ class KubernetesIT {
                 "--disable-admission-plugins=ServiceAccount")
             .start());
     String server = "https://127.0.0.1:" + port;
-    Await.until(
+    Waiting.until(
         "the API server is ready",
-        () -> {
-          try {
-            return kubectl(server, "get", "namespace", "default") == 0;
-          } catch (Exception e) {
-            throw new IllegalStateException(e);
-          }
-        },
-        () -> home);
-    int result = kubectl(server, "apply", "--validate=strict", "-f", FILE.toString());
-    assertThat(result).as(Files.readString(home.resolve("kubectl.log"))).isZero();
+        () -> kubectl(server, "get", "namespace", "default").run().exitCode() == 0,
+        () -> servers.stream().map(RunningProgram::output).toList());
+    Program.Ended applied = kubectl(server, "apply", "--validate=strict", "-f", FILE).run();
+    assertThat(applied.exitCode()).as(applied.output()).isZero();
   }
 }

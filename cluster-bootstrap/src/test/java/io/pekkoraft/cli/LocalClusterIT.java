@@ -8,6 +8,7 @@ import io.pekkoraft.bootstrap.local.LocalCluster;
 import io.pekkoraft.cli.admin.NodeClient;
 import io.pekkoraft.cli.demo.ClusterFile;
 import io.pekkoraft.cluster.FreePorts;
+import io.pekkoraft.testing.RunningProgram;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -32,7 +33,7 @@ class LocalClusterIT {
   /** Has a port at which nobody listens, nor anybody else can meanwhile. */
   private final Socket nobody = new Socket();
 
-  private Tool unansweredLoad;
+  private RunningProgram unansweredLoad;
 
   /** It waits for a while: meanwhile the cluster runs. */
   @BeforeEach
@@ -54,40 +55,40 @@ class LocalClusterIT {
   @Test
   void a_node_that_was_started_again_by_hand_outlives_the_others_and_is_told_of() throws Exception {
     List<Integer> free = FreePorts.take(2);
-    try (Tool cluster = runCluster(free)) {
-      cluster.awaitSaid("==> leader: a (pid ");
+    try (RunningProgram cluster = runCluster(free)) {
+      cluster.awaitOutput("==> leader: a (pid ");
       NodeClient client = new NodeClient("127.0.0.1:" + free.get(1));
       long first = client.status().orElseThrow().pid();
       assertRefused(free, first);
 
       ProcessHandle.of(first).orElseThrow().destroyForcibly();
-      cluster.awaitSaid("Start it again in another terminal: bin/run-node a " + data);
-      try (Tool again =
+      cluster.awaitOutput("Start it again in another terminal: bin/run-node a " + data);
+      try (RunningProgram again =
           Tool.start(
               Main.class,
               Map.of(
                   "PEKKO_RAFT_NODE_ID", "a", "PEKKO_RAFT_DATA_DIR", data.resolve("a").toString()),
               "--config",
               data.resolve(ClusterFile.NAME))) {
-        again.awaitSaid("node a (pid " + again.pid() + ")");
-        cluster.awaitSaid("==> leader: a (pid " + again.pid() + ")");
-        cluster.stop();
-        assertThat(cluster.awaitEnd()).as(cluster.said()).isZero();
-        assertThat(cluster.said()).contains("still run").endsWith("kill " + again.pid());
+        again.awaitOutput("node a (pid " + again.pid() + ")");
+        cluster.awaitOutput("==> leader: a (pid " + again.pid() + ")");
+        cluster.terminate();
+        assertThat(cluster.awaitEnd()).as(cluster.output()).isZero();
+        assertThat(cluster.output()).contains("still run").endsWith("kill " + again.pid());
         assertRefused(free, again.pid());
         assertThat(client.put("k", new byte[1]).join().statusCode()).isEqualTo(204);
       }
     }
     assertThat(data.resolve("a/IDENTITY")).exists();
 
-    assertThat(unansweredLoad.awaitEnd()).as(unansweredLoad.said()).isEqualTo(WRONG_USE);
-    assertThat(unansweredLoad.said()).contains("nobody answers at 127.0.0.1:", "running?");
+    assertThat(unansweredLoad.awaitEnd()).as(unansweredLoad.output()).isEqualTo(WRONG_USE);
+    assertThat(unansweredLoad.output()).contains("nobody answers at 127.0.0.1:", "running?");
   }
 
   @Test
   void with_json_it_reports_each_event_as_an_object() throws Exception {
     List<Integer> free = FreePorts.take(2);
-    try (Tool cluster =
+    try (RunningProgram cluster =
         Tool.start(
             LocalCluster.class,
             "--json",
@@ -99,28 +100,28 @@ class LocalClusterIT {
             free.get(0),
             "--http-port",
             free.get(1))) {
-      cluster.awaitSaid("{\"event\":\"status\",\"leader\":\"a\"");
+      cluster.awaitOutput("{\"event\":\"status\",\"leader\":\"a\"");
       long pid = new NodeClient("127.0.0.1:" + free.get(1)).status().orElseThrow().pid();
-      cluster.awaitSaid("\"pid\":" + pid + ",\"role\":\"leader\",\"url\":\"http://127.0.0.1:");
+      cluster.awaitOutput("\"pid\":" + pid + ",\"role\":\"leader\",\"url\":\"http://127.0.0.1:");
       ProcessHandle.of(pid).orElseThrow().destroyForcibly();
-      cluster.awaitSaid("\"event\":\"ended\",\"id\":\"a\"");
-      cluster.stop();
-      assertThat(cluster.awaitEnd()).as(cluster.said()).isZero();
-      assertThat(cluster.said()).endsWith("{\"event\":\"stopped\"}");
+      cluster.awaitOutput("\"event\":\"ended\",\"id\":\"a\"");
+      cluster.terminate();
+      assertThat(cluster.awaitEnd()).as(cluster.output()).isZero();
+      assertThat(cluster.output()).endsWith("{\"event\":\"stopped\"}");
     }
   }
 
   private void assertRefused(List<Integer> ports, long pid) throws Exception {
-    try (Tool second = runCluster(ports)) {
-      assertThat(second.awaitEnd()).as(second.said()).isEqualTo(WRONG_USE);
-      assertThat(second.said())
+    try (RunningProgram second = runCluster(ports)) {
+      assertThat(second.awaitEnd()).as(second.output()).isEqualTo(WRONG_USE);
+      assertThat(second.output())
           .contains("nothing was started or deleted", data.resolve("a").toString())
           .contains("port " + ports.get(0), "port " + ports.get(1))
           .contains("kill " + pid + "\n");
     }
   }
 
-  private Tool runCluster(List<Integer> ports) throws IOException {
+  private RunningProgram runCluster(List<Integer> ports) throws IOException {
     return Tool.start(
         LocalCluster.class,
         "--fresh",

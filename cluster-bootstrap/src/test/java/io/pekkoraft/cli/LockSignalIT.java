@@ -2,6 +2,8 @@ package io.pekkoraft.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.testing.RunningProgram;
+import io.pekkoraft.testing.Waiting;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -23,16 +25,16 @@ class LockSignalIT {
       nodes.on("POST /locks/l", "200 {'token':7}");
       nodes.on("DELETE /locks/l", "204 ");
       String node = "--node=" + nodes.address("a");
-      try (Tool holder =
+      try (RunningProgram holder =
           Tool.start(RaftCommand.class, "lock", "l", node, "--", "sh", "-c", WORKER, work)) {
-        holder.awaitSaid("runs");
-        holder.stop();
+        holder.awaitOutput("runs");
+        holder.terminate();
         int before = nodes.requests("POST").size();
-        Await.until(
+        Waiting.until(
             "the lock is renewed twice, or released",
             () -> nodes.requests("POST").size() > before + 1 || !nodes.requests("DELETE").isEmpty(),
-            holder::said);
-        assertThat(nodes.requests("DELETE")).as(holder.said()).isEmpty();
+            holder::output);
+        assertThat(nodes.requests("DELETE")).as(holder.output()).isEmpty();
 
         Files.delete(work);
         assertThat(holder.awaitEnd()).isEqualTo(143);

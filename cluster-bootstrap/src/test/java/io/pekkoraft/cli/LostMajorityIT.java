@@ -2,6 +2,7 @@ package io.pekkoraft.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.testing.RunningProgram;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,10 +18,10 @@ class LostMajorityIT {
   @Test
   void the_commands_of_the_manual_recover_the_group() throws Exception {
     try (Manual manual = new Manual("docs/operations/lost-majority.md", home)) {
-      try (Tool cluster = manual.begin("bin/run-cluster --nodes 4")) {
-        cluster.awaitSaid("==> leader: ");
+      try (RunningProgram cluster = manual.begin("bin/run-cluster --nodes 4")) {
+        cluster.awaitOutput("==> leader: ");
         manual.write("greeting");
-        cluster.stop();
+        cluster.terminate();
         cluster.awaitEnd();
       }
       manual.type("mkdir copies && cp -Rp data/a data/c copies && rm -r data/b data/d");
@@ -28,9 +29,9 @@ class LostMajorityIT {
 
       assertThat(manual.type(RECOVERY, "bin/raft recover data/a"))
           .contains("group 'kv', members: a, b, c, d", "goes on from a");
-      manual.begin(RECOVERY, "bin/run-node a").awaitSaid("HTTP at");
+      manual.begin(RECOVERY, "bin/run-node a").awaitOutput("HTTP at");
       manual.type(RECOVERY, "mv data/c data/c.kept");
-      manual.begin(RECOVERY, "bin/run-node c --join").awaitSaid("HTTP at");
+      manual.begin(RECOVERY, "bin/run-node c --join").awaitOutput("HTTP at");
       assertThat(manual.type(RECOVERY, "bin/raft add c")).endsWith("c votes");
       assertThat(manual.type("curl -s --retry 20 http://127.0.0.1:8083/kv/greeting"))
           .endsWith("greeting");

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.cli.admin.NodeClient;
 import io.pekkoraft.cluster.FreePorts;
+import io.pekkoraft.testing.Program;
+import io.pekkoraft.testing.RunningProgram;
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +31,7 @@ final class Manual implements AutoCloseable {
   private final Path directory;
   private final Map<String, List<String>> commands = new LinkedHashMap<>();
   private final Map<String, String> meant = new HashMap<>();
-  private final List<Tool> running = new ArrayList<>();
+  private final List<RunningProgram> running = new ArrayList<>();
   private final int port = FreePorts.takeInARow(PORTS);
   private final int httpPort = FreePorts.takeInARow(PORTS);
   private String exported = "";
@@ -116,7 +119,7 @@ final class Manual implements AutoCloseable {
   /** Writes a key, with itself as its value, as soon as the first node takes it. */
   void write(String key) {
     byte[] value = key.getBytes(UTF_8);
-    Await.until(
+    Waiting.until(
         key + " is written",
         () ->
             first().put(key, value).handle((a, f) -> f == null && a.statusCode() / 100 == 2).join(),
@@ -129,7 +132,7 @@ final class Manual implements AutoCloseable {
   }
 
   /** Types a command that does not end by itself. */
-  Tool begin(String section, String command) throws IOException {
+  RunningProgram begin(String section, String command) throws IOException {
     List<String> next = commands.getOrDefault(section, List.of());
     assertThat(next).as("what is still to be typed of '%s'", section).startsWith(command);
     next.remove(0);
@@ -140,13 +143,12 @@ final class Manual implements AutoCloseable {
   }
 
   /** Types what the page says in words, which does not end by itself. */
-  Tool begin(String command) throws IOException {
+  RunningProgram begin(String command) throws IOException {
     String here = command;
     for (Map.Entry<String, String> one : meant.entrySet()) {
       here = here.replace(one.getKey(), one.getValue());
     }
-    Tool tool =
-        Tool.start(new ProcessBuilder("bash", "-c", exported + here).directory(directory.toFile()));
+    RunningProgram tool = Program.of("bash", "-c", exported + here).in(directory).start();
     running.add(tool);
     return tool;
   }
@@ -164,14 +166,14 @@ final class Manual implements AutoCloseable {
     return end(begin(command));
   }
 
-  private String end(Tool tool) throws InterruptedException {
+  private String end(RunningProgram tool) throws InterruptedException {
     try {
-      assertThat(tool.awaitEnd()).as(tool.said()).isZero();
+      assertThat(tool.awaitEnd()).as(tool.output()).isZero();
     } catch (AssertionError failed) { // the cause is mostly in another terminal
-      running.forEach(one -> System.out.println("--- pid " + one.pid() + "\n" + one.said()));
+      running.forEach(one -> System.out.println("--- pid " + one.pid() + "\n" + one.output()));
       throw failed;
     }
-    return tool.said();
+    return tool.output();
   }
 
   /** What no test has typed, by section. */

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.cli.command.Subcommand;
 import io.pekkoraft.server.Page;
+import io.pekkoraft.testing.RunningProgram;
+import io.pekkoraft.testing.Waiting;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -26,9 +28,9 @@ class ManualIT {
 
   @TempDir Path directory;
 
-  private static void kill(Tool cluster, String node) {
-    Matcher line = Pattern.compile("(?m)^  " + node + "  pid (\\d+) ").matcher(cluster.said());
-    assertThat(line.find()).as(cluster.said()).isTrue();
+  private static void kill(RunningProgram cluster, String node) {
+    Matcher line = Pattern.compile("(?m)^  " + node + "  pid (\\d+) ").matcher(cluster.output());
+    assertThat(line.find()).as(cluster.output()).isTrue();
     ProcessHandle process = ProcessHandle.of(Long.parseLong(line.group(1))).orElseThrow();
     process.destroyForcibly();
     process.onExit().join();
@@ -39,8 +41,8 @@ class ManualIT {
       throws Exception {
     try (Manual manual = new Manual("README.md", directory)) {
       String tryIt = "Try it";
-      Tool cluster = manual.begin(tryIt, "bin/run-cluster");
-      cluster.awaitSaid("==> leader: ");
+      RunningProgram cluster = manual.begin(tryIt, "bin/run-cluster");
+      cluster.awaitOutput("==> leader: ");
       manual.means("mvn ", "true "); // this build
       manual.type(tryIt, "mvn -B -ntp verify");
       manual.means("curl ", "curl -s --retry 20 "); // a busy machine elects again
@@ -48,14 +50,14 @@ class ManualIT {
       assertThat(manual.type(tryIt, "curl http://127.0.0.1:8082/kv/greeting")).endsWith("hello");
       assertThat(manual.type(tryIt, "bin/load")).contains("are on each of the 3 nodes");
 
-      Matcher leader = Pattern.compile("==> leader: (\\w) \\(pid (\\d+)").matcher(cluster.said());
+      Matcher leader = Pattern.compile("==> leader: (\\w) \\(pid (\\d+)").matcher(cluster.output());
       assertThat(leader.find()).isTrue();
       manual.means("<pid of the leader>", leader.group(2));
       manual.means("<its name>", leader.group(1));
       manual.type(tryIt, "kill -9 <pid of the leader>");
-      Tool again = manual.begin(tryIt, "bin/run-node <its name>");
-      again.awaitSaid(" leads term ");
-      Tool d = manual.begin(tryIt, "bin/run-node d --join");
+      RunningProgram again = manual.begin(tryIt, "bin/run-node <its name>");
+      again.awaitOutput(" leads term ");
+      RunningProgram d = manual.begin(tryIt, "bin/run-node d --join");
       assertThat(manual.type("bin/raft add d")).endsWith("d votes");
       assertThat(manual.left()).as("commands that nobody has tried").isEmpty();
       end(d);
@@ -75,7 +77,7 @@ class ManualIT {
   void the_examples_of_the_command_line_print_what_their_comments_say() throws Exception {
     Page page = Page.of("docs/cli.md");
     try (Manual manual = new Manual(page.name(), directory)) {
-      manual.begin("bin/run-cluster --nodes 1").awaitSaid("==> leader: ");
+      manual.begin("bin/run-cluster --nodes 1").awaitOutput("==> leader: ");
       for (String line : String.join("", page.blocks("")).lines().toList()) {
         String[] commandAndOutput = line.split(" +# ", 2);
         assertThat(manual.type(commandAndOutput[0]))
@@ -117,9 +119,9 @@ class ManualIT {
               .replace("10.0.0.1", "127.0.0.1")
               .replace(
                   "2551, http-port = 8080", manual.port() + ", http-port = " + manual.httpPort()));
-      Tool a = manual.begin(passwords + node.blocks("").get(0));
-      a.awaitSaid("a leads term ");
-      a.awaitSaid("HTTP at");
+      RunningProgram a = manual.begin(passwords + node.blocks("").get(0));
+      a.awaitOutput("a leads term ");
+      a.awaitOutput("HTTP at");
 
       String curl =
           "curl -s -w '%{http_code}' --cacert authority.crt https://127.0.0.1:8081/kv/key";
@@ -150,17 +152,17 @@ class ManualIT {
         Manual manual = new Manual(MEMBERS, directory.resolve("members"))) {
       // That takes 20 s, in which the rest is done.
       others.type(AUTOPILOT, "export JAVA_TOOL_OPTIONS=-Dpekko-raft.autopilot.replace-after=20s");
-      Tool itself = others.begin(AUTOPILOT, "bin/run-cluster");
-      itself.awaitSaid("==> leader: ");
+      RunningProgram itself = others.begin(AUTOPILOT, "bin/run-cluster");
+      itself.awaitOutput("==> leader: ");
       others.begin(AUTOPILOT, "bin/run-node d --join");
-      itself.awaitSaid("the members are a, b, c, d (learns)");
+      itself.awaitOutput("the members are a, b, c, d (learns)");
       kill(itself, "b");
 
-      Tool cluster = manual.begin("bin/run-cluster");
-      cluster.awaitSaid("==> leader: ");
+      RunningProgram cluster = manual.begin("bin/run-cluster");
+      cluster.awaitOutput("==> leader: ");
       changeMembers(manual, cluster);
 
-      itself.awaitSaid("d, a standby, votes in its place");
+      itself.awaitOutput("d, a standby, votes in its place");
       manual.left().remove(AUTOPILOT);
       assertThat(manual.left()).as("commands that nobody has tried").isEmpty();
     }
@@ -169,11 +171,11 @@ class ManualIT {
   @Test
   void who_is_on_call_is_told_what_is_wrong_by_the_commands_of_the_manual() throws Exception {
     try (Manual manual = new Manual(TROUBLE, directory)) {
-      Tool cluster = manual.begin("bin/run-cluster");
-      cluster.awaitSaid("==> leader: ");
+      RunningProgram cluster = manual.begin("bin/run-cluster");
+      cluster.awaitOutput("==> leader: ");
       kill(cluster, "b");
       kill(cluster, "c");
-      cluster.awaitSaid("==> no leader");
+      cluster.awaitOutput("==> no leader");
       manual.means("bin/raft why", "bin/raft why --timeout 1m"); // The machine may be busy.
       assertThat(manual.type("Writes are refused, or nobody leads", "bin/raft why"))
           .contains("a knows no leader in term ", "no answer from [b, c]");
@@ -189,19 +191,19 @@ class ManualIT {
     }
   }
 
-  private static void changeMembers(Manual manual, Tool cluster) throws Exception {
+  private static void changeMembers(Manual manual, RunningProgram cluster) throws Exception {
     assertThat(manual.type("See who is a member", "bin/raft members"))
         .contains("a  ", "b  ", "c  ", "  leads  ", "  votes  ", "  has all  ");
 
-    Tool d = manual.begin("Add a member", "bin/run-node d --join");
+    RunningProgram d = manual.begin("Add a member", "bin/run-node d --join");
     assertThat(manual.type("Add a member", "bin/raft add d")).endsWith("d votes");
     askAsApplication(manual);
 
     assertThat(manual.type("Remove a member", "bin/raft remove d"))
         .endsWith("d is no member any more");
-    cluster.awaitSaid("d no member");
-    d.stop();
-    assertThat(d.awaitEnd()).as(d.said()).isZero();
+    cluster.awaitOutput("d no member");
+    d.terminate();
+    assertThat(d.awaitEnd()).as(d.output()).isZero();
 
     manual.begin("Replace a member", "bin/run-node e --join");
     assertThat(manual.type("Replace a member", "bin/raft replace a e"))
@@ -212,9 +214,9 @@ class ManualIT {
     String lost = "Replace a lost disk";
     kill(cluster, "c");
     manual.type("rm -r data/c");
-    Tool refused = manual.begin("PEKKO_RAFT_READMISSION=by-operator bin/run-node c");
+    RunningProgram refused = manual.begin("PEKKO_RAFT_READMISSION=by-operator bin/run-node c");
     assertThat(refused.awaitEnd()).isEqualTo(REFUSED);
-    assertThat(refused.said()).contains("NEEDS_READMISSION");
+    assertThat(refused.output()).contains("NEEDS_READMISSION");
     assertThat(manual.type(lost, "bin/raft remove c")).endsWith("c is no member any more");
     manual.type(lost, "rm -r data/c");
     manual.begin(lost, "bin/run-node c --join");
@@ -248,10 +250,10 @@ class ManualIT {
         "include classpath(\"pekko-raft-application.conf\")");
     assertThat(manual.type(asking, "bin/raft --member 10.0.0.1:2551 members"))
         .containsPattern("d +(votes|leads) ");
-    Tool other =
+    RunningProgram other =
         manual.begin(asking, "bin/raft --member 10.0.0.1:2551 --group coordination members");
     assertThat(other.awaitEnd()).isEqualTo(WRONG_USE);
-    assertThat(other.said()).contains("there is no group coordination, but ");
+    assertThat(other.output()).contains("there is no group coordination, but ");
     assertThat(
             manual.type(asking, "bin/raft --member 10.0.0.1:2551 --config application.conf add d"))
         .endsWith("d votes");
@@ -261,26 +263,26 @@ class ManualIT {
     return manual.first().get(key).join().statusCode();
   }
 
-  private static int backups(Tool node) {
-    return node.said().split("\\.backup has all up to entry", -1).length - 1;
+  private static int backups(RunningProgram node) {
+    return node.output().split("\\.backup has all up to entry", -1).length - 1;
   }
 
   private static String refused(Manual manual, int exitCode, String command) throws Exception {
-    Tool tool = manual.begin(command);
-    assertThat(tool.awaitEnd()).as(tool.said()).isEqualTo(exitCode);
-    return tool.said();
+    RunningProgram tool = manual.begin(command);
+    assertThat(tool.awaitEnd()).as(tool.output()).isEqualTo(exitCode);
+    return tool.output();
   }
 
-  private static void end(Tool tool) throws InterruptedException {
-    tool.stop();
+  private static void end(RunningProgram tool) throws InterruptedException {
+    tool.terminate();
     tool.awaitEnd();
   }
 
   @Test
   void a_group_is_restored_from_a_backup_by_the_commands_of_the_manual() throws Exception {
     try (Manual manual = new Manual(BACKUP, directory.resolve("backup"))) {
-      Tool cluster = manual.begin("bin/run-cluster");
-      cluster.awaitSaid("==> leader: ");
+      RunningProgram cluster = manual.begin("bin/run-cluster");
+      cluster.awaitOutput("==> leader: ");
       manual.write("before");
       assertThat(manual.type("Shorten the log", "bin/raft snapshot"))
           .containsPattern("a  has a snapshot up to entry \\d+")
@@ -302,16 +304,16 @@ class ManualIT {
       String restore = "Restore";
       assertThat(manual.type(restore, "bin/raft restore kv.backup --into data/a --id a --replace"))
           .contains("done: start 'a'");
-      Tool a = manual.begin(restore, "bin/run-node a");
+      RunningProgram a = manual.begin(restore, "bin/run-node a");
       manual.write("anew");
       assertThat(read(manual, "before")).isEqualTo(200);
       assertThat(read(manual, "after")).isEqualTo(404);
       assertThat(manual.type("bin/raft status")).contains("b  does not answer, and is no member");
       assertThat(manual.type("bin/raft snapshot")).contains("a  has a snapshot");
       int backups = backups(a); // one may be under way
-      Await.until("a backup has that write", () -> backups(a) > backups + 1, a::said);
+      Waiting.until("a backup has that write", () -> backups(a) > backups + 1, a::output);
       manual.type(restore, "mv data/b data/b.kept");
-      Tool b = manual.begin(restore, "bin/run-node b --join");
+      RunningProgram b = manual.begin(restore, "bin/run-node b --join");
       assertThat(manual.type(restore, "bin/raft add b")).endsWith("b votes");
       end(b);
       assertThat(refused(manual, Subcommand.NOT_DONE, "bin/raft snapshot"))
@@ -325,11 +327,11 @@ class ManualIT {
       String standby = "A standby elsewhere";
       manual.type(standby, "mkdir standby");
       manual.type(standby, "cp data/cluster.conf standby");
-      Tool there = manual.begin(standby, "bin/run-node a --restore backups standby");
+      RunningProgram there = manual.begin(standby, "bin/run-node a --restore backups standby");
       manual.write("there");
       assertThat(read(manual, "before")).isEqualTo(200);
       assertThat(read(manual, "anew")).isEqualTo(200);
-      Await.until("the standby makes backups too", () -> backups(there) > 0, there::said);
+      Waiting.until("the standby makes backups too", () -> backups(there) > 0, there::output);
       assertThat(refused(manual, Subcommand.NOT_DONE, "bin/run-node a --restore backups standby"))
           .contains("omit --restore");
       assertThat(manual.left()).as("commands that nobody has tried").isEmpty();

@@ -6,6 +6,9 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.cli.admin.NodeClient;
 import io.pekkoraft.cluster.FreePorts;
+import io.pekkoraft.testing.Program;
+import io.pekkoraft.testing.RunningProgram;
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -56,7 +59,7 @@ class PrometheusIT {
         group.start(id);
       }
       String leader = group.awaitLeader();
-      Process prometheus = startPrometheus(group);
+      RunningProgram prometheus = startPrometheus(group);
       CompletableFuture<Void> load = CompletableFuture.runAsync(() -> write(group));
       try {
         awaitAny("pekko_raft_term");
@@ -86,22 +89,12 @@ class PrometheusIT {
       } finally {
         writes = false;
         load.join();
-        prometheus.destroy();
-        prometheus.onExit().join();
+        prometheus.close();
       }
     }
   }
 
-  private ProcessBuilder program(String name, String... arguments) {
-    List<String> command = new ArrayList<>(List.of(PROGRAMS.resolve(name).toString()));
-    command.addAll(List.of(arguments));
-    return new ProcessBuilder(command)
-        .directory(home.toFile())
-        .redirectErrorStream(true)
-        .redirectOutput(home.resolve(name + ".log").toFile());
-  }
-
-  private Process startPrometheus(ProcessGroup group) throws IOException {
+  private RunningProgram startPrometheus(ProcessGroup group) throws IOException {
     List<String> nodes = group.clients().stream().map(NodeClient::address).toList();
     Files.writeString(
         home.resolve("prometheus.yml"),
@@ -111,11 +104,13 @@ class PrometheusIT {
         scrape_configs: [ { job_name: raft, static_configs: [ { targets: [ "%s" ] } ] } ]
         """
             .formatted(ALERTS, String.join("\", \"", nodes)));
-    return program(
-            "prometheus",
+    return Program.of(
+            PROGRAMS.resolve("prometheus"),
             "--config.file=prometheus.yml", // Debian's build has other defaults
             "--storage.tsdb.path=series",
             "--web.listen-address=127.0.0.1:" + port)
+        .in(home)
+        .logTo(home.resolve("prometheus.log"))
         .start();
   }
 
@@ -139,7 +134,7 @@ class PrometheusIT {
             .findFirst()
             .orElseThrow();
     List<Double> values = new ArrayList<>();
-    Await.until(
+    Waiting.until(
         title,
         () -> {
           values.clear();
@@ -152,7 +147,7 @@ class PrometheusIT {
   }
 
   private void awaitAny(String expression) {
-    Await.until(expression, () -> !ask(expression).isEmpty(), () -> "nothing");
+    Waiting.until(expression, () -> !ask(expression).isEmpty(), () -> "nothing");
   }
 
   /** As Grafana replaces them when all groups are chosen. */

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.cli.admin.JsonFields;
 import io.pekkoraft.cli.admin.NodeClient;
+import io.pekkoraft.testing.RunningProgram;
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,7 +95,7 @@ class RaftCommandIT {
     raft("put", "--map=c", "k", "2", "--if", revision, "--ttl=2h").done();
   }
 
-  private Tool lock(String name, String timeToLive, String script) throws IOException {
+  private RunningProgram lock(String name, String timeToLive, String script) throws IOException {
     return Tool.start(
         RaftCommand.class, variables, "lock", name, "--ttl", timeToLive, "--", "sh", "-c", script);
   }
@@ -131,28 +133,28 @@ class RaftCommandIT {
   @Test
   void a_held_lock_keeps_others_out_and_a_signal_ends_the_command_and_releases_it()
       throws Exception {
-    try (Tool holder =
+    try (RunningProgram holder =
         lock("held", "5m", "trap 'echo ends; exit' TERM; echo runs; sleep 600 & wait")) {
-      holder.awaitSaid("runs");
+      holder.awaitOutput("runs");
       assertThat(raft("lock", "held", "--wait=0", "--", "true").endsWith(75).err())
           .contains("not obtained");
-      holder.stop();
+      holder.terminate();
       holder.awaitEnd();
-      assertThat(holder.said()).contains("ends");
+      assertThat(holder.output()).contains("ends");
       assertThat(owners("held")).isEmpty();
     }
   }
 
   @Test
   void a_command_that_ignores_sigterm_is_killed_when_its_lock_is_lost() throws Exception {
-    try (Tool holder = lock("lost", "15s", "trap '' TERM; echo runs; sleep 600")) {
-      holder.awaitSaid("runs");
+    try (RunningProgram holder = lock("lost", "15s", "trap '' TERM; echo runs; sleep 600")) {
+      holder.awaitOutput("runs");
       NodeClient node = group.client("a");
       for (String owner : owners("lost")) {
         node.send(node.request("/locks/lost?owner=" + owner).DELETE()).close();
       }
-      assertThat(holder.awaitEnd()).as(holder.said()).isEqualTo(76);
-      assertThat(holder.said()).contains("the lock was lost");
+      assertThat(holder.awaitEnd()).as(holder.output()).isEqualTo(76);
+      assertThat(holder.output()).contains("the lock was lost");
     }
   }
 
@@ -161,18 +163,18 @@ class RaftCommandIT {
   void a_watch_outlives_its_node_and_health_fails_without_a_majority() throws Exception {
     assertThat(raft("health").done()).contains(" leads.");
     raft("put", "--map=w", "k", "1").done();
-    try (Tool watch =
+    try (RunningProgram watch =
         Tool.start(RaftCommand.class, variables, "watch", "--map=w", "--existing", "--count=1")) {
-      watch.awaitSaid("put\tk\t1");
+      watch.awaitOutput("put\tk\t1");
       group.kill("a");
       raft("put", "--map=w", "k", "2", "--node", group.client("b").address()).done();
-      assertThat(watch.awaitEnd()).as(watch.said()).isZero();
-      assertThat(watch.said().lines().filter(line -> line.startsWith("put")))
+      assertThat(watch.awaitEnd()).as(watch.output()).isZero();
+      assertThat(watch.output().lines().filter(line -> line.startsWith("put")))
           .containsExactly("put\tk\t1", "put\tk\t2");
     }
     String c = group.client("c").address();
     group.kill("b");
-    Await.until("health fails", () -> raft("health", "--node", c).code() == 1, group::output);
+    Waiting.until("health fails", () -> raft("health", "--node", c).code() == 1, group::output);
     assertThat(raft("status", "--check", "--node", c).endsWith(1).out())
         .contains("a  does not answer", "writes fail");
     assertThat(raft("get", "--map=w", "k", "--stale", "--node", c).done()).isIn("1", "2");

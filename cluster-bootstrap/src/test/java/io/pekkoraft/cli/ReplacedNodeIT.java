@@ -8,6 +8,7 @@ import io.pekkoraft.bootstrap.local.RaftTool;
 import io.pekkoraft.cli.admin.NodeClient;
 import io.pekkoraft.cli.demo.ClusterFile;
 import io.pekkoraft.cluster.FreePorts;
+import io.pekkoraft.testing.RunningProgram;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -25,39 +26,40 @@ class ReplacedNodeIT {
       throws Exception {
     int port = FreePorts.takeInARow(2); // a node that joins takes the next
     int httpPort = FreePorts.takeInARow(2);
-    try (Tool cluster = runCluster(port, httpPort)) {
-      cluster.awaitSaid("==> leader: a (pid ");
+    try (RunningProgram cluster = runCluster(port, httpPort)) {
+      cluster.awaitOutput("==> leader: a (pid ");
       Map<String, String> environment =
           Map.of(
               "PEKKO_RAFT_NODE_ID", "e",
               "PEKKO_RAFT_DATA_DIR", data.resolve("e").toString(),
               "PEKKO_RAFT_JOIN", "true");
       Path file = data.resolve(ClusterFile.NAME);
-      try (Tool joining = Tool.start(JoiningNode.class, environment, file, "e");
-          Tool replace = Tool.start(RaftTool.class, "replace", "a", "e", "--data", data)) {
-        assertThat(replace.awaitEnd()).as(replace.said() + joining.said()).isZero();
-        cluster.awaitSaid("  a no member  e leader");
+      try (RunningProgram joining = Tool.start(JoiningNode.class, environment, file, "e");
+          RunningProgram replace =
+              Tool.start(RaftTool.class, "replace", "a", "e", "--data", data)) {
+        assertThat(replace.awaitEnd()).as(replace.output() + joining.output()).isZero();
+        cluster.awaitOutput("  a no member  e leader");
         ProcessHandle.of(new NodeClient("127.0.0.1:" + httpPort).status().orElseThrow().pid())
             .orElseThrow()
             .destroy();
-        cluster.awaitSaid("It is no member of the group");
-        joining.stop();
-        assertThat(joining.awaitEnd()).as(joining.said()).isZero();
+        cluster.awaitOutput("It is no member of the group");
+        joining.terminate();
+        assertThat(joining.awaitEnd()).as(joining.output()).isZero();
       }
-      cluster.stop();
-      assertThat(cluster.awaitEnd()).as(cluster.said()).isZero();
+      cluster.terminate();
+      assertThat(cluster.awaitEnd()).as(cluster.output()).isZero();
     }
-    try (Tool again = runCluster(port, httpPort)) {
-      again.awaitSaid("a is stopped: it was removed from the group before");
-      assertThat(again.said())
+    try (RunningProgram again = runCluster(port, httpPort)) {
+      again.awaitOutput("a is stopped: it was removed from the group before");
+      assertThat(again.output())
           .contains("==> leader: e (pid ")
           .contains("hello http://127.0.0.1:" + (httpPort + 1) + "/kv/greeting");
-      again.stop();
-      assertThat(again.awaitEnd()).as(again.said()).isZero();
+      again.terminate();
+      assertThat(again.awaitEnd()).as(again.output()).isZero();
     }
   }
 
-  private Tool runCluster(int port, int httpPort) throws IOException {
+  private RunningProgram runCluster(int port, int httpPort) throws IOException {
     return Tool.start(
         LocalCluster.class, "--nodes", 1, "--data", data, "--port", port, "--http-port", httpPort);
   }

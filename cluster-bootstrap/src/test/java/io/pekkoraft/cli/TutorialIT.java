@@ -3,6 +3,8 @@ package io.pekkoraft.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.server.Page;
+import io.pekkoraft.testing.RunningProgram;
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +34,7 @@ class TutorialIT {
   private static final Map<String, Integer> PORTS = Map.of("a", 2551, "b", 2552, "c", 2553);
 
   @TempDir Path directory;
-  private final Map<String, Tool> running = new TreeMap<>();
+  private final Map<String, RunningProgram> running = new TreeMap<>();
 
   /** The requests that were typed, and the replies that name an owner. */
   private final List<String> dialogue = new ArrayList<>();
@@ -95,21 +97,21 @@ class TutorialIT {
     for (int retries = 0; retries < 10 && reply.startsWith(FAILED); retries++) {
       reply = reply(id, request);
     }
-    assertThat(reply).as(process(id).said()).startsWith("Seat ");
+    assertThat(reply).as(process(id).output()).startsWith("Seat ");
     dialogue.addAll(List.of(request, reply));
   }
 
   private String reply(String id, String request) throws IOException {
     await(id, "its start", () -> !lastSaid(id, PID).isEmpty());
     int before = replies(id).size();
-    process(id).type(request);
+    process(id).tell(request);
     await(id, "a reply to " + request, () -> replies(id).size() > before);
     return replies(id).get(before);
   }
 
   private List<String> replies(String id) {
     return process(id)
-        .said()
+        .output()
         .lines()
         .filter(line -> line.startsWith("Seat ") || line.startsWith(FAILED))
         .toList();
@@ -124,7 +126,7 @@ class TutorialIT {
   /** The rest of the last line that begins so, or an empty string. */
   private String lastSaid(String id, String prefix) {
     return process(id)
-        .said()
+        .output()
         .lines()
         .filter(line -> line.startsWith(prefix))
         .map(line -> line.substring(prefix.length()))
@@ -132,10 +134,10 @@ class TutorialIT {
   }
 
   private void await(String id, String what, BooleanSupplier condition) {
-    Await.until(id + " reports " + what, condition, process(id)::said);
+    Waiting.until(id + " reports " + what, condition::getAsBoolean, process(id)::output);
   }
 
-  private Tool process(String id) {
+  private RunningProgram process(String id) {
     return Objects.requireNonNull(running.get(id), id);
   }
 }

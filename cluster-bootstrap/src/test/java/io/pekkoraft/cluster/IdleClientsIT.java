@@ -2,8 +2,8 @@ package io.pekkoraft.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.failover.Board;
 import io.pekkoraft.failover.ChildProcess;
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -87,10 +87,10 @@ class IdleClientsIT {
     assertThat(sum(client, "write", clients)).isEqualTo(clients);
     System.out.printf(
         "the first write of %d: %.1f s%n", clients, (System.nanoTime() - began) / 1e9);
-    Board.elapse(UNTIL_QUIET);
+    Waiting.letPass(UNTIL_QUIET);
     long clientNanos = sum(client, "cpu", clients);
     long memberNanos = sum(members, "cpu", GROUPS);
-    Board.elapse(CYCLE);
+    Waiting.letPass(CYCLE);
     Cost cost =
         new Cost(
             (double) (sum(client, "cpu", clients) - clientNanos) / CYCLE.toNanos(),
@@ -108,7 +108,7 @@ class IdleClientsIT {
       assertThat(Duration.ofNanos(System.nanoTime() - began))
           .as("time without all leaders; logs in %s", directory)
           .isLessThan(PATIENCE);
-      Board.elapse(Duration.ofMillis(50));
+      Waiting.letPass(Duration.ofMillis(50));
     }
   }
 

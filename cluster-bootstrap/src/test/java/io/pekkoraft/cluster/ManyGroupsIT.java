@@ -2,8 +2,8 @@ package io.pekkoraft.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.failover.Board;
 import io.pekkoraft.failover.ChildProcess;
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -86,7 +86,7 @@ class ManyGroupsIT {
     awaitLeaders(GROUPS);
     System.out.printf("%d groups, seconds for the start: %.1f%n", GROUPS, secondsSince(began));
     assertThat(sum(running, "write", GROUPS)).isPositive();
-    Board.elapse(SLEEP_CYCLE);
+    Waiting.letPass(SLEEP_CYCLE);
 
     Running victim = leaderOfMost();
     long led = sum(List.of(victim), "led", GROUPS);
@@ -141,9 +141,9 @@ class ManyGroupsIT {
   }
 
   private double idleCores(int groups) throws InterruptedException {
-    Board.elapse(UNTIL_QUIET);
+    Waiting.letPass(UNTIL_QUIET);
     long before = sum(running, "cpu", groups);
-    Board.elapse(SLEEP_CYCLE);
+    Waiting.letPass(SLEEP_CYCLE);
     return (double) (sum(running, "cpu", groups) - before) / SLEEP_CYCLE.toNanos();
   }
 
@@ -171,7 +171,7 @@ class ManyGroupsIT {
       assertThat(secondsSince(began))
           .as("seconds until all groups are %s; logs in %s", question, directory)
           .isLessThan((double) PATIENCE.toSeconds());
-      Board.elapse(pause);
+      Waiting.letPass(pause);
     }
   }
 

@@ -6,9 +6,9 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.StateMachine;
-import io.pekkoraft.failover.Board;
 import io.pekkoraft.failover.Report;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.testing.Waiting;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -104,7 +104,7 @@ public final class ManyGroupsProcess {
     }
     long before = load.committed.get();
     long began = System.nanoTime();
-    Board.elapse(Duration.ofSeconds(2));
+    Waiting.letPass(Duration.ofSeconds(2));
     long rate = (load.committed.get() - before) * 1_000_000_000 / (System.nanoTime() - began);
     load.isOver = true;
     load.writers.await();

@@ -1,7 +1,6 @@
 package io.pekkoraft.failover;
 
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
@@ -40,10 +39,5 @@ public final class Board {
     } finally {
       lock.unlock();
     }
-  }
-
-  /** Lets time pass, as a part of what is shown: the time between two faults, or that one lasts. */
-  public static void elapse(Duration time) throws InterruptedException {
-    TimeUnit.NANOSECONDS.sleep(time.toNanos());
   }
 }

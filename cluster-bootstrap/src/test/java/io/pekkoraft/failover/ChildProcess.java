@@ -1,18 +1,16 @@
 package io.pekkoraft.failover;
 
-import java.io.BufferedReader;
-import java.io.BufferedWriter;
+import io.pekkoraft.testing.Program;
+import io.pekkoraft.testing.RunningProgram;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
@@ -20,14 +18,10 @@ import java.util.function.Consumer;
  * tell it lines, and it ends when its input does.
  */
 public final class ChildProcess {
-  private final Process process;
-  private final BufferedWriter input;
-  private final Thread reader;
+  private final RunningProgram process;
 
-  private ChildProcess(Process process, Thread reader) {
+  private ChildProcess(RunningProgram process) {
     this.process = process;
-    this.input = process.outputWriter();
-    this.reader = reader;
   }
 
   /**
@@ -59,56 +53,35 @@ public final class ChildProcess {
       Path log,
       Consumer<Report> reports)
       throws IOException {
-    List<String> command = new ArrayList<>(around);
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.add("-Xmx256m");
-    command.add("-XX:+ExitOnOutOfMemoryError");
-    command.add("-Dlogback.configurationFile=failover-logback.xml");
-    command.add("-cp");
-    command.add(System.getProperty("java.class.path"));
-    command.addAll(options); // a later class path counts
-    command.add(main.getName());
-    command.addAll(arguments);
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    Thread reader = new Thread(() -> read(process, log, reports), "output of " + process.pid());
-    reader.setDaemon(true);
-    reader.start();
-    return new ChildProcess(process, reader);
-  }
-
-  private static void read(Process process, Path log, Consumer<Report> reports) {
-    try (BufferedReader lines = process.inputReader();
-        PrintWriter rest =
-            new PrintWriter(
-                Files.newBufferedWriter(
-                    log, StandardOpenOption.CREATE, StandardOpenOption.APPEND))) {
-      lines.lines().forEach(line -> sort(line, process.pid(), rest, reports));
-    } catch (IOException | UncheckedIOException ended) {
-      // The process is gone, and with it its output.
-    }
-  }
-
-  private static void sort(String line, long pid, PrintWriter rest, Consumer<Report> reports) {
-    Optional<Report> report = Report.parse(line);
-    if (report.isPresent()) {
-      reports.accept(report.get());
-    } else {
-      rest.println(pid + " " + line);
-      rest.flush();
-    }
+    List<String> all =
+        new ArrayList<>(
+            List.of(
+                "-Xmx256m",
+                "-XX:+ExitOnOutOfMemoryError",
+                "-Dlogback.configurationFile=failover-logback.xml"));
+    all.addAll(options);
+    PrintWriter rest =
+        new PrintWriter(
+            Files.newBufferedWriter(log, StandardOpenOption.CREATE, StandardOpenOption.APPEND),
+            true);
+    CompletableFuture<Long> pid = new CompletableFuture<>();
+    RunningProgram process =
+        Program.java(Program.CLASS_PATH, main.getName(), all)
+            .with(arguments)
+            .under(around)
+            .onLine(
+                line ->
+                    Report.parse(line)
+                        .ifPresentOrElse(reports, () -> rest.println(pid.join() + " " + line)))
+            .start();
+    pid.complete(process.pid());
+    var unused = process.endOfOutput().thenRun(rest::close);
+    return new ChildProcess(process);
   }
 
   /** Says a line to it; nothing happens if it has ended. */
   public void tell(String line) {
-    synchronized (input) {
-      try {
-        input.write(line);
-        input.newLine();
-        input.flush();
-      } catch (IOException gone) {
-        // Who needs its answer waits for that, with a limit.
-      }
-    }
+    process.tell(line);
   }
 
   public long pid() {
@@ -121,27 +94,24 @@ public final class ChildProcess {
 
   /** As {@code kill -9}; returns at once. */
   public void kill() {
-    process.destroyForcibly();
+    process.kill();
   }
 
   /** As {@code kill -9}; returns when it has ended. */
   public void end() {
-    process.destroyForcibly();
-    process.onExit().join();
+    process.close();
   }
 
   /** As {@code kill}: it may end in good order; returns at once. */
   public void terminate() {
-    // Not Process.destroy: that would also end its input, on which it ends at once.
-    process.toHandle().destroy();
+    process.terminate();
   }
 
   /** Waits for its end and the last of its output; kills it if that takes longer. */
-  public void awaitEnd(Duration patience) throws InterruptedException {
-    if (!process.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS)) {
-      process.destroyForcibly();
-      process.waitFor();
+  public void awaitEnd(Duration patience) {
+    if (!process.endsWithin(patience)) {
+      process.close();
+      process.awaitEnd();
     }
-    reader.join(patience.toMillis());
   }
 }

@@ -1,9 +1,9 @@
 package io.pekkoraft.failover;
 
+import io.pekkoraft.testing.Waiting;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
@@ -82,7 +82,8 @@ final class Instance extends AbstractBehavior<String> {
     Question question = Question.parse(text);
     if (question.holdMillis() > 0) {
       Report.say("inside", name, question.id());
-      stayInside(start + question.holdMillis() * 1_000_000L);
+      // Keeps the thread, as a handler does that waits for something.
+      Waiting.letPassUntil(start + question.holdMillis() * 1_000_000L);
     }
     if (resource.exists()) {
       String outcome = resource.use(token, name, question.id());
@@ -91,14 +92,6 @@ final class Instance extends AbstractBehavior<String> {
     }
     user(question.replyTo()).tell(new Question.Answer(question.id(), name).text());
     return this;
-  }
-
-  /** Keeps the thread, as a handler does that waits for something. */
-  private static void stayInside(long untilNanos) {
-    for (long left = untilNanos - System.nanoTime(); left > 0; ) {
-      LockSupport.parkNanos(left);
-      left = untilNanos - System.nanoTime();
-    }
   }
 
   private ActorRef<String> user(String path) {

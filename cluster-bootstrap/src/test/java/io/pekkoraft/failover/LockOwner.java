@@ -4,6 +4,7 @@ import io.pekkoraft.api.TypedOutcome;
 import io.pekkoraft.cluster.DistantGroup;
 import io.pekkoraft.structures.RaftHolding;
 import io.pekkoraft.structures.RaftStructures;
+import io.pekkoraft.testing.Waiting;
 import java.time.Duration;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -55,14 +56,12 @@ public final class LockOwner {
           write(resource, mine.answer().token());
         }
       }
-    } catch (InterruptedException ended) {
-      Thread.currentThread().interrupt();
     }
   }
 
-  private void write(FencedResource resource, long token) throws InterruptedException {
+  private void write(FencedResource resource, long token) {
     for (long i = 0; !resource.use(token, name, Long.toString(i)).equals("refused"); i++) {
-      Board.elapse(BETWEEN_WRITES);
+      Waiting.letPass(BETWEEN_WRITES);
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.pekkoraft.failover;
 
 import io.pekkoraft.cluster.FreePorts;
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 
 /** Three nodes that have one instance among them, as their starter sees them. */
@@ -88,17 +90,18 @@ public final class SingletonNodes implements AutoCloseable {
    *
    * @return the instance; empty if that is not so within the time
    */
-  public Optional<String> awaitSettled(Duration patience) throws InterruptedException {
+  public Optional<String> awaitSettled(Duration patience) {
     long end = System.nanoTime() + patience.toNanos();
-    while (System.nanoTime() < end) {
-      Optional<String> instance = look(remaining(end));
-      // Twice, as the first answers may be of an instance that was about to stop.
-      if (instance.isPresent() && instance.equals(look(remaining(end)))) {
-        return instance;
-      }
-      Board.elapse(AGAIN);
-    }
-    return Optional.empty();
+    AtomicReference<Optional<String>> instance = new AtomicReference<>(Optional.empty());
+    boolean settled =
+        Waiting.within(
+            Waiting.await("one instance").atMost(patience).pollInterval(AGAIN),
+            () -> {
+              instance.set(look(remaining(end)));
+              // Twice, as the first answers may be of an instance that was about to stop.
+              return instance.get().isPresent() && instance.get().equals(look(remaining(end)));
+            });
+    return settled ? instance.get() : Optional.empty();
   }
 
   private static Duration remaining(long end) {
@@ -139,7 +142,7 @@ public final class SingletonNodes implements AutoCloseable {
     }
     NodeProcess next = host ? there : othersThan(there).get(0);
     all().stream().filter(NodeProcess::leads).forEach(node -> node.tell("lead " + next.id()));
-    Board.elapse(AFTER_TRANSFER);
+    Waiting.letPass(AFTER_TRANSFER);
     return awaitSettled(patience);
   }
 

@@ -4,6 +4,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.pekkoraft.failover.Report;
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -11,7 +12,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
@@ -33,9 +33,7 @@ final class BareFlushes implements AutoCloseable {
   private void run(Path path, Consumer<Report> reports) {
     try (FileChannel file = FileChannel.open(path, CREATE, WRITE)) {
       for (long due = System.nanoTime(); !closed; due += EVERY_NANOS) {
-        while (due - System.nanoTime() > 0) {
-          LockSupport.parkNanos(due - System.nanoTime());
-        }
+        Waiting.letPassUntil(due);
         file.write(ByteBuffer.allocate(4096), 0);
         file.force(false);
         long nanos = System.nanoTime() - due;

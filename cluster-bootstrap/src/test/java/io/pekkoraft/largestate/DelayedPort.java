@@ -1,5 +1,6 @@
 package io.pekkoraft.largestate;
 
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -10,7 +11,6 @@ import java.util.Deque;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * A port on loopback that leads to another one, and delays all bytes in both directions. In a
@@ -103,9 +103,7 @@ final class DelayedPort {
   private void write(BlockingQueue<Packet> underWay, Socket to)
       throws IOException, InterruptedException {
     for (Packet next = underWay.take(); next.length() > 0; next = underWay.take()) {
-      while (next.dueNanos() - System.nanoTime() > 0) {
-        LockSupport.parkNanos(next.dueNanos() - System.nanoTime());
-      }
+      Waiting.letPassUntil(next.dueNanos());
       to.getOutputStream().write(next.bytes(), 0, next.length());
       spare.addFirst(next.bytes());
     }

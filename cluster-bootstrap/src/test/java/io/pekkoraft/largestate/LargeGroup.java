@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
 
 import io.pekkoraft.cluster.FreePorts;
-import io.pekkoraft.failover.Board;
 import io.pekkoraft.failover.ChildProcess;
 import io.pekkoraft.failover.Report;
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -137,14 +137,11 @@ final class LargeGroup implements AutoCloseable {
     return reports.stream().filter(report -> report.kind().equals(name)).toList();
   }
 
-  void await(String wanted, Callable<Boolean> condition) throws Exception {
-    long end = System.nanoTime() + PATIENCE.toNanos();
-    while (!condition.call()) {
-      if (System.nanoTime() - end > 0) {
-        throw new AssertionError("never: " + wanted + "; the logs are in " + directory);
-      }
-      Board.elapse(AGAIN);
-    }
+  void await(String wanted, Callable<Boolean> condition) {
+    Waiting.until(
+        Waiting.await(wanted).atMost(PATIENCE).pollInterval(AGAIN),
+        condition,
+        () -> "The logs are in " + directory);
   }
 
   @Override

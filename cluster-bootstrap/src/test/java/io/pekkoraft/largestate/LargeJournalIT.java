@@ -2,8 +2,8 @@ package io.pekkoraft.largestate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.failover.Board;
 import io.pekkoraft.failover.Report;
+import io.pekkoraft.testing.Waiting;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -110,7 +110,7 @@ class LargeJournalIT {
     long peak = 0;
     newcomer.start();
     do {
-      Board.elapse(Duration.ofMillis(500));
+      Waiting.letPass(Duration.ofMillis(500));
       peak = Math.max(peak, newcomer.diskBytes());
     } while (newcomer.appliedIndex() < index || !newcomer.isVoter());
     System.out.printf(
@@ -127,13 +127,13 @@ class LargeJournalIT {
     for (int second = 1; second <= 60; second++) {
       long from = newIds();
       writer.ask("fill " + from + " " + (from + MISSED_PER_SECOND));
-      Board.elapse(Duration.ofSeconds(second).minusNanos(System.nanoTime() - left));
+      Waiting.letPass(Duration.ofSeconds(second).minusNanos(System.nanoTime() - left));
     }
     long index = writer.appliedIndex();
     long began = System.nanoTime();
     absent.start();
     while (absent.appliedIndex() < index) {
-      Board.elapse(Duration.ofMillis(100));
+      Waiting.letPass(Duration.ofMillis(100));
     }
     System.out.printf("back after a minute: caught up in %.1f s%n", secondsSince(began));
     figures.assertThat(absent.snapshotFetches()).as("fetched snapshots").isEqualTo(fetches);

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.pekkoraft.bench.OtherWork;
-import io.pekkoraft.failover.Board;
 import io.pekkoraft.largestate.LargeGroup.Member;
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -169,12 +169,12 @@ class LargeStateIT {
     group.write(false);
     snapshots(group);
     group.write(true);
-    Board.elapse(WARM_UP); // for the compilers, and the disk
+    Waiting.letPass(WARM_UP); // for the compilers, and the disk
   }
 
   private static Times quiet(LargeGroup group, StateKind kind) throws Exception {
     Phase phase = new Phase(kind + ", quiet");
-    Board.elapse(QUIET);
+    Waiting.letPass(QUIET);
     Times quiet = print(group, phase);
     assertThat(quiet.median())
         .as("the links are slow")

@@ -3,9 +3,9 @@ package io.pekkoraft.largestate;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.failover.Report;
+import io.pekkoraft.testing.Waiting;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Writes 5 MB a second while its member leads, however slow the answers are. Reports {@code written
@@ -35,9 +35,7 @@ final class SteadyWrites {
   /** Until the process ends. */
   private void run() {
     for (long due = System.nanoTime(); ; due += EVERY_NANOS) {
-      while (due - System.nanoTime() > 0) {
-        LockSupport.parkNanos(due - System.nanoTime());
-      }
+      Waiting.letPassUntil(due);
       write(due);
     }
   }

@@ -3,6 +3,7 @@ package io.pekkoraft.linearizability;
 import io.pekkoraft.failover.Board;
 import io.pekkoraft.failover.ChildProcess;
 import io.pekkoraft.failover.Report;
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 
 /** A {@link ClientsProcess}, and what it answers. Used by one thread. */
 public final class Clients implements AutoCloseable {
@@ -84,12 +86,8 @@ public final class Clients implements AutoCloseable {
     return ask("leader", "leader").text(0);
   }
 
-  void awaitLeader() throws InterruptedException {
-    long end = System.nanoTime() + LONG_PATIENCE.toNanos();
-    while (leader().equals("-")) {
-      requireTime(end, "a leader");
-      Board.elapse(Duration.ofMillis(100));
-    }
+  void awaitLeader() {
+    await("a leader", () -> !leader().equals("-"));
   }
 
   public long acknowledged() {
@@ -97,12 +95,8 @@ public final class Clients implements AutoCloseable {
   }
 
   /** Waits until so many nodes have a leader, and have caught up. */
-  public void awaitReady(int nodes) throws InterruptedException {
-    long end = System.nanoTime() + LONG_PATIENCE.toNanos();
-    while (ask("ready", "ready").number(0) < nodes) {
-      requireTime(end, nodes + " ready nodes");
-      Board.elapse(Duration.ofMillis(50));
-    }
+  public void awaitReady(int nodes) {
+    await(nodes + " ready nodes", () -> ask("ready", "ready").number(0) >= nodes);
   }
 
   /** Of clients that use sessions. */
@@ -111,18 +105,15 @@ public final class Clients implements AutoCloseable {
   }
 
   /** Waits until so many operations were done in all. */
-  public void awaitProgress(long operations) throws InterruptedException {
-    long end = System.nanoTime() + LONG_PATIENCE.toNanos();
-    while (acknowledged() < operations) {
-      requireTime(end, operations + " operations");
-      Board.elapse(Duration.ofMillis(50));
-    }
+  public void awaitProgress(long operations) {
+    await(operations + " operations", () -> acknowledged() >= operations);
   }
 
-  private void requireTime(long endNanos, String what) {
-    if (System.nanoTime() - endNanos >= 0) {
-      throw new AssertionError("no " + what + " in time" + said());
-    }
+  private void await(String what, Callable<Boolean> condition) {
+    Waiting.until(
+        Waiting.await(what).atMost(LONG_PATIENCE).pollInterval(Duration.ofMillis(50)),
+        condition,
+        this::said);
   }
 
   /** The last lines of the clients, for people. */

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pekkoraft.cli.admin.NodeClient;
 import io.pekkoraft.cli.admin.NodeStatus;
-import io.pekkoraft.failover.Board;
 import io.pekkoraft.failover.Report;
+import io.pekkoraft.testing.Waiting;
 import io.pekkoraft.testkit.linearizability.KeyValueRequest;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -201,7 +201,7 @@ final class ClientsProcess {
       try {
         while (!stopped) {
           operation();
-          Board.elapse(Duration.ofMillis(random.nextInt(MOST_IDLE_MILLIS)));
+          Waiting.letPass(Duration.ofMillis(random.nextInt(MOST_IDLE_MILLIS)));
         }
       } catch (InterruptedException | RuntimeException unexpected) {
         keys.violated(name + " ended: " + unexpected);
@@ -220,7 +220,7 @@ final class ClientsProcess {
       for (int left = MAX_ATTEMPTS;
           answer.reply() == null && answer.certain() && left > 0 && !stopped;
           left--) {
-        Board.elapse(Duration.ofMillis(random.nextInt(20, 200)));
+        Waiting.letPass(Duration.ofMillis(random.nextInt(20, 200)));
         answer = ask(started);
       }
       answered(begunNanos);
@@ -304,25 +304,24 @@ final class ClientsProcess {
   }
 
   /** All nodes show the same, of the same index. */
-  private boolean converges() throws InterruptedException {
-    long end = System.nanoTime() + CONVERGENCE.toNanos();
-    while (System.nanoTime() < end) {
-      List<Map<String, String>> states = new ArrayList<>();
-      List<Long> applied = new ArrayList<>();
-      List<String> all = usedAddresses();
-      for (String address : all) {
-        new NodeClient(address).status().ifPresent(status -> applied.add(status.appliedIndex()));
-        states.add(state(address));
-      }
-      if (applied.size() == all.size()
-          && applied.stream().distinct().count() == 1
-          && states.stream().allMatch(state -> Objects.equals(state, states.get(0)))
-          && !states.get(0).isEmpty()) {
-        return true;
-      }
-      Board.elapse(Duration.ofMillis(200));
+  private boolean converges() {
+    return Waiting.within(
+        Waiting.await("all nodes agree").atMost(CONVERGENCE).pollInterval(Duration.ofMillis(200)),
+        this::agree);
+  }
+
+  private boolean agree() throws InterruptedException {
+    List<Map<String, String>> states = new ArrayList<>();
+    List<Long> applied = new ArrayList<>();
+    List<String> all = usedAddresses();
+    for (String address : all) {
+      new NodeClient(address).status().ifPresent(status -> applied.add(status.appliedIndex()));
+      states.add(state(address));
     }
-    return false;
+    return applied.size() == all.size()
+        && applied.stream().distinct().count() == 1
+        && states.stream().allMatch(state -> Objects.equals(state, states.get(0)))
+        && !states.get(0).isEmpty();
   }
 
   private static Map<String, String> state(String address) {

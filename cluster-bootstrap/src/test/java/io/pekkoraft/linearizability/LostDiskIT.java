@@ -2,13 +2,14 @@ package io.pekkoraft.linearizability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.failover.Board;
 import io.pekkoraft.failover.Report;
 import io.pekkoraft.failover.torture.Namespaces;
+import io.pekkoraft.testing.Waiting;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,14 +35,18 @@ class LostDiskIT {
         .contains(IDS.get(node) + " votes");
   }
 
-  private static void awaitFoundOut(MemberProcesses members, int node) throws Exception {
-    long end = System.nanoTime() + MembersIT.PATIENCE.toNanos();
-    while (!Files.readString(members.log(node)).contains("comes back as a new one")) {
-      assertThat(System.nanoTime() - end)
-          .as("what the member says: %s", Clients.tail(members.log(node)))
-          .isNegative();
-      Board.elapse(Duration.ofMillis(50));
-    }
+  private static void awaitFoundOut(MemberProcesses members, int node) {
+    await(
+        "the member is found out",
+        members.log(node),
+        () -> Files.readString(members.log(node)).contains("comes back as a new one"));
+  }
+
+  private static void await(String what, Path log, Callable<Boolean> condition) {
+    Waiting.until(
+        Waiting.await(what).atMost(MembersIT.PATIENCE).pollInterval(Duration.ofMillis(100)),
+        condition,
+        () -> Clients.tail(log));
   }
 
   /** It lacks what it has acknowledged since, and must not count as if it had it. */
@@ -81,16 +86,16 @@ class LostDiskIT {
   }
 
   /** Without a person: until it votes again, and has no more to say about itself. */
-  private static void awaitWhole(MemberProcesses members, int node) throws Exception {
-    long end = System.nanoTime() + MembersIT.PATIENCE.toNanos();
+  private static void awaitWhole(MemberProcesses members, int node) {
     String votes = "(?s).*\\b" + IDS.get(node) + " +(votes|leads) .*";
-    while (!members.raft(node, MembersIT.PATIENCE, "members").matches(votes)
-        || !members.raft(node, MembersIT.PATIENCE, "status").matches("(?s).* leader [abc]\\s*")) {
-      assertThat(System.nanoTime() - end)
-          .as("what the member says: %s", Clients.tail(members.log(node)))
-          .isNegative();
-      Board.elapse(Duration.ofMillis(200));
-    }
+    await(
+        "the member votes again",
+        members.log(node),
+        () ->
+            members.raft(node, MembersIT.PATIENCE, "members").matches(votes)
+                && members
+                    .raft(node, MembersIT.PATIENCE, "status")
+                    .matches("(?s).* leader [abc]\\s*"));
   }
 
   @Test

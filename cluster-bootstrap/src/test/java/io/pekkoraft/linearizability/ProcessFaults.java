@@ -1,10 +1,9 @@
 package io.pekkoraft.linearizability;
 
-import io.pekkoraft.failover.Board;
 import io.pekkoraft.failover.torture.Freeze;
 import io.pekkoraft.failover.torture.Namespaces;
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -13,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -132,23 +130,14 @@ public final class ProcessFaults {
 
   private void kill(List<Integer> nodes, Duration time) throws IOException, InterruptedException {
     nodes.forEach(members::kill);
-    Board.elapse(time);
+    Waiting.letPass(time);
     for (int node : nodes) {
       starter.start(node);
     }
   }
 
   private void pause(int node, Duration time) {
-    CompletableFuture.runAsync(
-            () -> {
-              try {
-                Freeze.of(members.id(node), members.pid(node), time);
-              } catch (IOException failed) {
-                throw new UncheckedIOException(failed);
-              }
-            },
-            task -> new Thread(task, "pause").start())
-        .join();
+    Freeze.of(members.id(node), members.pid(node), time);
   }
 
   private void cut(Kind kind, int node, Duration time) throws IOException, InterruptedException {
@@ -163,7 +152,7 @@ public final class ProcessFaults {
       boolean hears = kind == Kind.MUTE || (kind == Kind.ONE_WAY_CUT && time.toMillis() % 2 == 0);
       network.cut(members.id(hears ? node : other), members.id(hears ? other : node));
     }
-    Board.elapse(time);
+    Waiting.letPass(time);
     network.heal();
   }
 }

@@ -2,9 +2,9 @@ package io.pekkoraft.linearizability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.failover.Board;
 import io.pekkoraft.failover.Report;
 import io.pekkoraft.failover.torture.Namespaces;
+import io.pekkoraft.testing.Waiting;
 import io.pekkoraft.testkit.quality.QualityFigures;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -101,7 +101,7 @@ class RealProcessesIT {
     for (int round = 0;
         round < kinds || System.nanoTime() < end || clients.additions() < ADDITIONS;
         round++) {
-      Board.elapse(Duration.ofMillis(random.nextLong(100, 1_000)));
+      Waiting.letPass(Duration.ofMillis(random.nextLong(100, 1_000)));
       long before = clients.acknowledged();
       faults.strike(round);
       // Mostly there is some progress between two faults; what never runs shows nothing.

@@ -2,10 +2,10 @@ package io.pekkoraft.linearizability;
 
 import io.pekkoraft.api.TypedOutcome;
 import io.pekkoraft.cluster.DistantGroup;
-import io.pekkoraft.failover.Board;
 import io.pekkoraft.failover.ClientSystem;
 import io.pekkoraft.structures.RaftCounter;
 import io.pekkoraft.structures.RaftStructures;
+import io.pekkoraft.testing.Waiting;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,7 +68,7 @@ final class SessionClients {
     try {
       while (!stopped) {
         counters.operate(name, client, random);
-        Board.elapse(Duration.ofMillis(random.nextInt(ClientsProcess.MOST_IDLE_MILLIS)));
+        Waiting.letPass(Duration.ofMillis(random.nextInt(ClientsProcess.MOST_IDLE_MILLIS)));
       }
     } catch (InterruptedException | RuntimeException unexpected) {
       violated.accept(name + " ended: " + unexpected);
@@ -108,7 +108,7 @@ final class SessionClients {
       int node = random.nextInt(addresses.get().size());
       OptionalLong sum = count(node, ask, once);
       while (sum.isEmpty() && System.nanoTime() - end < 0) {
-        Board.elapse(Duration.ofMillis(random.nextInt(20, 200)));
+        Waiting.letPass(Duration.ofMillis(random.nextInt(20, 200)));
         sum = count(++node, ask, once);
       }
       return sum;

@@ -2,7 +2,7 @@ package io.pekkoraft.linearizability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.failover.Board;
+import io.pekkoraft.testing.Waiting;
 import io.pekkoraft.testkit.linearizability.KeyValueRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -11,6 +11,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -43,16 +44,11 @@ class SnapshotTransferIT {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path directory;
 
-  private interface Condition {
-    boolean holds() throws IOException, InterruptedException;
-  }
-
-  private static void await(String what, Path log, Condition condition) throws Exception {
-    long end = System.nanoTime() + PATIENCE.toNanos();
-    while (!condition.holds()) {
-      assertThat(System.nanoTime() - end).as("%s%s", what, Clients.tail(log)).isNegative();
-      Board.elapse(AGAIN);
-    }
+  private static void await(String what, Path log, Callable<Boolean> condition) {
+    Waiting.until(
+        Waiting.await(what).atMost(PATIENCE).pollInterval(AGAIN),
+        condition,
+        () -> Clients.tail(log));
   }
 
   private static String value(int key) {

@@ -1,10 +1,10 @@
 package io.pekkoraft.metrics;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.pekkoraft.cluster.Programs;
+import io.pekkoraft.testing.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,15 +31,11 @@ class AlertRulesTest {
   /** Needs {@code promtool} on the path, where {@code .ci/run} puts it. */
   @Test
   @Tag("slow")
-  void the_alerts_fire_when_they_should() throws IOException, InterruptedException {
+  void the_alerts_fire_when_they_should() {
     Optional<Path> promtool = Programs.find("promtool");
     assumeTrue(promtool.isPresent(), "promtool is not on the path");
-    Process process =
-        new ProcessBuilder(promtool.get().toString(), "test", "rules", CASES.toString())
-            .redirectErrorStream(true)
-            .start();
-    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-    assertThat(process.waitFor()).as(output).isZero();
+    Program.Ended tested = Program.of(promtool.get(), "test", "rules", CASES).run();
+    assertThat(tested.exitCode()).as(tested.output()).isZero();
   }
 
   @Test

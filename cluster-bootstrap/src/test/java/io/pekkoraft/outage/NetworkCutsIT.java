@@ -2,10 +2,10 @@ package io.pekkoraft.outage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.failover.Board;
 import io.pekkoraft.failover.torture.Namespaces;
 import io.pekkoraft.linearizability.MemberProcesses;
 import io.pekkoraft.outage.Service.Standing;
+import io.pekkoraft.testing.Waiting;
 import io.pekkoraft.testkit.quality.QualityFigures;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -114,7 +114,7 @@ class NetworkCutsIT {
     Standing before = service.awaitSettled(PATIENCE);
     List<Integer> order = order(before);
     cut(cut, order);
-    Board.elapse(time);
+    Waiting.letPass(time);
     service.watch();
     network.heal();
     List<Integer> cutOff = cut.cutOff(order);
@@ -167,18 +167,18 @@ class NetworkCutsIT {
   @EnabledIfSystemProperty(named = "raft.cuts.seconds", matches = ".+", disabledReason = "is long")
   void a_member_that_restarts_at_a_new_address_is_reached_soon() throws Exception {
     service.awaitSettled(PATIENCE);
-    Board.elapse(REMEMBERED);
+    Waiting.letPass(REMEMBERED);
     int next = IDS.indexOf(service.awaitSettled(PATIENCE).leader());
     int moved = (next + 1) % IDS.size();
     members.kill(moved);
-    Board.elapse(LOOKED_FOR);
+    Waiting.letPass(LOOKED_FOR);
     network.move(IDS.get(moved));
     members.start(moved);
     service.awaitUp(PATIENCE);
 
     service.watch();
     Duration served = service.awaitServed(List.of(moved), PATIENCE);
-    Board.elapse(REACHED.minus(served));
+    Waiting.letPass(REACHED.minus(served));
     members.kill(next);
     service.watch();
     Duration rest = service.awaitServed(others(List.of(next)), PATIENCE);
@@ -199,7 +199,7 @@ class NetworkCutsIT {
     int follower = order.get(1);
     cut(Cut.FOLLOWER, order);
     members.kill(follower);
-    Board.elapse(WITHOUT_POWER);
+    Waiting.letPass(WITHOUT_POWER);
     network.heal();
     members.start(follower);
     service.awaitUp(PATIENCE);

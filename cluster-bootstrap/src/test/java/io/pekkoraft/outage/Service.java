@@ -4,11 +4,13 @@ import io.pekkoraft.failover.Board;
 import io.pekkoraft.failover.ChildProcess;
 import io.pekkoraft.failover.Report;
 import io.pekkoraft.linearizability.MemberProcesses;
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /** What those see who write through each member all the time. */
@@ -89,24 +91,23 @@ final class Service implements AutoCloseable {
   }
 
   /** Waits until all members take part, whether they know a leader or not. */
-  void awaitUp(Duration patience) throws InterruptedException {
+  void awaitUp(Duration patience) {
     await("all members", s -> s.up() == served.length, patience);
   }
 
-  private Standing await(String what, Predicate<Standing> wanted, Duration patience)
-      throws InterruptedException {
-    long end = System.nanoTime() + patience.toNanos();
-    while (System.nanoTime() < end) {
-      long question = ++asked;
-      writers.tell(Long.toString(question));
-      boolean answered = board.await(() -> standing.question() == question, LOOK);
-      Standing answer = standing; // the last until the next question
-      if (answered && wanted.test(answer)) {
-        return answer;
-      }
-      Board.elapse(AGAIN);
-    }
-    throw new AssertionError(what + ": not within " + patience.toSeconds() + " s");
+  private Standing await(String what, Predicate<Standing> wanted, Duration patience) {
+    return Waiting.await(what)
+        .atMost(patience)
+        .pollInterval(AGAIN)
+        .until(this::ask, answer -> answer.filter(wanted).isPresent())
+        .orElseThrow();
+  }
+
+  private Optional<Standing> ask() throws InterruptedException {
+    long question = ++asked;
+    writers.tell(Long.toString(question));
+    boolean answered = board.await(() -> standing.question() == question, LOOK);
+    return answered ? Optional.of(standing) : Optional.empty();
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.testing.Waiting;
 import io.pekkoraft.time.TimeAndChance;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -25,7 +26,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -137,15 +137,19 @@ abstract class LoneMember {
   }
 
   static RaftStatus await(RaftGroup group, RaftStatus.Role role) {
-    while (true) {
-      RaftStatus status = group.status().toCompletableFuture().join();
-      boolean busy = status.reason().contains("does not answer");
-      if (!busy && status.role() == role) {
-        return status;
-      }
-      assertThat(busy || status.role() != RaftStatus.Role.FAILED).as(status.reason()).isTrue();
-      LockSupport.parkNanos(1_000_000); // the condition is what is awaited, not the time
-    }
+    return Waiting.await("the role " + role)
+        .until(
+            () -> group.status().toCompletableFuture().join(),
+            status -> {
+              boolean busy = status.reason().contains("does not answer");
+              if (!busy && status.role() == role) {
+                return true;
+              }
+              assertThat(busy || status.role() != RaftStatus.Role.FAILED)
+                  .as(status.reason())
+                  .isTrue();
+              return false;
+            });
   }
 
   static Outcome propose(RaftGroup group, byte[] command) {

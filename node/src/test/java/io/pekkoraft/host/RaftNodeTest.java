@@ -17,6 +17,7 @@ import io.pekkoraft.api.TransferOutcome;
 import io.pekkoraft.persistence.file.DirectoryStorage;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageProvider;
+import io.pekkoraft.testing.Waiting;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -36,7 +37,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.InvalidActorNameException;
@@ -436,15 +436,15 @@ class RaftNodeTest extends LoneMember {
         sum += 100;
         CompletableFuture<Outcome> answer =
             group.propose(new byte[100], TIMEOUT).toCompletableFuture();
-        while (!answer.isDone() && writes.getCount() > 0) {
-          LockSupport.parkNanos(1_000_000); // the condition is what is awaited, not the time
-        }
+        Waiting.await("an answer or a snapshot")
+            .pollInterval(Duration.ofMillis(1))
+            .until(() -> answer.isDone() || writes.getCount() == 0);
       }
       CompletableFuture<Outcome> waits = group.propose(new byte[1], TIMEOUT).toCompletableFuture();
-      RaftStatus status;
-      do {
-        status = group.status().toCompletableFuture().join();
-      } while (status.commitIndex() < status.lastIndex());
+      Waiting.await("all is committed")
+          .until(
+              () -> group.status().toCompletableFuture().join(),
+              status -> status.commitIndex() >= status.lastIndex());
       assertThat(waits).isNotDone();
       go.countDown();
       assertThat(sum(waits.join())).isEqualTo(sum + 1);
@@ -499,16 +499,13 @@ class RaftNodeTest extends LoneMember {
   }
 
   private static StoppedApplying awaitStopped(RaftGroup group) {
-    while (true) {
-      RaftStatus status = group.status().toCompletableFuture().join();
-      StoppedApplying stopped = status.stopped();
-      if (stopped != null) {
-        assertThat(status.role()).isEqualTo(RaftStatus.Role.LEADER);
-        assertThat(status.reason()).contains("applying has stopped at entry", stopped.hash());
-        return stopped;
-      }
-      LockSupport.parkNanos(1_000_000); // the condition is what is awaited, not the time
-    }
+    RaftStatus status =
+        Waiting.await("applying has stopped")
+            .until(() -> group.status().toCompletableFuture().join(), now -> now.stopped() != null);
+    StoppedApplying stopped = Objects.requireNonNull(status.stopped());
+    assertThat(status.role()).isEqualTo(RaftStatus.Role.LEADER);
+    assertThat(status.reason()).contains("applying has stopped at entry", stopped.hash());
+    return stopped;
   }
 
   @ParameterizedTest
@@ -595,9 +592,7 @@ class RaftNodeTest extends LoneMember {
   @Test
   void a_member_that_is_stopped_answers_what_waits_and_publishes_nothing_any_more() {
     RaftGroup group = led(node(new Sum()));
-    while (group.leadership() == null) {
-      LockSupport.parkNanos(1_000_000); // the condition is what is awaited, not the time
-    }
+    Waiting.await("the leadership is published").until(() -> group.leadership() != null);
     Leadership leadership = Objects.requireNonNull(group.leadership());
     CompletableFuture<Outcome> waiting = group.propose(new byte[1], TIMEOUT).toCompletableFuture();
     CompletionStage<Done> stopped = group.stop(TIMEOUT);
@@ -686,13 +681,8 @@ class RaftNodeTest extends LoneMember {
     assertThat(group.transferLeadership(null, TIMEOUT).toCompletableFuture().join())
         .isInstanceOf(TransferOutcome.Refused.class);
     propose(group, new byte[1]);
-    long end = System.nanoTime() + 200_000_000; // four times the election timeout
-    while (System.nanoTime() < end) {
-      LockSupport.parkNanos(1_000_000);
-    }
-    while (!holds(group)) { // at once, unless this machine is busy
-      LockSupport.parkNanos(1_000_000);
-    }
+    Waiting.letPass(Duration.ofMillis(200)); // four times the election timeout
+    Waiting.await("the leadership holds").until(() -> holds(group));
   }
 
   private static boolean holds(RaftGroup group) {

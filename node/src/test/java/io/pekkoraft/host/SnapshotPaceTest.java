@@ -7,15 +7,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.pekkoraft.api.CapturedState;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.testing.Waiting;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -76,11 +76,8 @@ class SnapshotPaceTest extends LoneMember {
     return group;
   }
 
-  private static void await(BooleanSupplier condition) {
-    while (!condition.getAsBoolean()) {
-      assertThat(Thread.currentThread().isInterrupted()).as("the test's time is over").isFalse();
-      LockSupport.parkNanos(1_000_000);
-    }
+  private static void await(Callable<Boolean> condition) {
+    Waiting.await("the member has got there").until(condition);
   }
 
   /** Whether snapshots would not give way to a request. */

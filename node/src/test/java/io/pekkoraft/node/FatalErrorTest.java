@@ -15,6 +15,7 @@ import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.testing.Waiting;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -22,7 +23,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.io.TempDir;
@@ -101,9 +101,8 @@ class FatalErrorTest {
     ActorSystem<Void> system = system();
     try {
       RaftGroup group = start(system, quick);
-      while (!isAppliedOnItsThread(propose(group, new byte[0]), quick)) {
-        LockSupport.parkNanos(1_000_000); // the condition is what is awaited, not the time
-      }
+      Waiting.await("a command is applied on its thread")
+          .until(() -> isAppliedOnItsThread(propose(group, new byte[0]), quick));
       assertThat(propose(group, new byte[1])).isInstanceOf(Outcome.Indeterminate.class);
       system.getWhenTerminated().toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       assertThat(group.leadership()).isNull();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.persistence.file.DirectoryStorage;
 import io.pekkoraft.persistence.file.Storage;
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -16,8 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.Callable;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -31,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Processes that listen for each other on this machine, as they are configured. */
 class TransportExtensionTest {
-  private static final long PATIENCE_NANOS = 60_000_000_000L;
 
   @TempDir Path temp;
   private final List<ActorSystem<Void>> systems = new ArrayList<>();
@@ -92,12 +91,8 @@ class TransportExtensionTest {
         });
   }
 
-  private static void await(BooleanSupplier condition) {
-    long end = System.nanoTime() + PATIENCE_NANOS;
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime()).as("given up").isLessThan(end);
-      LockSupport.parkNanos(10_000_000); // the condition is what is awaited, not the time
-    }
+  private static void await(Callable<Boolean> condition) {
+    Waiting.await("the transport has got there").until(condition);
   }
 
   private static int freePort() throws IOException {

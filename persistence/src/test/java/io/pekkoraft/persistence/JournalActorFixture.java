@@ -11,11 +11,12 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.persistence.JournalRefusedException.Reason;
+import io.pekkoraft.testing.Waiting;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.testkit.javadsl.TestKit;
@@ -131,7 +132,7 @@ abstract class JournalActorFixture {
     return new SnapshotDescriptor(position, hash, FOUNDED.configuration(), file, 10, "ab");
   }
 
-  void awaitEvents(long... sequenceNrs) throws InterruptedException {
+  void awaitEvents(long... sequenceNrs) {
     List<Long> expected = new ArrayList<>();
     for (long sequenceNr : sequenceNrs) {
       expected.add(sequenceNr);
@@ -140,7 +141,7 @@ abstract class JournalActorFixture {
     assertThat(disk.sequenceNrs()).isEqualTo(expected);
   }
 
-  void awaitSnapshotFiles(int count) throws InterruptedException {
+  void awaitSnapshotFiles(int count) {
     await(() -> snapshotFiles() == count);
     assertThat(snapshotFiles()).isEqualTo(count);
   }
@@ -150,10 +151,8 @@ abstract class JournalActorFixture {
     return files == null ? 0 : files.length;
   }
 
-  void await(java.util.function.BooleanSupplier condition) throws InterruptedException {
-    if (system != null) {
-      new TestKit(system).awaitCond(Duration.ofMinutes(1), condition::getAsBoolean);
-    }
+  void await(Callable<Boolean> condition) {
+    Waiting.await("the journal's files").until(condition);
   }
 
   /** A journal as its node sees it. */

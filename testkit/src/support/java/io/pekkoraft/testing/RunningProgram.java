@@ -16,7 +16,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -158,6 +160,11 @@ public final class RunningProgram implements AutoCloseable {
     return endOfOutput;
   }
 
+  /** Completes when the process has ended. */
+  public CompletableFuture<?> onExit() {
+    return process.onExit();
+  }
+
   /** Waits for its end and the last of its output, and returns the exit code. */
   public int awaitEnd() {
     return awaitEnd(Waiting.PATIENCE);
@@ -176,11 +183,12 @@ public final class RunningProgram implements AutoCloseable {
       if (!process.waitFor(patience.toNanos(), TimeUnit.NANOSECONDS)) {
         return false;
       }
+      endOfOutput.get(20, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       throw interrupted();
+    } catch (TimeoutException | ExecutionException stillOpen) {
+      // A process that it has left behind holds the output open.
     }
-    // A process that it has left behind may hold the output open.
-    Waiting.within(Duration.ofSeconds(20), endOfOutput::isDone);
     return true;
   }
 

@@ -9,12 +9,12 @@ import org.awaitility.core.ConditionFactory;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
- * Waiting in real time. Conditions are checked on the calling thread, at once and then every 10 ms.
+ * Waiting in real time. Conditions are checked on the calling thread, at once and then every 20 ms.
  * An exception of a condition ends the wait.
  */
 public final class Waiting {
   /** How long a wait lasts unless the test says otherwise. Only a failure takes so long. */
-  public static final Duration PATIENCE = Duration.ofMinutes(2);
+  public static final Duration PATIENCE = Duration.ofMinutes(5);
 
   private Waiting() {}
 
@@ -25,7 +25,7 @@ public final class Waiting {
         // Tests kill threads on purpose, and some install a handler of their own.
         .dontCatchUncaughtExceptions()
         .pollDelay(Duration.ZERO)
-        .pollInterval(Duration.ofMillis(10))
+        .pollInterval(Duration.ofMillis(20))
         .atMost(PATIENCE);
   }
 
@@ -46,11 +46,25 @@ public final class Waiting {
 
   /** Waits for a condition that need not come true, and says whether it did. */
   public static boolean within(Duration patience, Callable<Boolean> condition) {
+    return within(await("a condition").atMost(patience), condition);
+  }
+
+  /** The same for a wait with other settings. */
+  public static boolean within(ConditionFactory wait, Callable<Boolean> condition) {
     try {
-      await("a condition").atMost(patience).until(condition);
+      wait.until(condition);
       return true;
     } catch (ConditionTimeoutException late) {
       return false;
+    }
+  }
+
+  /** Lets time pass as {@link #letPass} does, until {@link System#nanoTime} has this value. */
+  public static void letPassUntil(long nanoTime) {
+    long left = nanoTime - System.nanoTime();
+    while (left > 0 && !Thread.currentThread().isInterrupted()) {
+      LockSupport.parkNanos(left);
+      left = nanoTime - System.nanoTime();
     }
   }
 
@@ -59,11 +73,6 @@ public final class Waiting {
    * wait for something to happen. It returns early if the thread is interrupted, and leaves it so.
    */
   public static void letPass(Duration time) {
-    long end = System.nanoTime() + time.toNanos();
-    long left = time.toNanos();
-    while (left > 0 && !Thread.currentThread().isInterrupted()) {
-      LockSupport.parkNanos(left);
-      left = end - System.nanoTime();
-    }
+    letPassUntil(System.nanoTime() + time.toNanos());
   }
 }

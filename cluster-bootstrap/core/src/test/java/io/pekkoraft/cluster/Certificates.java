@@ -1,7 +1,6 @@
 package io.pekkoraft.cluster;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.pekkoraft.testing.Program;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -9,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
-import java.util.List;
 
 /** Keys and certificates, made by the JDK's keytool, in stores as Artery wants them. */
 public final class Certificates {
@@ -30,39 +28,32 @@ public final class Certificates {
    *
    * @param hosts as keytool's extension {@code SAN} has them
    */
-  public void create(String name, String hosts) throws IOException, InterruptedException {
+  public void create(String name, String hosts) {
     create(name, hosts, 90);
   }
 
-  void create(String name, String hosts, int days) throws IOException, InterruptedException {
-    Process keytool =
-        new ProcessBuilder(
-                List.of(
-                    Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
-                    "-J-XX:TieredStopAtLevel=1",
-                    "-genkeypair",
-                    "-keyalg",
-                    "EC",
-                    "-storetype",
-                    "PKCS12",
-                    "-alias",
-                    name,
-                    "-dname",
-                    "CN=" + name,
-                    "-validity",
-                    Integer.toString(days),
-                    "-ext",
-                    "SAN=" + hosts,
-                    "-keystore",
-                    store(name).toString(),
-                    "-storepass",
-                    PASSWORD))
-            .redirectErrorStream(true)
-            .start();
-    String said = new String(keytool.getInputStream().readAllBytes(), UTF_8);
-    if (keytool.waitFor() != 0) {
-      throw new IOException("keytool: " + said);
-    }
+  void create(String name, String hosts, int days) {
+    Program.ofJdk("keytool")
+        .with(
+            "-J-XX:TieredStopAtLevel=1",
+            "-genkeypair",
+            "-keyalg",
+            "EC",
+            "-storetype",
+            "PKCS12",
+            "-alias",
+            name,
+            "-dname",
+            "CN=" + name,
+            "-validity",
+            Integer.toString(days),
+            "-ext",
+            "SAN=" + hosts,
+            "-keystore",
+            store(name).toString(),
+            "-storepass",
+            PASSWORD)
+        .output();
   }
 
   /** The configuration of a process that shows one certificate and trusts some. */

@@ -9,6 +9,7 @@ import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.host.RaftNode;
+import io.pekkoraft.testing.Waiting;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,7 +19,6 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -108,7 +108,8 @@ final class ManyClientsOnThreadsTest {
                   clients[at] = null;
                 }
               }
-              LockSupport.parkNanos(20_000_000); // spreads the calls over the clients' rests
+              // Spreads the calls over the clients' rests.
+              Waiting.letPass(Duration.ofMillis(20));
             }
             Stream.of(clients).filter(client -> client != null).forEach(DistantGroup::close);
           };

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -16,8 +17,8 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -115,18 +116,14 @@ class RollingRestartTest {
 
   private boolean commit(String command) {
     byte[] bytes = command.getBytes(StandardCharsets.UTF_8);
-    long end = System.nanoTime() + DEADLINE.toNanos();
-    for (int attempt = command.hashCode() & 0xFF; System.nanoTime() < end; attempt++) {
-      Outcome outcome =
-          member(IDS.get(attempt % IDS.size()))
-              .propose(bytes, Duration.ofSeconds(1))
-              .toCompletableFuture()
-              .join();
-      if (outcome instanceof Outcome.Committed) {
-        return true;
-      }
-      LockSupport.parkNanos(5_000_000); // not now: ask the next one
-    }
-    return false;
+    AtomicInteger attempt = new AtomicInteger(command.hashCode() & 0xFF);
+    return Waiting.within(
+        DEADLINE,
+        () ->
+            member(IDS.get(attempt.getAndIncrement() % IDS.size()))
+                    .propose(bytes, Duration.ofSeconds(1))
+                    .toCompletableFuture()
+                    .join()
+                instanceof Outcome.Committed);
   }
 }

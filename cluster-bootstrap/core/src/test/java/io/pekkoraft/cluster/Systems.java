@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.testing.Waiting;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -13,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -193,29 +193,17 @@ public final class Systems implements AutoCloseable {
    * @return the count after it
    */
   public static long count(RaftGroup group, String command) {
-    long end = System.nanoTime() + DEADLINE.toNanos();
-    Outcome outcome;
-    do {
-      outcome =
-          group
-              .propose(command.getBytes(StandardCharsets.UTF_8), Duration.ofSeconds(2))
-              .toCompletableFuture()
-              .join();
-      if (outcome instanceof Outcome.Committed committed) {
-        return ByteBuffer.wrap(committed.result()).getLong();
-      }
-      LockSupport.parkNanos(10_000_000); // whatever it was, asking again does no harm
-    } while (System.nanoTime() < end);
-    throw new AssertionError("'" + command + "' was not committed, the last answer: " + outcome);
+    byte[] bytes = command.getBytes(StandardCharsets.UTF_8);
+    Outcome outcome =
+        Waiting.await("'" + command + "' is committed")
+            .atMost(DEADLINE)
+            .until(
+                () -> group.propose(bytes, Duration.ofSeconds(2)).toCompletableFuture().join(),
+                answer -> answer instanceof Outcome.Committed);
+    return ByteBuffer.wrap(((Outcome.Committed) outcome).result()).getLong();
   }
 
   public static void await(String what, BooleanSupplier condition) {
-    long end = System.nanoTime() + DEADLINE.toNanos();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() > end) {
-        throw new AssertionError("it did not come to be that " + what);
-      }
-      LockSupport.parkNanos(10_000_000); // the condition is what is awaited, not the time
-    }
+    Waiting.await(what).atMost(DEADLINE).until(condition::getAsBoolean);
   }
 }

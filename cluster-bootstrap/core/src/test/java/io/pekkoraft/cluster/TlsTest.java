@@ -1,6 +1,5 @@
 package io.pekkoraft.cluster;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.Gauge;
@@ -9,6 +8,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.metrics.RaftMetrics;
 import io.pekkoraft.testing.Checkout;
+import io.pekkoraft.testing.Program;
 import io.pekkoraft.transport.Transport;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -157,15 +157,11 @@ class TlsTest {
     String page = Files.readString(Checkout.file("docs/operations/secure.md"));
     int begin = page.indexOf("# Once.");
     String commands = page.substring(begin, page.indexOf("```", begin));
-    ProcessBuilder bash =
-        new ProcessBuilder("bash", "-euc", commands.replace("10.0.0.1", "127.0.0.1"))
-            .directory(temp.toFile())
-            .redirectErrorStream(true);
-    bash.environment().put("KEY_STORE_PASSWORD", Certificates.PASSWORD);
-    bash.environment().put("TRUST_STORE_PASSWORD", Certificates.PASSWORD);
-    Process made = bash.start();
-    String said = new String(made.getInputStream().readAllBytes(), UTF_8);
-    assertThat(made.waitFor()).as(said).isZero();
+    Program.of("bash", "-euc", commands.replace("10.0.0.1", "127.0.0.1"))
+        .in(temp)
+        .variable("KEY_STORE_PASSWORD", Certificates.PASSWORD)
+        .variable("TRUST_STORE_PASSWORD", Certificates.PASSWORD)
+        .output();
 
     String tls =
         Certificates.configuration(temp.resolve("node.p12"), temp.resolve("authority.p12"));

@@ -73,7 +73,6 @@ class ClusterShardingIT {
           ClusterSharding.get(systems.get(asking))
               .entityRefFor(KEY, ENTITY)
               .tell(Integer.toString(question));
-          StockSystems.pause();
           answers.forEach(
               (asked, where) -> {
                 if (asked > before) {

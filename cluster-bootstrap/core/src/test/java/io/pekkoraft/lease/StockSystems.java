@@ -3,12 +3,11 @@ package io.pekkoraft.lease;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.cluster.FreePorts;
+import io.pekkoraft.testing.Waiting;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -33,7 +32,6 @@ public final class StockSystems implements AutoCloseable {
   private static final String IDS = "abcde";
   private static final int MEMBERS = 3;
   private static final Duration PATIENCE = Duration.ofMinutes(1);
-  private static final CountDownLatch NEVER = new CountDownLatch(1);
 
   /** A cluster with short times, and as an application would have it else. */
   private static final String BASE =
@@ -210,22 +208,7 @@ public final class StockSystems implements AutoCloseable {
   }
 
   public static void until(String what, BooleanSupplier condition, Supplier<?> evidence) {
-    long end = System.nanoTime() + PATIENCE.toNanos();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() > end) {
-        throw new AssertionError(
-            "not within " + PATIENCE.toSeconds() + " s: " + what + "\n" + evidence.get());
-      }
-      pause();
-    }
-  }
-
-  static void pause() {
-    try {
-      boolean unused = NEVER.await(20, TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      throw new AssertionError("interrupted", e);
-    }
+    Waiting.until(Waiting.await(what).atMost(PATIENCE), condition::getAsBoolean, evidence);
   }
 
   @Override

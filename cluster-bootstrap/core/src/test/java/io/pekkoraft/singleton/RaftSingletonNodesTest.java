@@ -7,6 +7,7 @@ import io.pekkoraft.singleton.example.InvoiceNumbers.Issued;
 import io.pekkoraft.singleton.example.InvoiceNumbers.Next;
 import io.pekkoraft.singleton.example.InvoiceTable;
 import io.pekkoraft.singleton.example.WithClusterSingleton;
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,9 +15,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -195,13 +195,7 @@ class RaftSingletonNodesTest {
     }
   }
 
-  private static void await(String what, BooleanSupplier condition) {
-    long end = System.nanoTime() + DEADLINE.toNanos();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() > end) {
-        throw new AssertionError("it did not come to be that " + what);
-      }
-      LockSupport.parkNanos(50_000_000); // the condition is what is awaited, not the time
-    }
+  private static void await(String what, Callable<Boolean> condition) {
+    Waiting.await(what).atMost(DEADLINE).until(condition);
   }
 }

@@ -6,6 +6,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.pekkoraft.bootstrap.local.LoadFile;
 import io.pekkoraft.cli.demo.ClusterFile;
 import io.pekkoraft.cluster.FreePorts;
+import io.pekkoraft.testing.RunningProgram;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -47,9 +48,9 @@ class LoadFileTest {
             + ProcessGroup.entry("w", unused, witness)
             + "]");
     Path keys = Files.writeString(data.resolve("keys"), "key");
-    try (Tool load = Tool.start(LoadFile.class, "--data", data, "--file", keys)) {
-      assertThat(load.awaitEnd()).as(load.said()).isZero();
-      assertThat(load.said())
+    try (RunningProgram load = Tool.start(LoadFile.class, "--data", data, "--file", keys)) {
+      assertThat(load.awaitEnd()).as(load.output()).isZero();
+      assertThat(load.output())
           .contains("a: is no member of the group", "c: is no member of the group")
           .contains("w: is a witness")
           .endsWith("OK: all 1 keys are on each of the 1 nodes");

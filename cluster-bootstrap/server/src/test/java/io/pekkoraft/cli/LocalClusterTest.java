@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pekkoraft.bootstrap.local.LocalCluster;
 import io.pekkoraft.cluster.FreePorts;
 import io.pekkoraft.persistence.file.DirectoryStorage;
+import io.pekkoraft.testing.RunningProgram;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -45,7 +46,7 @@ class LocalClusterTest {
   }
 
   private String refusal(int port, int httpPort) throws IOException, InterruptedException {
-    try (Tool cluster =
+    try (RunningProgram cluster =
         Tool.start(
             LocalCluster.class,
             "--fresh",
@@ -57,9 +58,9 @@ class LocalClusterTest {
             port,
             "--http-port",
             httpPort)) {
-      assertThat(cluster.awaitEnd()).as(cluster.said()).isEqualTo(WRONG_USE);
-      assertThat(cluster.said()).startsWith("run-cluster: nothing was started or deleted");
-      return cluster.said();
+      assertThat(cluster.awaitEnd()).as(cluster.output()).isEqualTo(WRONG_USE);
+      assertThat(cluster.output()).startsWith("run-cluster: nothing was started or deleted");
+      return cluster.output();
     }
   }
 }

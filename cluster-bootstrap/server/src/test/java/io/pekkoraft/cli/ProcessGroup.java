@@ -4,6 +4,7 @@ import io.pekkoraft.cli.admin.NodeClient;
 import io.pekkoraft.cli.admin.NodeStatus;
 import io.pekkoraft.cli.demo.ChildNode;
 import io.pekkoraft.cluster.FreePorts;
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -105,7 +106,7 @@ final class ProcessGroup implements AutoCloseable {
   /** Waits until all running nodes follow one of them, and returns its id. */
   String awaitLeader() {
     List<String> found = new ArrayList<>();
-    Await.until(
+    Waiting.until(
         "one leader that all running nodes follow",
         () -> {
           leader().ifPresent(found::add);

@@ -3,6 +3,9 @@ package io.pekkoraft.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.bootstrap.Main;
+import io.pekkoraft.testing.Program;
+import io.pekkoraft.testing.RunningProgram;
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -11,10 +14,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -36,7 +37,7 @@ class DemandingClientsIT {
   private static final List<String> IDS =
       List.of("a", "b", "c").subList(0, Integer.getInteger("raft.clients.nodes", 3));
 
-  private final List<Process> nodes = new ArrayList<>();
+  private final List<RunningProgram> nodes = new ArrayList<>();
 
   @Test
   void with_128_mib_of_heap(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
@@ -72,7 +73,7 @@ class DemandingClientsIT {
           .as("before idle connections time out")
           .isLessThan(Duration.ofSeconds(60));
     } finally {
-      nodes.get(0).destroyForcibly().waitFor();
+      nodes.get(0).close();
       for (Socket socket : held) {
         socket.close();
       }
@@ -95,7 +96,7 @@ class DemandingClientsIT {
       crowd.run(
           TIME,
           CompletableFuture.anyOf(
-              nodes.stream().map(Process::onExit).toArray(CompletableFuture[]::new)));
+              nodes.stream().map(RunningProgram::onExit).toArray(CompletableFuture[]::new)));
       System.out.println(heap + ": answers " + crowd.statuses + ", keys " + crowd.confirmed.size());
 
       for (int port : httpPorts) {
@@ -111,55 +112,42 @@ class DemandingClientsIT {
       assertThat(crowd.confirmed).isNotEmpty();
       assertThat(crowd.statuses).containsKeys(400, 413, 503).doesNotContainKey(500);
     } finally {
-      for (Process node : nodes) {
-        node.destroyForcibly().waitFor();
-      }
+      nodes.forEach(RunningProgram::close);
     }
   }
 
   /** Repeats a request while the node is busy, and returns the body of the expected answer. */
   private String await(int port, String line, int status, Path directory) {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
-    while (true) {
-      assertThat(nodes).as("the nodes, whose logs are in %s", directory).allMatch(Process::isAlive);
-      Crowd.Reply reply = Crowd.ask(port, line, "", "");
-      if (reply.status() == status) {
-        return reply.body();
-      }
-      boolean isBusy = reply.status() == 0 || reply.status() == 503 || reply.status() == 504;
-      assertThat(isBusy && System.nanoTime() < deadline).as("%s: %s", line, reply).isTrue();
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(200));
-    }
+    return Waiting.await(line)
+        .atMost(PATIENCE)
+        .pollInterval(Duration.ofMillis(200))
+        .until(
+            () -> {
+              assertThat(nodes)
+                  .as("the nodes, whose logs are in %s", directory)
+                  .allMatch(RunningProgram::isAlive);
+              Crowd.Reply reply = Crowd.ask(port, line, "", "");
+              assertThat(reply.status()).as("%s: %s", line, reply).isIn(status, 0, 503, 504);
+              return reply;
+            },
+            reply -> reply.status() == status)
+        .body();
   }
 
-  private static Process start(String id, String members, String heap, Path directory)
-      throws IOException {
-    ProcessBuilder node =
-        new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+  private static RunningProgram start(String id, String members, String heap, Path directory) {
+    return Program.java(
+            Main.class,
             heap,
             "-XX:+UseG1GC",
             "-XX:+ExitOnOutOfMemoryError",
             "-XX:TieredStopAtLevel=1",
-            "-Xlog:gc:" + directory.resolve(id + "-gc.log"),
-            "-cp",
-            System.getProperty("java.class.path"),
-            Main.class.getName());
-    node.environment()
-        .putAll(
-            Map.of(
-                "PEKKO_RAFT_NODE_ID",
-                id,
-                "PEKKO_RAFT_MEMBERS",
-                members,
-                "PEKKO_RAFT_DATA_DIR",
-                directory.resolve(id).toString(),
-                "PEKKO_RAFT_HTTP_CHANGE_MEMBERS",
-                "true",
-                "PEKKO_RAFT_STOP_WHEN_STDIN_ENDS",
-                "true"));
-    return node.redirectErrorStream(true)
-        .redirectOutput(directory.resolve(id + ".log").toFile())
+            "-Xlog:gc:" + directory.resolve(id + "-gc.log"))
+        .variable("PEKKO_RAFT_NODE_ID", id)
+        .variable("PEKKO_RAFT_MEMBERS", members)
+        .variable("PEKKO_RAFT_DATA_DIR", directory.resolve(id))
+        .variable("PEKKO_RAFT_HTTP_CHANGE_MEMBERS", true)
+        .variable("PEKKO_RAFT_STOP_WHEN_STDIN_ENDS", true)
+        .logTo(directory.resolve(id + ".log"))
         .start();
   }
 

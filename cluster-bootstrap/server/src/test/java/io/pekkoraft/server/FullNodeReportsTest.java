@@ -9,6 +9,7 @@ import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.cluster.FreePorts;
 import io.pekkoraft.cluster.config.ProductVersion;
 import io.pekkoraft.server.kv.KeyValueCommand;
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -22,7 +23,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,17 +57,15 @@ class FullNodeReportsTest {
   private String await(String path, String pattern) {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path)).build();
-    long start = System.nanoTime();
-    while (true) {
-      HttpResponse<String> response =
-          http.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();
-      String answer = response.statusCode() + " " + response.body();
-      if (Pattern.compile(pattern).matcher(answer).find()) {
-        return answer;
-      }
-      assertThat(Duration.ofNanos(System.nanoTime() - start)).as(answer).isLessThan(DEADLINE);
-      LockSupport.parkNanos(20_000_000);
-    }
+    return Waiting.await(path + " answers " + pattern)
+        .atMost(DEADLINE)
+        .until(
+            () -> {
+              HttpResponse<String> response =
+                  http.send(request, HttpResponse.BodyHandlers.ofString());
+              return response.statusCode() + " " + response.body();
+            },
+            Pattern.compile(pattern).asPredicate());
   }
 
   /** The client holds one more already. */

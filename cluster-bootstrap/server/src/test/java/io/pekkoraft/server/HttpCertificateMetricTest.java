@@ -1,10 +1,11 @@
 package io.pekkoraft.server;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.cluster.FreePorts;
+import io.pekkoraft.testing.Program;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,13 +19,7 @@ class HttpCertificateMetricTest {
   void a_node_with_https_reports_how_long_its_certificate_is_valid() throws Exception {
     String command =
         "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=node -days 2 -keyout key -out crt";
-    Process openssl =
-        new ProcessBuilder(command.split(" "))
-            .directory(temp.toFile())
-            .redirectErrorStream(true)
-            .start();
-    String said = new String(openssl.getInputStream().readAllBytes(), UTF_8);
-    assertThat(openssl.waitFor()).as(said).isZero();
+    Program.of(List.of(command.split(" "))).in(temp).output();
 
     Map<String, String> variables =
         Map.of(

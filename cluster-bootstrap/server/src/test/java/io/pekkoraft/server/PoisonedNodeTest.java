@@ -8,13 +8,13 @@ import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.cluster.FreePorts;
 import io.pekkoraft.cluster.OperatorException;
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,10 +27,8 @@ class PoisonedNodeTest {
 
   @TempDir Path temp;
 
-  private static void await(BooleanSupplier condition) {
-    while (!condition.getAsBoolean()) {
-      LockSupport.parkNanos(1_000_000); // the condition is what is awaited, not the time
-    }
+  private static void await(Callable<Boolean> condition) {
+    Waiting.await("the node has got there").until(condition);
   }
 
   private static Outcome propose(RaftGroup group, byte[] command) {

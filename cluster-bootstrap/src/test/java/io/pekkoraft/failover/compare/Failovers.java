@@ -4,6 +4,7 @@ import io.pekkoraft.failover.Board;
 import io.pekkoraft.failover.NodeProcess;
 import io.pekkoraft.failover.SingletonNodes;
 import io.pekkoraft.failover.Variant;
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -68,7 +69,7 @@ final class Failovers {
     // The slower case and the quicker one in turn, where that can be chosen.
     String instance = settled(nodes, number % 2 == 1);
     // So that signals do not come in step with any heartbeat.
-    Board.elapse(Duration.ofMillis(random.nextInt(MAX_PAUSE_MILLIS)));
+    Waiting.letPass(Duration.ofMillis(random.nextInt(MAX_PAUSE_MILLIS)));
     NodeProcess victim = nodes.hostOf(instance);
     boolean led = victim.leads();
     List<NodeProcess> survivors = nodes.othersThan(victim);

@@ -1,9 +1,9 @@
 package io.pekkoraft.failover.sharding;
 
 import io.pekkoraft.cluster.FreePorts;
-import io.pekkoraft.failover.Board;
 import io.pekkoraft.failover.Options;
 import io.pekkoraft.failover.compare.Samples;
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -106,7 +106,7 @@ public final class CompareSharding {
     cluster.writeEvery(100);
     for (int round = 0; round < rounds; round++) {
       cluster.balance();
-      Board.elapse(CALM);
+      Waiting.letPass(CALM);
       cluster.awaitProjections(cluster.ids());
       // The oldest node has the singleton and the shard coordinator.
       String oldest = cluster.history.host(ShardedNode.SINGLETON);

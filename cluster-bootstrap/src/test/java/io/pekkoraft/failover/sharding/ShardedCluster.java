@@ -3,6 +3,7 @@ package io.pekkoraft.failover.sharding;
 import io.pekkoraft.failover.Board;
 import io.pekkoraft.failover.ChildProcess;
 import io.pekkoraft.failover.Report;
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -257,16 +258,15 @@ final class ShardedCluster implements AutoCloseable {
   }
 
   /** As {@link #settle}, and waits until each node has its share of the entities. */
-  void balance() throws IOException, InterruptedException {
-    long since = System.nanoTime();
+  void balance() {
     int share = Math.max(1, shards / addresses.size() * 9 / 10);
-    settle();
-    while (ids().stream().anyMatch(id -> history.entitiesAt(id) < share)) {
-      if (System.nanoTime() - since > PATIENCE.multipliedBy(2).toNanos()) {
-        throw new IllegalStateException("The shards stay uneven. The logs are in " + directory);
-      }
-      settle();
-    }
+    Waiting.until(
+        Waiting.await("each node has its share of the entities").atMost(PATIENCE.multipliedBy(2)),
+        () -> {
+          settle();
+          return ids().stream().allMatch(id -> history.entitiesAt(id) >= share);
+        },
+        () -> "The logs are in " + directory);
   }
 
   /** Returns when the last entity had answered all these nodes; empty if one of them has ended. */

@@ -2,9 +2,9 @@ package io.pekkoraft.failover.sharding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.failover.Board;
 import io.pekkoraft.failover.torture.Freeze;
 import io.pekkoraft.failover.torture.Namespaces;
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -89,7 +89,7 @@ class ShardingTortureIT {
         }
       }
     }
-    Board.elapse(time);
+    Waiting.letPass(time);
     network.heal();
   }
 
@@ -147,7 +147,7 @@ class ShardingTortureIT {
   void full_load_expels_nobody() throws Exception {
     start(Downing.RAFT);
     ids.forEach(id -> cluster.process(id).tell("load 128"));
-    Board.elapse(Duration.ofSeconds(Long.getLong("raft.torture.load-seconds", 30)));
+    Waiting.letPass(Duration.ofSeconds(Long.getLong("raft.torture.load-seconds", 30)));
     check("full load");
     assertThat(cluster.restarts()).isZero();
     assertThat(cluster.history.confirmedEvents()).isGreaterThan(128L * NODES);

@@ -1,10 +1,9 @@
 package io.pekkoraft.failover.torture;
 
-import io.pekkoraft.failover.Board;
 import io.pekkoraft.failover.NodeProcess;
 import io.pekkoraft.failover.SingletonNodes;
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +54,7 @@ final class Faults {
     return switch (kind) {
       case FREEZE_IDLE -> {
         nodes.tellAll("ask 0");
-        Board.elapse(TO_BE_IDLE);
+        Waiting.letPass(TO_BE_IDLE);
         yield freeze(host, time);
       }
       case FREEZE_MAILBOX -> {
@@ -100,14 +99,7 @@ final class Faults {
   private Fault freeze(NodeProcess host, Duration time) {
     long began = System.nanoTime();
     CompletableFuture<Freeze> freezing =
-        CompletableFuture.supplyAsync(
-            () -> {
-              try {
-                return Freeze.of(host.id(), host.child().pid(), time);
-              } catch (IOException failed) {
-                throw new UncheckedIOException(failed);
-              }
-            });
+        CompletableFuture.supplyAsync(() -> Freeze.of(host.id(), host.child().pid(), time));
     // Meanwhile the others go on asking: much of it waits at the stopped process.
     nodes.othersThan(host).forEach(other -> other.tell("ask " + askEveryMillis));
     Freeze freeze = freezing.join();
@@ -142,7 +134,7 @@ final class Faults {
       cables.cut(link.from().id(), link.to().id());
     }
     long from = System.nanoTime();
-    Board.elapse(time);
+    Waiting.letPass(time);
     long until = System.nanoTime();
     cables.heal();
     return new Fault(began, null, alone == null ? null : new CutOff(alone.id(), from, until));

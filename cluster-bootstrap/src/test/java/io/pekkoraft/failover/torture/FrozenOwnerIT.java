@@ -8,6 +8,8 @@ import io.pekkoraft.failover.FencedResourceServer;
 import io.pekkoraft.failover.LockOwner;
 import io.pekkoraft.failover.Report;
 import io.pekkoraft.linearizability.MemberProcesses;
+import io.pekkoraft.testing.Frozen;
+import io.pekkoraft.testing.Waiting;
 import io.pekkoraft.testkit.quality.QualityFigures;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -127,7 +129,7 @@ class FrozenOwnerIT {
     try {
       board.change(() -> frozen.putAll(holders));
       frozen.values().removeIf(holder -> !holder.owner().equals(owner));
-      Board.elapse(TIME_TO_LIVE);
+      Waiting.letPass(TIME_TO_LIVE);
       await(
           "other owner of " + frozen,
           () -> holders.values().stream().noneMatch(holder -> frozen.containsValue(holder)));

@@ -6,6 +6,7 @@ import io.pekkoraft.failover.Board;
 import io.pekkoraft.failover.NodeProcess;
 import io.pekkoraft.failover.SingletonNodes;
 import io.pekkoraft.failover.Variant;
+import io.pekkoraft.testing.Waiting;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
@@ -43,7 +44,7 @@ class HealedCutIT {
           network.cut(from.id(), to.id());
         }
       }
-      Board.elapse(CUT);
+      Waiting.letPass(CUT);
       network.heal();
       long healed = System.nanoTime();
       assertThat(nodes.awaitSettled(PATIENCE)).isPresent();

@@ -1,8 +1,8 @@
 package io.pekkoraft.failover.torture;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.pekkoraft.testing.Program;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -258,12 +258,14 @@ public final class Namespaces implements AutoCloseable {
   }
 
   private static String run(List<String> command) throws IOException {
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    process.getOutputStream().close();
-    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-    if (process.onExit().join().exitValue() != 0) {
-      throw new IOException(String.join(" ", command) + " failed: " + output.strip());
+    try {
+      Program.Ended ended = Program.of(command).run();
+      if (ended.exitCode() != 0) {
+        throw new IOException(String.join(" ", command) + " failed: " + ended.output());
+      }
+      return ended.output();
+    } catch (UncheckedIOException noSuchProgram) {
+      throw noSuchProgram.getCause();
     }
-    return output;
   }
 }

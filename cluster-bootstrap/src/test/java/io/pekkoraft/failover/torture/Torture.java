@@ -11,6 +11,7 @@ import io.pekkoraft.failover.Variant;
 import io.pekkoraft.failover.torture.Faults.CutOff;
 import io.pekkoraft.failover.torture.Faults.Fault;
 import io.pekkoraft.failover.torture.Violation.Rule;
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** Three nodes, their resource and their faults, round after round. */
@@ -118,14 +120,17 @@ final class Torture implements AutoCloseable {
   }
 
   /** Waits until all is as it should, and returns the instance. */
-  private String settle() throws IOException, InterruptedException {
-    long end = System.nanoTime() + patience.toNanos();
-    while (System.nanoTime() < end) {
-      revive();
-      Optional<String> instance = nodes.awaitSettled(LOOK);
-      if (instance.isPresent()) {
-        return instance.get();
-      }
+  private String settle() throws InterruptedException {
+    AtomicReference<Optional<String>> instance = new AtomicReference<>(Optional.empty());
+    Waiting.within(
+        patience,
+        () -> {
+          revive();
+          instance.set(nodes.awaitSettled(LOOK));
+          return instance.get().isPresent();
+        });
+    if (instance.get().isPresent()) {
+      return instance.get().get();
     }
     check(Optional.empty());
     String why = "not all users are answered by one instance within " + patience.toSeconds() + " s";

@@ -4,10 +4,10 @@ import static io.pekkoraft.journal.entities.PlacedJournal.each;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.cluster.FreePorts;
-import io.pekkoraft.failover.Board;
 import io.pekkoraft.failover.ChildProcess;
 import io.pekkoraft.failover.Report;
 import io.pekkoraft.journal.protocol.Partitioning;
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,7 +55,7 @@ class PlacementIT {
   private final BlockingQueue<Report> reports = new LinkedBlockingQueue<>();
 
   @AfterEach
-  void stop() throws InterruptedException {
+  void stop() {
     for (ChildProcess process : processes.values()) {
       process.kill();
       process.awaitEnd(PATIENCE);
@@ -135,17 +135,12 @@ class PlacementIT {
     return answers;
   }
 
-  private void await(String what, String ids, BiPredicate<String, Report> condition)
-      throws InterruptedException {
-    long began = System.nanoTime();
+  private void await(String what, String ids, BiPredicate<String, Report> condition) {
     for (String id : each(ids)) {
-      while (!condition.test(id, tell(id, "report").get(0))) {
-        assertThat(Duration.ofNanos(System.nanoTime() - began))
-            .as("%s at %s; see %s", what, id, directory)
-            .isLessThan(PATIENCE);
-        Board.elapse(Duration.ofMillis(200));
-      }
+      Waiting.await("%s at %s; see %s".formatted(what, id, directory))
+          .atMost(PATIENCE)
+          .pollInterval(Duration.ofMillis(200))
+          .until(() -> condition.test(id, tell(id, "report").get(0)));
     }
-    System.out.printf("%s: %.1f s%n", what, (System.nanoTime() - began) / 1e9);
   }
 }

@@ -1,7 +1,6 @@
 package io.pekkoraft.journal.processes;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.pekkoraft.testing.Program;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -44,7 +43,7 @@ record ImageDisk(Path image, Path mountPoint) {
     try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
       file.setLength(2L << 30);
     }
-    run(List.of("mkfs.ext4", "-q", "-F", "-E", "lazy_journal_init=1", image.toString()));
+    Program.of("mkfs.ext4", "-q", "-F", "-E", "lazy_journal_init=1", image).output();
   }
 
   /** Returns the beginning of a command line, which runs the rest with this disk. */
@@ -64,7 +63,7 @@ record ImageDisk(Path image, Path mountPoint) {
       command.addAll(
           List.of(entry.getKey().toString(), directory.toString(), disk.image.toString()));
     }
-    run(command);
+    Program.of(command).output();
   }
 
   /**
@@ -79,13 +78,5 @@ record ImageDisk(Path image, Path mountPoint) {
 
   private Path seenBy(long pid) {
     return Path.of("/proc/" + pid + "/root" + mountPoint);
-  }
-
-  private static void run(List<String> command) throws IOException {
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-    if (process.onExit().join().exitValue() != 0) {
-      throw new IOException(command.get(0) + " failed: " + output);
-    }
   }
 }

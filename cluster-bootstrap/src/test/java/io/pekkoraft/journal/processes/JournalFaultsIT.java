@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.pekkoraft.failover.Board;
 import io.pekkoraft.failover.torture.Freeze;
 import io.pekkoraft.failover.torture.Namespaces;
+import io.pekkoraft.testing.Waiting;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -159,7 +160,7 @@ class JournalFaultsIT {
         network.cut(other, victim);
       }
     }
-    Board.elapse(length);
+    Waiting.letPass(length);
     network.heal();
   }
 

@@ -1,6 +1,5 @@
 package io.pekkoraft.transport.tls;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +9,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.pekkoraft.testing.Program;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -48,32 +48,28 @@ class CertificateRenewalTest {
     issue("week", "2020/12/30", 8);
   }
 
-  private static void issue(String name, String from, int days) throws Exception {
-    Process keytool =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
-                "-J-XX:TieredStopAtLevel=1",
-                "-J-Duser.timezone=UTC",
-                "-J-Dkeystore.pkcs12.keyPbeIterationCount=1",
-                "-J-Dkeystore.pkcs12.certPbeIterationCount=1",
-                "-J-Dkeystore.pkcs12.macIterationCount=1",
-                "-genkeypair",
-                "-keyalg",
-                "EC",
-                "-dname",
-                "CN=" + name,
-                "-startdate",
-                from + " 00:00:00",
-                "-validity",
-                Integer.toString(days),
-                "-keystore",
-                issued.resolve(name).toString(),
-                "-storepass",
-                PASSWORD)
-            .redirectErrorStream(true)
-            .start();
-    String said = new String(keytool.getInputStream().readAllBytes(), UTF_8);
-    assertThat(keytool.waitFor()).as(said).isZero();
+  private static void issue(String name, String from, int days) {
+    Program.ofJdk("keytool")
+        .with(
+            "-J-XX:TieredStopAtLevel=1",
+            "-J-Duser.timezone=UTC",
+            "-J-Dkeystore.pkcs12.keyPbeIterationCount=1",
+            "-J-Dkeystore.pkcs12.certPbeIterationCount=1",
+            "-J-Dkeystore.pkcs12.macIterationCount=1",
+            "-genkeypair",
+            "-keyalg",
+            "EC",
+            "-dname",
+            "CN=" + name,
+            "-startdate",
+            from + " 00:00:00",
+            "-validity",
+            Integer.toString(days),
+            "-keystore",
+            issued.resolve(name).toString(),
+            "-storepass",
+            PASSWORD)
+        .output();
   }
 
   @BeforeEach

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pekkoraft.persistence.tool.LogTool;
+import io.pekkoraft.testing.Program;
+import io.pekkoraft.testing.Program.Ended;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystem;
@@ -17,7 +19,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,28 +44,14 @@ class DirectoryStorageTest {
     }
   }
 
-  private String openInOtherProcess(String... options) throws IOException, InterruptedException {
+  private String openInOtherProcess(String... options) {
     List<String> arguments = new ArrayList<>(List.of(directory().toString()));
     arguments.addAll(List.of(options));
     return runInOtherProcess(OtherProcess.class, arguments).output();
   }
 
-  private record Ended(int code, String output) {}
-
-  private static Ended runInOtherProcess(Class<?> program, List<String> arguments)
-      throws IOException, InterruptedException {
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp",
-                System.getProperty("java.class.path"),
-                program.getName()));
-    command.addAll(arguments);
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-    assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
-    return new Ended(process.exitValue(), output);
+  private static Ended runInOtherProcess(Class<?> program, List<String> arguments) {
+    return Program.java(program).with(arguments).run();
   }
 
   @Test
@@ -166,7 +153,7 @@ class DirectoryStorageTest {
     List<String> verify = List.of("verify", directory().toString());
     Storage first = DirectoryStorage.open(directory());
     Ended inUse = runInOtherProcess(LogTool.class, verify);
-    assertThat(inUse.code()).as(inUse.output()).isEqualTo(4);
+    assertThat(inUse.exitCode()).as(inUse.output()).isEqualTo(4);
     assertThat(inUse.output()).contains("is in use by a process", "look at a copy");
     first.close();
     Ended later = runInOtherProcess(LogTool.class, verify);

@@ -1,16 +1,17 @@
 package io.pekkoraft.persistence.process;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.BufferedReader;
+import io.pekkoraft.testing.Program;
+import io.pekkoraft.testing.RunningProgram;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -23,9 +24,7 @@ final class ObservedProcess {
   private int failures;
 
   /** One that runs. */
-  private @Nullable Process process;
-
-  private @Nullable BufferedReader output;
+  private @Nullable RunningProgram process;
 
   ObservedProcess(Path directory) {
     this.directory = directory;
@@ -35,25 +34,15 @@ final class ObservedProcess {
   void start() throws IOException {
     Path errors = Files.createTempFile("load", ".log");
     errors.toFile().deleteOnExit();
-    Process started =
-        new ProcessBuilder(
-                System.getProperty("java.home") + "/bin/java",
-                "-Xmx128m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                LoadProcess.class.getName(),
-                directory.toString())
-            .redirectError(errors.toFile())
+    RunningProgram started =
+        Program.java(LoadProcess.class, "-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1")
+            .with(directory)
+            .errorsTo(errors)
             .start();
     process = started;
-    BufferedReader reader =
-        new BufferedReader(new InputStreamReader(started.getInputStream(), UTF_8));
-    output = reader;
     List<String> recovered = new ArrayList<>();
     while (recovered.size() < LoadProcess.ACTORS) {
-      String line = reader.readLine();
+      String line = started.nextLine().orElse(null);
       if (line == null) {
         throw new AssertionError("the process has ended: " + Files.readString(errors));
       }
@@ -84,44 +73,35 @@ final class ObservedProcess {
   }
 
   /** Listens until a line is heard that is meant. */
-  void listenUntil(Predicate<String> meant) throws IOException {
-    BufferedReader reader = output;
-    String line = reader == null ? null : reader.readLine();
-    while (line != null) {
+  void listenUntil(Predicate<String> meant) {
+    String line;
+    do {
+      line =
+          Objects.requireNonNull(process)
+              .nextLine()
+              .orElseThrow(() -> new AssertionError("the process has ended"));
       hear(line);
-      if (meant.test(line)) {
-        return;
-      }
-      line = reader == null ? null : reader.readLine();
-    }
-    throw new AssertionError("the process has ended");
+    } while (!meant.test(line));
   }
 
   /** Listens to so many confirmations. */
-  void listen(int confirmations) throws IOException {
+  void listen(int confirmations) {
     long until = events + confirmations;
     listenUntil(line -> events >= until);
   }
 
   /** Kills it, and hears the last of what it said. */
-  void kill() throws IOException, InterruptedException {
-    Process running = process;
-    BufferedReader reader = output;
-    if (running == null || reader == null) {
+  void kill() {
+    RunningProgram running = process;
+    if (running == null) {
       return;
     }
-    running.destroyForcibly();
-    try {
-      for (String line = reader.readLine(); line != null; line = reader.readLine()) {
-        if (line.startsWith("A ") && line.split(" ", 3).length == 3) {
-          hear(line);
-        }
-      }
-    } catch (IOException streamClosed) {
-      // What was not read was not heard.
-    }
-    running.waitFor();
+    running.close();
     process = null;
+    for (Optional<String> line = running.nextLine(); line.isPresent(); line = running.nextLine()) {
+      line.filter(text -> text.startsWith("A ") && text.split(" ", 3).length == 3)
+          .ifPresent(this::hear);
+    }
   }
 
   /** How many events were confirmed. */

@@ -1,9 +1,9 @@
 package io.pekkoraft.persistence.process;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.persistence.Figures;
+import io.pekkoraft.testing.Program;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -143,9 +143,7 @@ class PowerLossIT {
     }
   }
 
-  private static void run(String... command) throws IOException, InterruptedException {
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-    assertThat(process.waitFor()).as("%s: %s", List.of(command), output).isZero();
+  private static void run(String... command) {
+    Program.of(List.of(command)).output();
   }
 }

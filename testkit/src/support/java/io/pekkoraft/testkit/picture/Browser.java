@@ -1,6 +1,7 @@
 package io.pekkoraft.testkit.picture;
 
-import java.io.BufferedReader;
+import io.pekkoraft.testing.Program;
+import io.pekkoraft.testing.RunningProgram;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLDecoder;
@@ -32,7 +33,7 @@ public final class Browser implements AutoCloseable {
   private static final Pattern LISTENING = Pattern.compile("DevTools listening on (ws://\\S+)");
   private static final Pattern ID = Pattern.compile("^\\{\"id\":(\\d+)");
 
-  private final Process process;
+  private final RunningProgram process;
   private final Path profile;
   private final WebSocket socket;
   private final Map<Long, CompletableFuture<String>> answers = new ConcurrentHashMap<>();
@@ -52,8 +53,8 @@ public final class Browser implements AutoCloseable {
   public Browser(Path program) throws IOException {
     profile = Files.createTempDirectory("picture-browser");
     process =
-        new ProcessBuilder(
-                program.toString(),
+        Program.of(
+                program,
                 "--headless",
                 "--no-sandbox",
                 "--disable-gpu",
@@ -66,23 +67,22 @@ public final class Browser implements AutoCloseable {
                 "--window-size=1400,900",
                 "--user-data-dir=" + profile,
                 "about:blank")
-            .redirectErrorStream(true)
             .start();
     socket =
         HttpClient.newHttpClient()
             .newWebSocketBuilder()
-            .buildAsync(URI.create(address(process.inputReader())), new Listener())
+            .buildAsync(URI.create(address(process)), new Listener())
             .join();
   }
 
-  private static String address(BufferedReader output) throws IOException {
-    for (String line = output.readLine(); line != null; line = output.readLine()) {
-      Matcher matcher = LISTENING.matcher(line);
+  private static String address(RunningProgram browser) throws IOException {
+    for (Optional<String> line = browser.nextLine(); line.isPresent(); line = browser.nextLine()) {
+      Matcher matcher = LISTENING.matcher(line.get());
       if (matcher.find()) {
         return matcher.group(1);
       }
     }
-    throw new IOException("the browser ended before it listened");
+    throw new IOException("the browser ended before it listened: " + browser.output());
   }
 
   /** Gathers the parts of each message. */
@@ -198,10 +198,7 @@ public final class Browser implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    List<ProcessHandle> all = new ArrayList<>(process.descendants().toList());
-    all.add(process.toHandle());
-    all.forEach(ProcessHandle::destroyForcibly);
-    process.onExit().join();
+    process.close();
     try (Stream<Path> files = Files.walk(profile)) {
       files.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
     }

@@ -1,6 +1,7 @@
 package io.pekkoraft.testkit.lease;
 
 import com.typesafe.config.ConfigFactory;
+import io.pekkoraft.testing.Waiting;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Map;
@@ -9,7 +10,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -49,7 +49,6 @@ final class MemoryLeases implements LeaseHarness, AutoCloseable {
   private static final Duration BEAT = Duration.ofMillis(10);
   private static final Duration TIME_TO_LIVE = Duration.ofMillis(400);
   private static final Duration OPERATION_TIMEOUT = Duration.ofSeconds(1);
-  private static final CountDownLatch NEVER = new CountDownLatch(1);
 
   private record Grant(MemoryLease holder, long endNanos) {}
 
@@ -195,7 +194,7 @@ final class MemoryLeases implements LeaseHarness, AutoCloseable {
     @Override
     public boolean checkLease() {
       if (fault == Fault.CHECKS_BY_ASKING && !reaches(side)) {
-        await(OPERATION_TIMEOUT);
+        Waiting.letPass(OPERATION_TIMEOUT);
       }
       return held && (fault == Fault.IGNORES_THE_OWN_CLOCK || now.get() - endNanos < 0);
     }
@@ -231,14 +230,6 @@ final class MemoryLeases implements LeaseHarness, AutoCloseable {
               OPERATION_TIMEOUT.toMillis(),
               TimeUnit.MILLISECONDS);
       return never;
-    }
-  }
-
-  private static void await(Duration time) {
-    try {
-      boolean unused = NEVER.await(time.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      throw new AssertionError("interrupted", e);
     }
   }
 }

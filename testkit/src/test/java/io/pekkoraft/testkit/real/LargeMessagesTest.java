@@ -6,13 +6,13 @@ import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -73,11 +73,12 @@ class LargeMessagesTest {
   private static Outcome.Committed ask(
       RealCluster cluster, NodeId member, int commandBytes, int answerBytes) {
     byte[] command = ByteBuffer.allocate(commandBytes).putInt(answerBytes).array();
-    Outcome outcome;
-    do {
-      outcome = cluster.member(member).propose(command, TIMEOUT).toCompletableFuture().join();
-      LockSupport.parkNanos(1_000_000);
-    } while (outcome instanceof Outcome.NoLeader || outcome instanceof Outcome.NotLeader);
+    Outcome outcome =
+        Waiting.await("a leader")
+            .until(
+                () -> cluster.member(member).propose(command, TIMEOUT).toCompletableFuture().join(),
+                answer ->
+                    !(answer instanceof Outcome.NoLeader || answer instanceof Outcome.NotLeader));
     assertThat(outcome).isInstanceOf(Outcome.Committed.class);
     return (Outcome.Committed) outcome;
   }

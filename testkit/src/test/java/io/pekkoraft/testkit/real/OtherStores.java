@@ -9,6 +9,7 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.testing.Waiting;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -25,10 +26,9 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 
 /**
  * The whole system on journals and snapshot stores of others: three members that write, write
@@ -146,9 +146,8 @@ final class OtherStores {
       for (long number = 0; number < NUMBERS; number++) {
         propose(cluster, number);
       }
-      while (database.count("snapshot") == 0) {
-        LockSupport.parkNanos(1_000_000); // kept by actors of their own, later than the answers
-      }
+      // Snapshots are stored by actors of their own, later than the answers.
+      Waiting.await("a stored snapshot").until(() -> database.count("snapshot") > 0);
 
       cluster.ids().forEach(cluster::stop);
       cluster.ids().forEach(cluster::start);
@@ -189,9 +188,7 @@ final class OtherStores {
     }
   }
 
-  private static void await(BooleanSupplier condition) {
-    while (!condition.getAsBoolean()) {
-      LockSupport.parkNanos(1_000_000); // the condition is what is awaited, not the time
-    }
+  private static void await(Callable<Boolean> condition) {
+    Waiting.await("the cluster has got there").until(condition);
   }
 }

@@ -1,7 +1,6 @@
 package io.pekkoraft.testkit.real;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import io.pekkoraft.testing.Program;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -90,15 +89,10 @@ class PostgresqlStoresTest {
     return line;
   }
 
-  private void run(List<String> command) throws IOException, InterruptedException {
+  private void run(List<String> command) throws IOException {
+    // The server that pg_ctl leaves behind would hold a pipe open.
     Path output = Files.createTempFile("postgresql", ".log");
-    Process process =
-        new ProcessBuilder(command)
-            .directory(Path.of("/").toFile())
-            .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
-    assertThat(process.waitFor()).as("%s: %s", command, Files.readString(output)).isZero();
+    Program.of(command).in(Path.of("/")).logTo(output).output();
     Files.delete(output);
   }
 

@@ -10,6 +10,7 @@ import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.testing.Waiting;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -21,10 +22,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -91,10 +91,8 @@ class RealClusterTest {
     }
   }
 
-  private static void await(BooleanSupplier condition) {
-    while (!condition.getAsBoolean()) {
-      LockSupport.parkNanos(1_000_000); // the condition is what is awaited, not the time
-    }
+  private static void await(Callable<Boolean> condition) {
+    Waiting.await("the cluster has got there").until(condition);
   }
 
   private static NodeId awaitLeader(RealCluster cluster) {
@@ -171,15 +169,17 @@ class RealClusterTest {
       RealCluster cluster, NodeId through, long from, long to, int size) {
     List<Long> acknowledged = new ArrayList<>();
     for (long number = from; number < to; number++) {
-      Outcome outcome;
-      do {
-        outcome =
-            cluster
-                .member(through)
-                .propose(command(number, size), TIMEOUT)
-                .toCompletableFuture()
-                .join();
-      } while (!(outcome instanceof Outcome.Committed));
+      byte[] command = command(number, size);
+      Outcome outcome =
+          Waiting.await(number + " is committed")
+              .until(
+                  () ->
+                      cluster
+                          .member(through)
+                          .propose(command.clone(), TIMEOUT)
+                          .toCompletableFuture()
+                          .join(),
+                  answer -> answer instanceof Outcome.Committed);
       assertThat(((Outcome.Committed) outcome).result()).isEqualTo(command(number, size));
       acknowledged.add(number);
     }

@@ -1,15 +1,15 @@
 package io.pekkoraft.cluster.directory;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.file.DirectoryStorageProvider;
+import io.pekkoraft.testing.Program;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -29,8 +29,12 @@ class SharedVolumeTest {
   @TempDir Path temporary;
   private Path volume = Path.of("");
 
-  static boolean canBecomeAnotherUser() throws Exception {
-    return run(as(1500, List.of("true"))).equals("");
+  static boolean canBecomeAnotherUser() {
+    try {
+      return Program.of("true").under(as(1500)).run().exitCode() == 0;
+    } catch (UncheckedIOException noSuchProgram) {
+      return false;
+    }
   }
 
   /** Opens a data directory and one of its groups, as the user that this process belongs to. */
@@ -51,53 +55,32 @@ class SharedVolumeTest {
   }
 
   /** May read all files, as the class path may be where only root can, but not write them. */
-  private static List<String> as(int user, List<String> command) {
-    List<String> line =
-        new ArrayList<>(
-            List.of(
-                "setpriv",
-                "--reuid=" + user,
-                "--regid=" + user,
-                "--groups=" + GROUP,
-                "--inh-caps=-all,+dac_read_search",
-                "--ambient-caps=-all,+dac_read_search",
-                "--bounding-set=-all,+dac_read_search"));
-    line.addAll(command);
-    return line;
+  private static List<String> as(int user) {
+    return List.of(
+        "setpriv",
+        "--reuid=" + user,
+        "--regid=" + user,
+        "--groups=" + GROUP,
+        "--inh-caps=-all,+dac_read_search",
+        "--ambient-caps=-all,+dac_read_search",
+        "--bounding-set=-all,+dac_read_search");
   }
 
-  private static String run(List<String> line) throws IOException, InterruptedException {
-    Process process;
-    try {
-      process = new ProcessBuilder(line).redirectErrorStream(true).start();
-    } catch (IOException noSuchProgram) {
-      return noSuchProgram.toString();
-    }
-    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-    return process.waitFor() == 0 ? output : "failed: " + output;
+  private String open(int user, Path directory) {
+    return Program.java(Node.class, "-XX:TieredStopAtLevel=1")
+        .with(directory)
+        .under(as(user))
+        .output();
   }
 
-  private String open(int user, Path directory) throws IOException, InterruptedException {
-    return run(
-        as(
-            user,
-            List.of(
-                Path.of(System.getProperty("java.home"), "bin/java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Node.class.getName(),
-                directory.toString())));
-  }
-
-  private void shell(String command) throws IOException, InterruptedException {
-    assertThat(run(List.of("sh", "-c", "cd '" + volume + "' && " + command))).isEmpty();
+  private void shell(String command) {
+    assertThat(Program.of("sh", "-c", command).in(volume).output()).isEmpty();
   }
 
   @BeforeEach
-  void mount() throws IOException, InterruptedException {
+  void mount() throws IOException {
     volume = Files.createDirectory(temporary.resolve("volume"));
-    run(List.of("chmod", "755", temporary.toString()));
+    Program.of("chmod", "755", temporary).output();
     shell("chown 0:" + GROUP + " . && chmod 2775 .");
   }
 

@@ -12,13 +12,13 @@ import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.cluster.FreePorts;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.structures.RaftStructures;
+import io.pekkoraft.testing.Waiting;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.locks.LockSupport;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
@@ -74,11 +74,13 @@ class EmbeddingTest {
             start("c", ports.get(2), ports));
     long count = 0;
     for (RaftGroup counter : members) {
-      Outcome outcome = increment(counter);
-      while (outcome instanceof Outcome.NoLeader || outcome instanceof Outcome.NotLeader) {
-        LockSupport.parkNanos(10_000_000); // certainly not counted: ask again
-        outcome = increment(counter);
-      }
+      // After either of these answers the command was certainly not counted.
+      Outcome outcome =
+          Waiting.await("a leader")
+              .until(
+                  () -> increment(counter),
+                  answer ->
+                      !(answer instanceof Outcome.NoLeader || answer instanceof Outcome.NotLeader));
       count++;
       assertThat(outcome).isInstanceOf(Outcome.Committed.class);
       byte[] result = ((Outcome.Committed) outcome).result();
@@ -106,9 +108,7 @@ class EmbeddingTest {
     List<RaftStructures> shared = systems.stream().map(Shared::start).toList();
     List<Long> tokens = new ArrayList<>();
     for (RaftStructures process : shared) {
-      while (!Shared.migrated(process, tokens::add)) {
-        LockSupport.parkNanos(10_000_000); // the group is not formed yet
-      }
+      Waiting.await("the group is formed").until(() -> Shared.migrated(process, tokens::add));
     }
     assertThat(tokens).hasSize(3).isSorted().doesNotHaveDuplicates();
     shared.forEach(RaftStructures::close);

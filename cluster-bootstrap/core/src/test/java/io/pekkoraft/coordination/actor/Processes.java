@@ -12,13 +12,14 @@ import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.session.Session;
+import io.pekkoraft.testing.Waiting;
 import io.pekkoraft.transport.AddressBook;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -31,7 +32,6 @@ import org.jspecify.annotations.Nullable;
  * that talks over Artery; members have real journals.
  */
 final class Processes implements AutoCloseable {
-  private static final long DEADLINE_NANOS = 60_000_000_000L;
 
   record Place(String id, ActorSystem<Void> system, @Nullable RaftGroup group, Session session) {}
 
@@ -174,12 +174,6 @@ final class Processes implements AutoCloseable {
   }
 
   static void await(String what, BooleanSupplier condition) {
-    long end = System.nanoTime() + DEADLINE_NANOS;
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - end > 0) {
-        throw new AssertionError("it did not come to be that " + what);
-      }
-      LockSupport.parkNanos(2_000_000); // the condition is what is awaited, not the time
-    }
+    Waiting.await(what).pollInterval(Duration.ofMillis(2)).until(condition::getAsBoolean);
   }
 }

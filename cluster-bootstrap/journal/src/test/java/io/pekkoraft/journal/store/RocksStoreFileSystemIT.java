@@ -5,10 +5,10 @@ import static io.pekkoraft.journal.store.Stores.bytes;
 import static io.pekkoraft.journal.store.Stores.contents;
 import static io.pekkoraft.journal.store.Stores.entries;
 import static io.pekkoraft.journal.store.Stores.putAll;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.pekkoraft.testing.Program;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -138,9 +138,7 @@ class RocksStoreFileSystemIT {
     return file;
   }
 
-  private static void run(String... command) throws IOException, InterruptedException {
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-    assertThat(process.waitFor()).as("%s: %s", List.of(command), output).isZero();
+  private static void run(String... command) {
+    Program.of(List.of(command)).output();
   }
 }

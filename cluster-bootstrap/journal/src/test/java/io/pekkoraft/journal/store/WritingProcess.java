@@ -6,17 +6,19 @@ import static io.pekkoraft.journal.store.Stores.contents;
 import static io.pekkoraft.journal.store.Stores.entries;
 import static io.pekkoraft.journal.store.Stores.noise;
 import static io.pekkoraft.journal.store.Stores.text;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.testing.Program;
+import io.pekkoraft.testing.RunningProgram;
+import io.pekkoraft.testing.Waiting;
 import io.pekkoraft.testkit.fullstack.storage.SimulatedDirectory;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * A process that writes, commits, purges and restores until it is killed. The writes of a round
@@ -44,39 +46,31 @@ final class WritingProcess {
 
   /** Starts the process, and kills it soon after it has begun some step. */
   void runAndKill(Fault fault) throws Exception {
-    ProcessBuilder builder =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-Xmx64m",
-                "-cp",
-                System.getProperty("java.class.path"),
-                WritingProcess.class.getName(),
-                directory.toString())
-            .redirectErrorStream(true);
-    builder.environment().put("ROCKSDB_SHAREDLIB_DIR", unpacked.toString());
-    Process process = builder.start();
+    Program program =
+        Program.java(WritingProcess.class, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx64m")
+            .with(directory)
+            .variable("ROCKSDB_SHAREDLIB_DIR", unpacked);
     String step = STEPS[runs++ % STEPS.length];
     int skipped = 2 + random.nextInt(6);
     List<String> output = new ArrayList<>();
     boolean killed = false;
     steps.clear();
-    try (BufferedReader lines = process.inputReader(UTF_8)) {
-      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+    try (RunningProgram process = program.start()) {
+      for (Optional<String> next = process.nextLine();
+          next.isPresent();
+          next = process.nextLine()) {
+        String line = next.get();
         output.add(line);
         if (line.matches("[a-z]+ \\d+")) {
           steps.add(line);
         }
         if (!killed && steps.size() > skipped && line.startsWith(step)) {
-          LockSupport.parkNanos(random.nextLong(15_000_000)); // any moment must pass
+          Waiting.letPass(Duration.ofNanos(random.nextLong(15_000_000))); // to hit any moment
           fault.happen();
-          process.toHandle().destroyForcibly(); // unlike the Process, it leaves the output open
+          process.kill();
           killed = true;
         }
       }
-    } finally {
-      process.destroyForcibly().waitFor();
     }
     assertThat(killed).as("the process ran until it was killed: %s", output).isTrue();
   }

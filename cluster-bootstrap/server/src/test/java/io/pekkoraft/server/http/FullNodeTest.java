@@ -19,6 +19,7 @@ import io.pekkoraft.server.kv.ServerState;
 import io.pekkoraft.structures.Command;
 import io.pekkoraft.structures.Layout;
 import io.pekkoraft.structures.StructuresUsage;
+import io.pekkoraft.testing.Waiting;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -31,10 +32,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
@@ -567,11 +567,8 @@ class FullNodeTest {
     assertThat(usage(Resource.BUFFERS).refusals()).isEqualTo(1);
   }
 
-  private static void await(BooleanSupplier holds) {
-    while (!holds.getAsBoolean()) {
-      assertThat(Thread.interrupted()).as("the test's time is over").isFalse();
-      LockSupport.parkNanos(1_000_000);
-    }
+  private static void await(Callable<Boolean> condition) {
+    Waiting.await("the node has got there").pollInterval(Duration.ofMillis(1)).until(condition);
   }
 
   private void fill(String path) {

@@ -8,7 +8,7 @@ import io.pekkoraft.cli.admin.NodeClient;
 import io.pekkoraft.cluster.Certificates;
 import io.pekkoraft.server.http.security.HttpProtection;
 import io.pekkoraft.server.http.security.ReloadedValue;
-import io.pekkoraft.structures.Command.Condition;
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -21,7 +21,7 @@ import java.security.KeyStore;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.Callable;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -156,24 +156,11 @@ public class HttpProtectionTest {
         .hasMessageContaining("none");
   }
 
-  private interface Condition {
-    boolean holds() throws Exception;
-  }
-
-  private static void await(Condition condition) {
-    long end = System.nanoTime() + SOON.toNanos();
-    while (!holds(condition)) {
-      assertThat(System.nanoTime()).isLessThan(end);
-      LockSupport.parkNanos(10_000_000); // the condition is what is awaited, not the time
-    }
-  }
-
-  private static boolean holds(Condition condition) {
-    try {
-      return condition.holds();
-    } catch (Exception notYet) {
-      return false;
-    }
+  private static void await(Callable<Boolean> condition) {
+    Waiting.await("the change takes effect")
+        .atMost(SOON)
+        .ignoreExceptionsMatching(thrown -> thrown instanceof Exception)
+        .until(condition);
   }
 
   // --- keys

@@ -19,6 +19,8 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.snapshot.BackupFile;
 import io.pekkoraft.persistence.snapshot.BackupHeader;
 import io.pekkoraft.server.http.security.HttpProtection;
+import io.pekkoraft.testing.Program;
+import io.pekkoraft.testing.Waiting;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -40,7 +42,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -265,9 +266,7 @@ class HttpServerTest {
   void a_write_that_waits_while_the_node_stops_is_of_unknown_outcome() {
     node.silent = true;
     CompletableFuture<String> put = CompletableFuture.supplyAsync(() -> asked("PUT /kv/k", "v"));
-    while (node.offered.isZero()) {
-      LockSupport.parkNanos(1_000_000); // until it has been proposed
-    }
+    Waiting.await("the write is proposed").until(() -> !node.offered.isZero());
     CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.unknownReason());
     assertThat(put.join())
         .startsWith("HTTP/1.1 504")
@@ -285,20 +284,7 @@ class HttpServerTest {
         data.resolve("cluster.conf"),
         "pekko-raft.node.members = [{ id = a, host = \"127.0.0.1\", port = 1, http-port = %d }]"
             .formatted(port));
-    Process load =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp",
-                System.getProperty("java.class.path"),
-                LoadFile.class.getName(),
-                "--data",
-                data.toString(),
-                "--file",
-                file.toString())
-            .redirectErrorStream(true)
-            .start();
-    String said = new String(load.getInputStream().readAllBytes(), UTF_8);
-    assertThat(load.waitFor()).as(said).isZero();
+    String said = Program.java(LoadFile.class).with("--data", data, "--file", file).output();
     assertThat(said).contains("1 lines are skipped: empty", "1 keys begin or end with a blank");
     assertThat(node.store.view().entries()).containsOnlyKeys("first", "second ");
   }
@@ -374,15 +360,10 @@ class HttpServerTest {
 
   /** Repeats a request, but not for so long that idle connections would time out meanwhile. */
   private String awaitAnswer(String line, String start) {
-    long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
-    while (true) {
-      String answer = asked(line, "");
-      if (answer.startsWith(start)) {
-        return answer;
-      }
-      assertThat(System.nanoTime() - deadline).as("%s: %s", line, answer).isNegative();
-      LockSupport.parkNanos(50_000_000);
-    }
+    return Waiting.await(line)
+        .atMost(Duration.ofSeconds(30))
+        .pollInterval(Duration.ofMillis(50))
+        .until(() -> asked(line, ""), answer -> answer.startsWith(start));
   }
 
   private static ActorSystem<Void> withLimit(int connections) {

@@ -3,6 +3,7 @@ package io.pekkoraft.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.testing.Waiting;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -152,9 +153,7 @@ class LockRouteTest {
   /** From then on a command that carries the time of day is another one. */
   private static void awaitNextMillisecond() {
     long now = System.currentTimeMillis();
-    while (System.currentTimeMillis() == now) {
-      Thread.onSpinWait();
-    }
+    Waiting.await("the next millisecond").until(() -> System.currentTimeMillis() != now);
   }
 
   @ParameterizedTest

@@ -9,6 +9,7 @@ import io.pekkoraft.cluster.Certificates;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.server.http.security.HttpProtection;
+import io.pekkoraft.testing.Program;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -199,23 +200,12 @@ class ToolsOverHttpsTest {
   @Test
   void a_file_is_loaded_over_https() throws Exception {
     Files.writeString(directory.resolve("keys.txt"), "first\nsecond\n");
-    ProcessBuilder load =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                LoadFile.class.getName(),
-                "--node",
-                "https://127.0.0.1:" + serve("node"),
-                "--file",
-                file("keys.txt"))
-            .redirectErrorStream(true);
-    load.environment().putAll(variables);
-    load.environment().put("PEKKO_RAFT_HTTP_TOKEN_FILE", file("token"));
-    Process process = load.start();
-    String said = new String(process.getInputStream().readAllBytes(), UTF_8);
-    assertThat(process.waitFor()).as(said).isZero();
+    String address = "https://127.0.0.1:" + serve("node");
+    Program.java(LoadFile.class, "-XX:TieredStopAtLevel=1")
+        .with("--node", address, "--file", file("keys.txt"))
+        .variables(variables)
+        .variable("PEKKO_RAFT_HTTP_TOKEN_FILE", file("token"))
+        .output();
     assertThat(node.store.view().entries()).containsOnlyKeys("first", "second");
   }
 }

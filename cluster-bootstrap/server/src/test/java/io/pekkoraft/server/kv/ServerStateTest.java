@@ -11,6 +11,7 @@ import io.pekkoraft.structures.Command;
 import io.pekkoraft.structures.Command.Change;
 import io.pekkoraft.structures.Layout;
 import io.pekkoraft.structures.Query;
+import io.pekkoraft.testing.Waiting;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -24,7 +25,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -130,9 +130,8 @@ class ServerStateTest {
           @Override
           public void write(int one) {
             writes.countDown();
-            while (!restored.get() && !waitsForThisThread(restorer)) {
-              LockSupport.parkNanos(1_000_000);
-            }
+            Waiting.await("the restore has ended or waits")
+                .until(() -> restored.get() || waitsForThisThread(restorer));
           }
         };
     CapturedState captured = state.capture();
