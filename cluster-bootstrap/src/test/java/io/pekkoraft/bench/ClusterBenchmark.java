@@ -1,6 +1,10 @@
 package io.pekkoraft.bench;
 
+import io.pekkoraft.cluster.ManyGroupsBenchmark;
 import io.pekkoraft.failover.compare.Samples;
+import io.pekkoraft.largestate.LargeJournalBenchmark;
+import io.pekkoraft.largestate.LargeStateBenchmark;
+import io.pekkoraft.largestate.ManyKeysBenchmark;
 import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -16,6 +20,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -87,7 +92,33 @@ public final class ClusterBenchmark {
                 "delete"));
   }
 
+  private void measureLarge(Options.Large what) throws Exception {
+    Path directory = options.directory().toAbsolutePath();
+    Optional<Path> otherDisk = options.otherDisk().map(Path::toAbsolutePath);
+    if (otherDisk.isPresent()) {
+      create(otherDisk.get());
+    }
+    int size = options.size();
+    ManyGroupsBenchmark groups =
+        new ManyGroupsBenchmark(
+            directory,
+            size,
+            Duration.ofSeconds(options.warmUpSeconds()),
+            Duration.ofSeconds(Math.max(1, options.seconds())));
+    switch (what) {
+      case GROUPS -> groups.measureGroups();
+      case IDLE_CLIENTS -> groups.measureClients();
+      case JOURNAL_IDS -> new LargeJournalBenchmark(size).run(directory);
+      case STATE_MIB -> new LargeStateBenchmark(directory, otherDisk.orElse(directory), size).run();
+      case KEYS -> ManyKeysBenchmark.run(directory, size);
+    }
+  }
+
   private void run() throws Exception {
+    if (options.large().isPresent()) {
+      measureLarge(options.large().get());
+      return;
+    }
     if (options.writes() > 0) {
       try (Group group = open("writes")) {
         runWrites(group);

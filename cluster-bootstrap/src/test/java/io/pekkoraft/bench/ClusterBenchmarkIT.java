@@ -26,6 +26,18 @@ class ClusterBenchmarkIT {
         .containsPattern("The typed API reaches [0-9.]+ of");
   }
 
+  @Test
+  void idle_clients_are_measured() {
+    assertThat(run("--idle-clients", 3, "--seconds", 1))
+        .containsPattern("3 idle clients: [0-9.]+ cores")
+        .contains("a write by each after a kill: 3 of 3 confirmed");
+  }
+
+  @Test
+  void a_map_is_measured_with_a_tenth_of_its_keys_and_with_all() {
+    assertThat(run("--keys", 1000)).containsPattern("(?s)100 keys, .*1,000 keys, 0 MiB: snapshot");
+  }
+
   private String run(Object... options) {
     Path data = temp.resolve("data");
     String said =

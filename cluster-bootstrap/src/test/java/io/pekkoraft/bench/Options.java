@@ -5,13 +5,27 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** What the command line says; {@code bin/benchmark --help} explains each. */
 final class Options {
   private static final List<Load> ROWS =
       List.of(row(1, 256), row(64, 256), row(1024, 256), row(64, 4096), row(1024, 4096));
 
+  /** A measurement of something large, which takes the place of all rows. */
+  enum Large {
+    GROUPS,
+    IDLE_CLIENTS,
+    JOURNAL_IDS,
+    STATE_MIB,
+    KEYS
+  }
+
+  private @Nullable Large large;
+  private int size;
+  private @Nullable Path otherDisk;
   private List<Integer> outstanding = List.of(1024, 64, 1);
   private int payloadBytes = 256;
   private boolean rowsGiven;
@@ -70,10 +84,22 @@ final class Options {
       case "--heap" -> heap = given(name, value);
       case "--writes" -> writes = number(name, value, 0, Integer.MAX_VALUE);
       case "--typed" -> typedRounds = number(name, value, 0, 1000);
+      case "--groups" -> measure(Large.GROUPS, number(name, value, 2, 100_000));
+      case "--idle-clients" -> measure(Large.IDLE_CLIENTS, number(name, value, 2, 100_000));
+      case "--journal-ids" ->
+          measure(Large.JOURNAL_IDS, number(name, value, 10_000, Integer.MAX_VALUE));
+      case "--state-mib" -> measure(Large.STATE_MIB, number(name, value, 256, 1 << 20));
+      case "--keys" -> measure(Large.KEYS, number(name, value, 10, Integer.MAX_VALUE));
+      case "--other-disk" -> otherDisk = Path.of(given(name, value));
       case "--directory" -> directory = Path.of(given(name, value));
       case "--set" -> settings.add(given(name, value));
       default -> throw new IllegalArgumentException("unknown: " + name);
     }
+  }
+
+  private void measure(Large what, int size) {
+    this.large = what;
+    this.size = size;
   }
 
   private static String given(String name, String value) {
@@ -167,6 +193,19 @@ final class Options {
 
   int payloadBytes() {
     return payloadBytes;
+  }
+
+  Optional<Large> large() {
+    return Optional.ofNullable(large);
+  }
+
+  /** The number that was given with the option of {@link #large}. */
+  int size() {
+    return size;
+  }
+
+  Optional<Path> otherDisk() {
+    return Optional.ofNullable(otherDisk);
   }
 
   Path directory() {

@@ -18,7 +18,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.slf4j.LoggerFactory;
 
 /**
- * The process of {@link IdleClientsIT} that has no members. It answers each line of its input with
+ * The process of {@link GroupProcesses} that has no members. It answers each line of its input with
  * one number.
  */
 public final class IdleClientsProcess {

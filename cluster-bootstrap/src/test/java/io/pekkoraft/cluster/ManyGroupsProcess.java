@@ -8,6 +8,8 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.failover.Report;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.node.NodeObservers;
+import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.testing.Waiting;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -18,30 +20,41 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.slf4j.LoggerFactory;
 
-/** A process of {@link ManyGroupsIT}. It answers each line of its input with one number. */
+/** A process of {@link GroupProcesses}. It answers each line of its input with one number. */
 public final class ManyGroupsProcess {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final byte[] COMMAND = new byte[256];
 
   private final PekkoRaft raft;
   private final List<RaftMember> groups = new ArrayList<>();
+  private final ConcurrentHashMap<String, Boolean> asleep = new ConcurrentHashMap<>();
 
-  private ManyGroupsProcess(PekkoRaft raft) {
-    this.raft = raft;
+  private ManyGroupsProcess(ActorSystem<?> system) {
+    NodeObservers.add(
+        system,
+        (group, self) ->
+            new NodeObserver() {
+              @Override
+              public void sleeps(boolean now) {
+                asleep.put(group.group(), now);
+              }
+            });
+    this.raft = PekkoRaft.get(system);
   }
 
   public static void main(String[] arguments) {
     try {
       Config config = ConfigFactory.load(ConfigFactory.parseString(arguments[0]));
       ManyGroupsProcess process =
-          new ManyGroupsProcess(
-              PekkoRaft.get(ActorSystem.create(Behaviors.empty(), "many", config)));
+          new ManyGroupsProcess(ActorSystem.create(Behaviors.empty(), "many", config));
       BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
       for (String line = input.readLine(); line != null; line = input.readLine()) {
         String[] words = line.split(" ", -1);
@@ -63,6 +76,8 @@ public final class ManyGroupsProcess {
     return switch (question) {
       case "led" -> led.size();
       case "complete" -> asked.stream().filter(ManyGroupsProcess::knowsThreeMembers).count();
+      case "asleep" ->
+          IntStream.range(0, count).filter(i -> asleep.getOrDefault("g" + i, false)).count();
       case "write" -> writeOnce(led);
       case "hand-over" -> handOver(led);
       case "load" -> writesPerSecond(asked, 1024);

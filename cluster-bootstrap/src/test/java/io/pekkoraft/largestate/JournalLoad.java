@@ -18,7 +18,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.stream.javadsl.Sink;
 
-/** The requests of {@link LargeJournalIT}. Ids have numbers, and each id has one event. */
+/** The requests of {@link LargeJournal}. Ids have numbers, and each id has one event. */
 final class JournalLoad {
   /** The events are random bytes, so the store cannot compress them. */
   static final int EVENT_BYTES = 1000;

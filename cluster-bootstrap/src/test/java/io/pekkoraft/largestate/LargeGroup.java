@@ -37,6 +37,12 @@ final class LargeGroup implements AutoCloseable {
   private static final List<String> UNCOLLECTED =
       List.of("-XX:+UseSerialGC", "-Xms512m", "-Xmx512m", "-Xmn448m", "-XX:+AlwaysPreTouch");
 
+  /** A member that lacks only the writes of half a second has caught up. */
+  private static final int UNDER_WAY = 250;
+
+  /** After so many writes the log is cut. Without that, a new member would need no snapshot. */
+  private static final int LONG_LOG = 4_000;
+
   record Status(boolean leads, boolean votes, long term, long first, long last, long applied) {}
 
   /** Of the state as a snapshot has it. */
@@ -130,6 +136,36 @@ final class LargeGroup implements AutoCloseable {
           member.id + " has applied all",
           () -> member.status().applied() >= leader().status().last());
     }
+  }
+
+  /** Writes until the next snapshots cut the log. Blocks make a large state of next to no log. */
+  void writeLongLog() throws Exception {
+    write(true);
+    await("a long log", () -> leader().status().last() >= LONG_LOG);
+    write(false);
+  }
+
+  void snapshots() throws InterruptedException {
+    for (Member founder : founders) {
+      founder.snapshot();
+    }
+  }
+
+  /** Kills the leader when the newcomer has fetched a third of a state of this size. */
+  void killLeaderDuringFetch(int mib) throws Exception {
+    await(
+        "a third of the snapshot", () -> newcomer.receivedBytes() > (long) mib * Blocks.BLOCK / 3);
+    leader().kill();
+  }
+
+  void awaitVotes(Member member) {
+    await(
+        member.id + " has caught up, and votes",
+        () -> {
+          long last = leader().status().last();
+          Status status = member.status();
+          return status.votes() && status.applied() >= last - UNDER_WAY;
+        });
   }
 
   /** The reports of this kind, by all members so far. */

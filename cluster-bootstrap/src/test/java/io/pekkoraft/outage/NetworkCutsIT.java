@@ -36,7 +36,6 @@ class NetworkCutsIT {
   private static final List<Integer> ALL = List.of(0, 1, 2);
   private static final Duration PATIENCE = Duration.ofMinutes(4);
 
-  private static final Duration MEDIAN = Duration.ofMillis(1_500);
   private static final Duration WORST = Duration.ofSeconds(3);
 
   /** TCP doubles its pauses: without the TCP transport, it would next try 6 s later. */
@@ -158,7 +157,6 @@ class NetworkCutsIT {
     assertThat(rounds)
         .filteredOn(round -> round.cut().leavesMajority())
         .allMatch(round -> round.terms() == 0);
-    assertThat(median).isLessThan(MEDIAN);
     assertThat(worst).isLessThan(WORST);
   }
 

@@ -1,0 +1,50 @@
+package io.pekkoraft.largestate;
+
+import io.pekkoraft.largestate.LargeGroup.Member;
+import java.nio.file.Path;
+
+/**
+ * Prints what a snapshot, a new member and a restart cost with a map in the heap: {@code
+ * bin/benchmark --keys N}. The times leave out the start of the JVM and of Pekko.
+ */
+public final class ManyKeysBenchmark {
+  private ManyKeysBenchmark() {}
+
+  /** Measures a tenth of the keys, and then all. */
+  public static void run(Path directory, int keys) throws Exception {
+    measure(directory.resolve("tenth"), keys / 10);
+    measure(directory.resolve("all"), keys);
+  }
+
+  private static void measure(Path directory, int keys) throws Exception {
+    try (LargeGroup group = new LargeGroup(directory, directory, StateKind.KEYS, "1g")) {
+      group.found(keys);
+      long bytes = group.leader().content().length();
+      double snapshot = 0;
+      for (Member founder : group.founders) {
+        long began = System.nanoTime();
+        founder.snapshot();
+        snapshot = secondsSince(began); // by the last turn no earlier one is being written
+      }
+      double install = start(group, group.newcomer);
+      group.newcomer.kill();
+      double restart = start(group, group.newcomer);
+      System.out.printf(
+          "%,d keys, %d MiB: snapshot %.2f s, new member %.1f s, restart %.1f s, heap %d MiB%n",
+          keys, bytes >> 20, snapshot, install, restart, group.newcomer.heapBytes() >> 20);
+    }
+  }
+
+  /** Returns the seconds until it has applied all. */
+  private static double start(LargeGroup group, Member member) throws Exception {
+    member.start();
+    member.status();
+    long began = System.nanoTime();
+    group.awaitAllApplied();
+    return secondsSince(began);
+  }
+
+  private static double secondsSince(long nanos) {
+    return (System.nanoTime() - nanos) / 1e9;
+  }
+}
