@@ -12,10 +12,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -27,13 +25,6 @@ import org.jspecify.annotations.Nullable;
  * started, when this is closed or at the latest when this JVM exits.
  */
 public final class RunningProgram implements AutoCloseable {
-  private static final Set<Process> ALIVE = ConcurrentHashMap.newKeySet();
-
-  static {
-    Runtime.getRuntime()
-        .addShutdownHook(
-            new Thread(() -> ALIVE.forEach(RunningProgram::killTree), "kill programs"));
-  }
 
   private final String command;
   private final Process process;
@@ -55,14 +46,23 @@ public final class RunningProgram implements AutoCloseable {
 
   static RunningProgram watch(
       String command, Process process, @Nullable Path log, @Nullable Consumer<String> listener) {
-    ALIVE.removeIf(earlier -> !earlier.isAlive());
-    ALIVE.add(process);
+    killAtExit(process);
     RunningProgram running = new RunningProgram(command, process, log);
     Consumer<String> reader = listener == null ? running::keep : listener;
     Thread thread = new Thread(() -> running.read(reader), "output of " + process.pid());
     thread.setDaemon(true);
     thread.start();
     return running;
+  }
+
+  private static void killAtExit(Process process) {
+    Thread hook = new Thread(() -> killTree(process), "kill " + process.pid());
+    try {
+      Runtime.getRuntime().addShutdownHook(hook);
+      var unused = process.onExit().thenRun(() -> Runtime.getRuntime().removeShutdownHook(hook));
+    } catch (IllegalStateException exiting) {
+      // Another shutdown hook has started it to clean up, and waits for its end.
+    }
   }
 
   private void read(Consumer<String> reader) {
