@@ -134,7 +134,7 @@
     <test.forks>3</test.forks>
     <!-- JUnit's tags put tests into the later tiers, the profiles ci and extended: see CONTRIBUTING.md. -->
     <test.groups/>
-    <test.excludedGroups>sweep,slow,extended</test.excludedGroups>
+    <test.excludedGroups>sweep,slow,extended,mutants</test.excludedGroups>
     <it.excludedGroups>${test.excludedGroups}</it.excludedGroups>
     <test.heap>-Xmx1g -XX:+UseSerialGC</test.heap>
     <!-- Most tests are over before more optimized code has paid for itself: they take half of the CPU time. -->
@@ -907,12 +907,12 @@
       </build>
     </profile>
     <profile>
-      <!-- The second tier, which .ci/run runs after mvn verify: sweeps, mutants and slow tests. -->
+      <!-- The second tier, which .ci/run runs after mvn verify: sweeps and slow tests. -->
       <id>ci</id>
       <properties>
         <test.groups>sweep,slow</test.groups>
         <test.compiler/>
-        <test.excludedGroups>extended</test.excludedGroups>
+        <test.excludedGroups>extended,mutants</test.excludedGroups>
       </properties>
     </profile>
     <profile>

@@ -1,0 +1,30 @@
+package io.pekkoraft.cluster;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.Test;
+
+/** The tests of this module run without the jars of the journal and the server. */
+class SystemServicesTest {
+
+  private static void start(String settings) {
+    Config config = ConfigFactory.load(ConfigFactory.parseString(settings));
+    ActorSystem.create(Behaviors.empty(), "shop", config).terminate();
+  }
+
+  @Test
+  void an_application_that_includes_the_journal_without_its_jar_is_told_the_dependency() {
+    assertThatThrownBy(() -> start("include classpath(\"pekko-raft-journal.conf\")"))
+        .hasStackTraceContaining("Add the dependency io.pekkoraft:pekko-raft-journal-plugin");
+  }
+
+  @Test
+  void a_provider_that_cannot_be_loaded_is_named() {
+    assertThatThrownBy(() -> start("pekko-raft.system-services.shop = shop.Missing"))
+        .hasStackTraceContaining("pekko-raft.system-services names shop.Missing");
+  }
+}
