@@ -22,12 +22,14 @@ import java.util.Objects;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.slf4j.LoggerFactory;
 
 /** What operators read of many groups. {@code -Draft.groups=1000} runs it at full size. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class ManyGroupsOutputTest {
   private static final int GROUPS = Integer.getInteger("raft.groups", 40);
   private static final Duration PERIOD = Duration.ofSeconds(11);

@@ -14,9 +14,11 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Processes that each see only their own groups apply the rule until none proposes a move. */
+@Tag("sweep")
 class SpreadRuleTest {
   private static final int SEEDS = 150;
 

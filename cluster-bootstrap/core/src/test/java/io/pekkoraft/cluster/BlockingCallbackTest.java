@@ -29,10 +29,12 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
 import org.apache.pekko.coordination.lease.javadsl.LeaseProvider;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Callbacks that block, on real threads: virtual time has only one. */
+@Tag("slow")
 final class BlockingCallbackTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final byte[] COMMAND = "one".getBytes(UTF_8);

@@ -16,10 +16,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A backup holds all that was confirmed before it began, unless it is marked as stale. */
+@Tag("slow")
 class CurrentBackupTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 

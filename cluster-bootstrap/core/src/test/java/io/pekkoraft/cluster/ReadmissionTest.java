@@ -24,11 +24,13 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member whose disk is lost or damaged comes back by itself, as a new one. */
+@Tag("slow")
 class ReadmissionTest {
   private static final Duration SOON = Duration.ofSeconds(20);
 

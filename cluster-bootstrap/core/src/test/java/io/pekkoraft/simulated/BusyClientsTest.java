@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Hundreds of remote clients in one process have a request at the same time. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class BusyClientsTest {
   private static final int CLIENTS = 400;
   private static final byte[] ADD = Tallies.bytes("add");

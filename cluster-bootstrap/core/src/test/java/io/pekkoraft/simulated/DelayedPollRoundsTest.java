@@ -13,11 +13,13 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A remote client fails over, whatever the other clients of its process wait for. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class DelayedPollRoundsTest {
   private static final int MANY = 150;
   private static final byte[] ADD = Tallies.bytes("add");

@@ -24,6 +24,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** What idle remote clients cost, and how they go on after what has happened meanwhile. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class IdleClientsTest {
   private static final byte[] ADD = bytes("add");
   private static final Duration MINUTE = Duration.ofMinutes(1);

@@ -11,11 +11,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The groups of a process neither start nor elect all at once. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class ManyGroupsTakeTurnsTest {
   private static final int GROUPS = 80;
 

@@ -32,6 +32,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Resting remote clients, shared credits and idle sessions, together with other features. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class RestingClientCrossingsTest {
   private static final byte[] COMMAND = {1};
   private static final List<String> NEWCOMERS = List.of("d", "e", "f");

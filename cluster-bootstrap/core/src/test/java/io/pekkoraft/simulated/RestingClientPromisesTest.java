@@ -30,6 +30,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the manual says about idle remote clients, with and without {@code sleep.clients}. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class RestingClientPromisesTest {
   private static final byte[] ADD = Tallies.bytes("add");
   private static final List<String> NEWCOMERS = List.of("d", "e", "f");

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * grew from one tell its founder about the group. Sleep ends both, but only while nobody needs it.
  */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class SleepingFormationTest extends SleepFixture {
   private static final String JOIN = "pekko-raft.node.join = true\n";
   private static final String LEARN = JOIN + "pekko-raft.node.learner = true\n";

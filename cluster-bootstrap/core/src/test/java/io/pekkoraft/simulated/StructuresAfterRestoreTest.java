@@ -38,6 +38,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +51,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * recovered from a member that was behind. Either way, the end of the log is lost.
  */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class StructuresAfterRestoreTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final Duration TIME_TO_LIVE = Duration.ofSeconds(10);

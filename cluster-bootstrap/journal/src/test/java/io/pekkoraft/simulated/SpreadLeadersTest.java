@@ -26,6 +26,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Six groups on three processes. At the start of each test, process a leads all of them. */
 @ExtendWith(QuietLog.class)
 @SuppressWarnings("NullAway.Init") // each test calls start with its own settings
+@Tag("slow")
 class SpreadLeadersTest {
   private static final String ON = "pekko-raft.spread-leaders { enabled = on, steady-for = 4 s }\n";
   private static final Duration LONG_ENOUGH = Duration.ofSeconds(15);

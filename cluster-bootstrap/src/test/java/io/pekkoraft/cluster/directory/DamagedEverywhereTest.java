@@ -28,6 +28,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * All members of a group are damaged, at random: each part of what they have stored on one of them.
  * Then nothing that was ever confirmed is lost. {@code -Draft.damage.seeds=1000} tries more.
  */
+@Tag("sweep")
 public class DamagedEverywhereTest {
   private static final List<String> IDS = List.of("a", "b", "c");
   private static final int SEEDS = Integer.getInteger("raft.damage.seeds", 8);

@@ -34,10 +34,12 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Groups go on from what is left after two of three members are lost for good. */
+@Tag("slow")
 public class LostMajorityTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 

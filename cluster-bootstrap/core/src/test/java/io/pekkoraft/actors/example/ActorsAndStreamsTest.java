@@ -36,10 +36,12 @@ import org.apache.pekko.pattern.StatusReply;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The examples with real actor systems, sockets and files: a is the member, and b a client. */
+@Tag("slow")
 class ActorsAndStreamsTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -11,12 +11,14 @@ import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The journal of a process without a member, whose remote client has been idle. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class RestingJournalClientTest {
   private static final JournalClientSettings SETTINGS =
       JournalClientSettings.of(Duration.ofSeconds(10), 8192);

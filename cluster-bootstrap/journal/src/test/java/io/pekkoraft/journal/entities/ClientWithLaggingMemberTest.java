@@ -17,9 +17,11 @@ import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.typed.javadsl.RetentionCriteria;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Node d has no member, and one of the three members is catching up. */
+@Tag("slow")
 class ClientWithLaggingMemberTest {
   private static final String CLIENT = "d";
   private static final String MEMBERS =

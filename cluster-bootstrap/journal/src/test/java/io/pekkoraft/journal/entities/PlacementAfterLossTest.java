@@ -29,12 +29,14 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The table may be wrong or lost, but no partition is deleted or formed again because of it. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class PlacementAfterLossTest {
   private static final Instant TIME = Instant.parse("2026-01-01T00:00:00Z");
 

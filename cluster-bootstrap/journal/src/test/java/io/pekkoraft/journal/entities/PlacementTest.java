@@ -19,10 +19,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class PlacementTest {
   @Test
   void from_three_to_six_nodes_and_back_no_write_fails_and_no_query_skips_an_event() {

@@ -14,8 +14,10 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("sweep")
 class PlacementRuleTest {
   @Test
   void random_additions_and_retirements_end_in_an_even_placement() {
