@@ -329,21 +329,15 @@
             <artifactId>japicmp-maven-plugin</artifactId>
             <configuration>
               <newVersions>
-                <newVersion>
-                  <file>
-                    <path>${project.basedir}/core/target/pekko-raft-core-${project.version}.jar</path>
-                  </file>
-                </newVersion>
-                <newVersion>
-                  <file>
-                    <path>${project.basedir}/journal/target/pekko-raft-journal-plugin-${project.version}.jar</path>
-                  </file>
-                </newVersion>
-                <newVersion>
-                  <file>
-                    <path>${project.basedir}/server/target/pekko-raft-server-app-${project.version}.jar</path>
-                  </file>
-                </newVersion>
+                <configurationFile>
+                  <path>${project.basedir}/core/target/pekko-raft-core-${project.version}.jar</path>
+                </configurationFile>
+                <configurationFile>
+                  <path>${project.basedir}/journal/target/pekko-raft-journal-plugin-${project.version}.jar</path>
+                </configurationFile>
+                <configurationFile>
+                  <path>${project.basedir}/server/target/pekko-raft-server-app-${project.version}.jar</path>
+                </configurationFile>
               </newVersions>
             </configuration>
           </plugin>
