@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * Checks the handlers and confirmed events of all entities. Reports of one instance come in order.
@@ -22,6 +23,7 @@ final class History {
 
   private static final class Instance {
     final String node;
+    final long firstTakenNanos;
     final long firstNanos;
     final long recovered;
     Handler last;
@@ -29,6 +31,7 @@ final class History {
 
     Instance(String node, Handler first, long recovered) {
       this.node = node;
+      this.firstTakenNanos = first.takenNanos();
       this.firstNanos = first.beganNanos();
       this.last = first;
       this.recovered = recovered;
@@ -64,7 +67,7 @@ final class History {
 
   private List<Instance> inOrder(String entity) {
     return instances(entity).values().stream()
-        .sorted(Comparator.comparingLong(instance -> instance.firstNanos))
+        .sorted(Comparator.comparingLong(instance -> instance.firstTakenNanos))
         .toList();
   }
 
@@ -83,6 +86,15 @@ final class History {
   }
 
   synchronized List<String> violations() {
+    return violations(this::wasFrozenInside);
+  }
+
+  /** A busy machine can freeze any thread between taking a message and beginning its handler. */
+  synchronized List<String> violationsOnAnyMachine() {
+    return violations(instance -> true);
+  }
+
+  private List<String> violations(Predicate<Instance> frozenInside) {
     List<String> found = new ArrayList<>();
     for (String entity : entities.keySet()) {
       List<Instance> all = inOrder(entity);
@@ -90,7 +102,7 @@ final class History {
         Instance old = all.get(i - 1);
         Instance next = all.get(i);
         long lateNanos = old.last.beganNanos() - next.firstNanos;
-        if (lateNanos > 0 && !(old.last.takenNanos() < next.firstNanos && wasFrozenInside(old))) {
+        if (lateNanos > 0 && !(old.last.takenNanos() < next.firstNanos && frozenInside.test(old))) {
           found.add(
               "%s began a handler at %s %d ms after its successor at %s"
                   .formatted(entity, old.node, lateNanos / 1_000_000, next.node));

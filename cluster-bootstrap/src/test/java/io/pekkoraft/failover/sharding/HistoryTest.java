@@ -24,6 +24,15 @@ class HistoryTest {
   }
 
   @Test
+  void a_busy_machine_excuses_only_a_message_that_was_taken_before_the_successor_began() {
+    move("x", 1);
+    history.began("a", "x", 1, new Handler(19, 50), 1);
+    assertThat(history.violationsOnAnyMachine()).isEmpty();
+    history.began("a", "x", 1, new Handler(51, 52), 1);
+    assertThat(history.violationsOnAnyMachine()).hasSize(1);
+  }
+
+  @Test
   void a_lost_event_is_found() {
     move("x", 0);
     assertThat(history.violations()).containsExactly("x had 1 events at a, but recovered 0 at b");

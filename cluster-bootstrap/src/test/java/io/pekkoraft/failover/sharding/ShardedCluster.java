@@ -1,6 +1,5 @@
 package io.pekkoraft.failover.sharding;
 
-import io.pekkoraft.failover.Board;
 import io.pekkoraft.failover.ChildProcess;
 import io.pekkoraft.failover.Report;
 import io.pekkoraft.testing.Waiting;
@@ -13,12 +12,15 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
+import java.util.function.ObjLongConsumer;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -33,6 +35,25 @@ final class ShardedCluster implements AutoCloseable {
   private static final Pattern DROP =
       Pattern.compile("Dropping \\[(\\d+)] buffered messages to shard \\[(\\d+)] during hand off");
 
+  /** With these, a restarted node soon has joined and has its share of the shards again. */
+  private static final String QUICK_RETURN =
+      """
+      pekko.cluster.seed-node-timeout = 2 s
+      pekko.cluster.sharding.rebalance-interval = 2 s
+      pekko.cluster.sharding.least-shard-allocation-strategy {
+        rebalance-absolute-limit = 200, rebalance-relative-limit = 1.0
+      }
+      """;
+
+  /** Restarting the processes that end has not led to one Cluster. */
+  static final class Unsettled extends IllegalStateException {
+    private static final long serialVersionUID = 1;
+
+    Unsettled(String message) {
+      super(message);
+    }
+  }
+
   /**
    * A node's view of the Cluster; {@code up} is 0 while a member joins, leaves or is unreachable.
    */
@@ -43,7 +64,14 @@ final class ShardedCluster implements AutoCloseable {
   /** The node that runs a projection, and when it handled its first event there. */
   private record Projecting(String node, long sinceNanos) {}
 
+  /** One node's answer to one command {@code read}. */
+  private record Reading(String node, long id) {}
+
   final History history = new History();
+  final Ledger ledger = new Ledger();
+
+  /** The node that has last reported to lead each group. */
+  final Map<String, String> leaders = new ConcurrentHashMap<>();
 
   /** The entity of each write that got no answer. */
   final Queue<String> failedWrites = new ConcurrentLinkedQueue<>();
@@ -53,12 +81,13 @@ final class ShardedCluster implements AutoCloseable {
   private final Path directory;
   private final int shards;
   private final int projections;
-  private final Board board = new Board();
   private final Map<String, ChildProcess> processes = new TreeMap<>();
   private final Map<String, View> views = new ConcurrentHashMap<>();
   private final Map<String, Long> sweptNanos = new ConcurrentHashMap<>();
   private final Map<String, Projecting> projecting = new ConcurrentHashMap<>();
-  private String settings = "";
+  private final Map<Reading, Queue<Ledger.Event>> stored = new ConcurrentHashMap<>();
+  private UnaryOperator<String> settings = id -> "";
+  private ObjLongConsumer<String> started = (id, pid) -> {};
   private int writeEveryMillis;
   private int sweep;
   private int restarts;
@@ -99,7 +128,14 @@ final class ShardedCluster implements AutoCloseable {
 
   /** Applies to the processes that start from now on. */
   void configure(Downing downing, int appVersion) {
-    settings = downing.settings + "pekko.cluster.app-version = \"" + appVersion + ".0\"";
+    String version = "pekko.cluster.app-version = \"" + appVersion + ".0\"";
+    settings = id -> downing.settings + QUICK_RETURN + version;
+  }
+
+  /** Runs the nodes behind the relays, with the two includes and no changed timeout. */
+  void configureDefaults(Relays relays) {
+    settings = id -> Downing.RAFT.settings + relays.settings(id);
+    started = relays::started;
   }
 
   void writeEvery(int millis) {
@@ -128,18 +164,12 @@ final class ShardedCluster implements AutoCloseable {
         pekko.coordinated-shutdown.exit-jvm = on
         pekko.remote.artery.canonical { %s }
         pekko.cluster.seed-nodes = %s
-        pekko.cluster.seed-node-timeout = 2 s
-        # A restarted node soon has its share of the shards again.
-        pekko.cluster.sharding.rebalance-interval = 2 s
-        pekko.cluster.sharding.least-shard-allocation-strategy {
-          rebalance-absolute-limit = 200, rebalance-relative-limit = 1.0
-        }
         pekko-raft.downing.mailbox.mailbox-type = "io.pekkoraft.failover.sharding.TimedMailbox"
         pekko-raft.node.members = %s
         pekko-raft.node { %s }
         """
             .formatted(
-                settings,
+                settings.apply(id),
                 hostAndPort(id, "hostname"),
                 seeds.stream()
                     .map(
@@ -167,6 +197,7 @@ final class ShardedCluster implements AutoCloseable {
             List.of(Integer.toString(shards), Integer.toString(projections)),
             directory.resolve(id + ".log"),
             report -> hear(id, report)));
+    started.accept(id, process(id).pid());
   }
 
   private void hear(String id, Report report) {
@@ -178,25 +209,32 @@ final class ShardedCluster implements AutoCloseable {
               report.number(1),
               new History.Handler(report.number(2), report.number(3)),
               report.number(4));
-      case "confirmed" -> history.confirmed(report.text(0), report.number(1), report.number(2));
+      case "confirmed" -> {
+        history.confirmed(report.text(0), report.number(1), report.number(2));
+        ledger.confirmed(id, new Ledger.Event(report.text(0), report.number(2), report.text(3)));
+      }
+      case "stored" ->
+          stored
+              .computeIfAbsent(
+                  new Reading(id, report.number(0)), first -> new ConcurrentLinkedQueue<>())
+              .add(new Ledger.Event(report.text(1), report.number(2), report.text(3)));
+      case "leads" -> leaders.put(report.text(0), id);
       case "failed" -> failedWrites.add(report.text(0));
       case "view" ->
-          board.change(
-              () ->
-                  views.put(
-                      id,
-                      new View(
-                          report.number(0),
-                          report.number(1),
-                          report.number(2),
-                          Boolean.parseBoolean(report.text(3)))));
-      case "swept" ->
-          board.change(
-              () -> {
-                if (report.number(0) == sweep) {
-                  sweptNanos.put(id, report.number(1));
-                }
-              });
+          views.put(
+              id,
+              new View(
+                  report.number(0),
+                  report.number(1),
+                  report.number(2),
+                  Boolean.parseBoolean(report.text(3))));
+      case "swept" -> {
+        synchronized (sweptNanos) {
+          if (report.number(0) == sweep) {
+            sweptNanos.put(id, report.number(1));
+          }
+        }
+      }
       case "projected" ->
           projecting.merge(
               report.text(0),
@@ -207,19 +245,24 @@ final class ShardedCluster implements AutoCloseable {
   }
 
   private void await(String what, BooleanSupplier condition) throws InterruptedException {
-    if (!board.await(condition, PATIENCE)) {
+    // The end of a process is no report, so the condition is polled.
+    if (!Waiting.within(PATIENCE, condition::getAsBoolean)) {
       throw new IllegalStateException(
           "Waited in vain until %s. The logs are in %s, and the views are %s"
               .formatted(what, directory, views));
     }
   }
 
-  private boolean anyEnded(List<String> nodes) {
+  boolean anyEnded(List<String> nodes) {
     return nodes.stream().anyMatch(id -> !process(id).isAlive());
   }
 
   private View view(String id) {
     return views.getOrDefault(id, View.NONE);
+  }
+
+  private boolean hasJoined(String id) {
+    return process(id).isAlive() && view(id).membersHash() != 0;
   }
 
   private void awaitOneCluster() throws InterruptedException {
@@ -240,6 +283,9 @@ final class ShardedCluster implements AutoCloseable {
   /** Starts each process that is not running, until all form one Cluster and reach every entity. */
   void settle() throws IOException, InterruptedException {
     for (int attempt = 0; attempt < 2 * addresses.size(); attempt++) {
+      if (!processes.isEmpty() && ids().stream().noneMatch(this::hasJoined)) {
+        throw new Unsettled("The Cluster has no node left. The logs are in " + directory);
+      }
       for (String id : ids()) {
         if (!processes.containsKey(id) || !process(id).isAlive()) {
           start(id);
@@ -254,7 +300,7 @@ final class ShardedCluster implements AutoCloseable {
         }
       }
     }
-    throw new IllegalStateException("Processes keep ending. The logs are in " + directory);
+    throw new Unsettled("Processes keep ending. The logs are in " + directory);
   }
 
   /** As {@link #settle}, and waits until each node has its share of the entities. */
@@ -271,13 +317,31 @@ final class ShardedCluster implements AutoCloseable {
 
   /** Returns when the last entity had answered all these nodes; empty if one of them has ended. */
   OptionalLong sweep(List<String> nodes) throws InterruptedException {
-    board.change(
-        () -> {
-          sweep++;
-          sweptNanos.clear();
-        });
-    nodes.forEach(id -> process(id).tell("sweep " + sweep));
-    await("all entities answer", () -> anyEnded(nodes) || sweptNanos.keySet().containsAll(nodes));
+    return askAll(nodes, "sweep", "all entities answer");
+  }
+
+  /** Returns all events as each node reads them from the journal; empty if a node has ended. */
+  Optional<Map<String, List<Ledger.Event>>> journals() throws InterruptedException {
+    if (askAll(ids(), "read", "all nodes have read the journal").isEmpty()) {
+      return Optional.empty();
+    }
+    Map<String, List<Ledger.Event>> journals = new TreeMap<>();
+    for (String id : ids()) {
+      journals.put(
+          id,
+          List.copyOf(stored.getOrDefault(new Reading(id, sweep), new ConcurrentLinkedQueue<>())));
+    }
+    return Optional.of(journals);
+  }
+
+  private OptionalLong askAll(List<String> nodes, String command, String what)
+      throws InterruptedException {
+    synchronized (sweptNanos) {
+      sweep++;
+      sweptNanos.clear();
+    }
+    nodes.forEach(id -> process(id).tell(command + " " + sweep));
+    await(what, () -> anyEnded(nodes) || sweptNanos.keySet().containsAll(nodes));
     return anyEnded(nodes)
         ? OptionalLong.empty()
         : OptionalLong.of(Collections.max(sweptNanos.values()));
@@ -328,8 +392,10 @@ final class ShardedCluster implements AutoCloseable {
     return all.toString();
   }
 
+  /** Kills all processes. A later {@link #settle} forms a new Cluster with the same data. */
   @Override
   public void close() {
     processes.values().forEach(ChildProcess::end);
+    processes.clear();
   }
 }

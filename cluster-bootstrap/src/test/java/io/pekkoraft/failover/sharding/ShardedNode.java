@@ -1,5 +1,7 @@
 package io.pekkoraft.failover.sharding;
 
+import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.failover.Report;
 import io.pekkoraft.failover.SingletonNode;
 import io.pekkoraft.journal.RaftProjection;
@@ -13,6 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.Cancellable;
@@ -35,11 +38,15 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.ShardedDaemonProcess;
 import org.apache.pekko.cluster.typed.ClusterSingleton;
 import org.apache.pekko.cluster.typed.SingletonActor;
 import org.apache.pekko.persistence.query.typed.EventEnvelope;
+import org.apache.pekko.persistence.typed.PersistenceId;
 import org.apache.pekko.projection.ProjectionBehavior;
 import org.apache.pekko.projection.ProjectionId;
 import org.apache.pekko.projection.eventsourced.javadsl.EventSourcedProvider;
 import org.apache.pekko.projection.javadsl.Handler;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * A Pekko Cluster application with one {@link Tally} in each shard, and one as a Cluster Singleton.
@@ -47,6 +54,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>{@code sweep ID}: reads each entity until it answers, and then reports {@code swept}
+ *   <li>{@code read ID}: reports each event of the journal as {@code stored}, and then {@code
+ *       swept}
  *   <li>{@code write MILLIS}: adds events at this pace, without retries; 0 ends that
  *   <li>{@code load COUNT}: from now on keeps that many writes under way
  * </ul>
@@ -58,6 +67,7 @@ public final class ShardedNode {
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(20);
 
   private final ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), SYSTEM);
+  private final long incarnation = Cluster.get(system).selfUniqueAddress().longUid();
   private final AtomicLong writes = new AtomicLong();
   private final AtomicInteger unanswered = new AtomicInteger();
   private final int shards;
@@ -97,6 +107,13 @@ public final class ShardedNode {
   }
 
   public static void main(String[] arguments) {
+    // A start that fails, for example by one of Pekko's timeouts, must not leave half a node.
+    Thread.currentThread()
+        .setUncaughtExceptionHandler(
+            (main, failure) -> {
+              LoggerFactory.getLogger(ShardedNode.class).error("The start failed", failure);
+              Runtime.getRuntime().halt(1);
+            });
     ShardedNode node = new ShardedNode(Integer.parseInt(arguments[0]));
     int projections = Integer.parseInt(arguments[1]);
     if (projections > 0) {
@@ -146,12 +163,17 @@ public final class ShardedNode {
         steady ? members.size() : 0,
         members.stream().mapToLong(member -> member.uniqueAddress().longUid()).sum(),
         writing == null && unanswered.get() == 0);
+    PekkoRaft raft = PekkoRaft.get(system);
+    Stream.of("journal", "coordination")
+        .filter(group -> raft.group(group).map(RaftGroup::leadership).isPresent())
+        .forEach(group -> Report.say("leads", group));
   }
 
   private void obey(String[] words) {
     int number = Integer.parseInt(words[1]);
     switch (words[0]) {
       case "sweep" -> sweep(number);
+      case "read" -> readJournal(number);
       case "write" -> {
         if (writing != null) {
           writing.cancel();
@@ -183,9 +205,10 @@ public final class ShardedNode {
   }
 
   private CompletionStage<Long> write() {
-    String entity = entity(writes.getAndIncrement());
+    long number = writes.getAndIncrement();
+    String entity = entity(number);
     unanswered.incrementAndGet();
-    return ask(entity, "add")
+    return ask(entity, incarnation + "/" + number)
         .whenComplete(
             (count, failure) -> {
               if (failure != null) {
@@ -213,6 +236,31 @@ public final class ShardedNode {
             }
           });
     }
+  }
+
+  private void readJournal(int id) {
+    RaftReadJournal journal = RaftReadJournal.get(system);
+    Source.range(0, shards)
+        .map(this::entity)
+        .flatMapConcat(
+            entity ->
+                journal
+                    .currentEventsByPersistenceId(
+                        PersistenceId.of(Tally.TYPE, entity).id(), 0, Long.MAX_VALUE)
+                    .map(stored -> List.of(id, entity, stored.sequenceNr(), stored.event())))
+        .runWith(Sink.seq(), system)
+        .whenComplete(
+            (events, failure) -> {
+              if (failure == null) {
+                events.forEach(event -> Report.say("stored", event.toArray()));
+                Report.say("swept", id, System.nanoTime());
+              } else {
+                system.log().warn("The journal is read again", failure);
+                system
+                    .scheduler()
+                    .scheduleOnce(RETRY, () -> readJournal(id), system.executionContext());
+              }
+            });
   }
 
   /** Retries slow down, so that a long outage does not overflow the region's buffer. */

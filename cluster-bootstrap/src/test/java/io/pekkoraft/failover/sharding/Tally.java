@@ -19,7 +19,7 @@ import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 
 /**
  * A persistent entity that counts its events, and reports its handlers for {@link History}. A
- * command is {@code add} or {@code get}, a space, and the path for the reply.
+ * command is {@code get} or the event to add, a space, and the path for the reply.
  */
 final class Tally extends EventSourcedBehavior<String, String, Long> {
   static final String TYPE = "Tally";
@@ -61,15 +61,15 @@ final class Tally extends EventSourcedBehavior<String, String, Long> {
       long began = System.nanoTime();
       long taken = TimedMailbox.takenNanos(path).orElse(began);
       Report.say("began", id, instance, taken, began, count);
-      ActorRef<Long> replyTo =
-          resolver.resolveActorRef(command.substring(command.indexOf(' ') + 1));
-      return command.startsWith("get")
+      String[] words = command.split(" ", 2);
+      ActorRef<Long> replyTo = resolver.resolveActorRef(words[1]);
+      return words[0].equals("get")
           ? Effect().reply(replyTo, count)
           : Effect()
-              .persist("added")
+              .persist(words[0])
               .thenRun(
                   (Long stored) -> {
-                    Report.say("confirmed", id, instance, stored);
+                    Report.say("confirmed", id, instance, stored, words[0]);
                     replyTo.tell(stored);
                   });
     };
