@@ -22,7 +22,8 @@
 
   <!--
     This artifact has no code. It gives a project the classes and the libraries that it gave when it was one jar, and
-    names those libraries itself, so that Maven chooses between versions as it did then.
+    names those libraries itself, so that Maven chooses between versions as it did then. The provided libraries are
+    for the tests, and for the comparison with earlier releases.
   -->
   <dependencies>
     <dependency>
@@ -101,7 +102,8 @@
       <groupId>org.rocksdb</groupId>
       <artifactId>rocksdbjni</artifactId>
       <version>${rocksdb.version}</version>
-      <scope>test</scope>
+      <scope>provided</scope>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
@@ -139,7 +141,8 @@
     <dependency>
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-api</artifactId>
-      <scope>test</scope>
+      <scope>provided</scope>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>
@@ -152,7 +155,8 @@
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-projection-core_${scala.binary.version}</artifactId>
       <version>${pekko.projection.version}</version>
-      <scope>test</scope>
+      <scope>provided</scope>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
@@ -182,7 +186,8 @@
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-persistence-jdbc_${scala.binary.version}</artifactId>
       <version>${pekko.persistence.jdbc.version}</version>
-      <scope>test</scope>
+      <scope>provided</scope>
+      <optional>true</optional>
       <exclusions>
         <exclusion>
           <groupId>com.zaxxer</groupId>

@@ -94,22 +94,5 @@
         </plugins>
       </build>
     </profile>
-    <profile>
-      <!-- Real file systems that lose power or are full; needs root: see PowerLossIT. -->
-      <id>powerloss</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <systemPropertyVariables>
-                <raft.powerloss>true</raft.powerloss>
-              </systemPropertyVariables>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
   </profiles>
 </project>

@@ -156,23 +156,6 @@
       </build>
     </profile>
     <profile>
-      <!-- Against a real server, which the test starts: see PostgresqlStoresTest. -->
-      <id>postgresql</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <systemPropertyVariables>
-                <raft.postgresql>true</raft.postgresql>
-              </systemPropertyVariables>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
       <!--
         Benchmarks, in src/jmh/java: mvn -B -ntp -Pjmh -pl testkit -am -DskipTests package
         and then: java @testkit/target/jmh.args [JMH options]

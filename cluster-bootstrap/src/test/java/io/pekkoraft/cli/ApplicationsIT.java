@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
  * cluster-bootstrap -am verify -Dtest=None -Dit.test=ApplicationsIT}.
  */
 @EnabledIfSystemProperty(named = "raft.applications", matches = ".+")
+@Tag("extended")
+@Tag("applications")
 class ApplicationsIT {
   private static final int ENDED_BY_SIGTERM = 143;
   private static final Pattern HTTP_PORT = Pattern.compile("Tomcat started on port (\\d+)");

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("extended")
 @EnabledIfSystemProperty(named = "raft.kubernetes", matches = ".+")
+@Tag("machine")
 class KubernetesIT {
   private static final Path PROGRAMS = Path.of(System.getProperty("raft.kubernetes", ""));
   private static final Path FILE =

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("extended")
 @EnabledIfSystemProperty(named = "raft.prometheus", matches = ".+")
+@Tag("machine")
 class PrometheusIT {
   private static final Path PROGRAMS = Path.of(System.getProperty("raft.prometheus", ""));
   private static final Path ALERTS = Path.of("../docs/operations/alerts.yaml").toAbsolutePath();

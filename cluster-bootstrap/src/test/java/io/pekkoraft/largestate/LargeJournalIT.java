@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 @EnabledOnOs(OS.LINUX)
 @EnabledIfSystemProperty(named = "raft.journal.ids", matches = "\\d+")
+@Tag("journal")
 class LargeJournalIT {
   private static final long IDS = Long.getLong("raft.journal.ids", 0);
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 @Timeout(value = 1, unit = TimeUnit.HOURS) // as large as one asks for
 @EnabledIfSystemProperty(named = "raft.state.mib", matches = "\\d+")
+@Tag("journal")
 class LargeStateIT {
   private static final int MIB = Integer.getInteger("raft.state.mib", 0);
 

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("extended")
 @EnabledIfSystemProperty(named = "raft.state.keys", matches = "\\d+")
+@Tag("journal")
 class ManyKeysIT {
   private static final int KEYS = Integer.getInteger("raft.state.keys", 0);
 

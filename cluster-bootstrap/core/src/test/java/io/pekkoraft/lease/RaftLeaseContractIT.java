@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The contract of leases, on a group of three members in three systems that talk over Artery. */
 @Tag("extended")
+@Tag("downing")
 class RaftLeaseContractIT extends LeaseContract {
   private static final Duration TIME_TO_LIVE = Duration.ofSeconds(3);
   private static final Duration OPERATION_TIMEOUT = Duration.ofSeconds(2);

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * state in {@code target/status-page}.
  */
 @Tag("extended")
+@Tag("machine")
 class StatusPageBrowserTest {
   private static final Path SCREENSHOTS = Path.of("target/status-page");
   private static final long STORE_BYTES = 128 << 20;

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code docs/operations/backup.md} and {@code docs/operations/lost-majority.md}.
  */
 @Tag("extended")
+@Tag("downing")
 class ClusterRestoreIT {
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final EntityTypeKey<String> KEY = EntityTypeKey.create(String.class, "notebook");

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(
     value = 12,
     unit = TimeUnit.HOURS) // the properties set the length, and each wait has a limit
+@Tag("downing")
 class ShardingTortureIT {
   private static final int NODES = Integer.getInteger("raft.torture.nodes", 4);
 

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * -Draft.locks.rounds=N} for so many.
  */
 @Tag("extended")
+@Tag("downing")
 class FrozenOwnerIT {
   private static final int ROUNDS = Integer.getInteger("raft.locks.rounds", 8);
   private static final int LOCKS = 4;

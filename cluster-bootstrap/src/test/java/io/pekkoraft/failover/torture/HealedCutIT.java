@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Cuts all links for {@code -Draft.cut.seconds}. Needs root, for network namespaces. */
 @Tag("extended")
+@Tag("downing")
 class HealedCutIT {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 

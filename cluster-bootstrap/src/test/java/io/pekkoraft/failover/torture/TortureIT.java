@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A few rounds of {@link TortureSingleton}; with cut networks only where that is allowed. */
 @Tag("extended")
+@Tag("downing")
 class TortureIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 

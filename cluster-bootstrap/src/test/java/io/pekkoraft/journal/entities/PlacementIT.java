@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Moves four partitions on RocksDB between six processes, each of which writes and queries. */
 @Tag("extended")
+@Tag("journal")
 class PlacementIT {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final String ALL = "abcdef";

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * divides the journal. A failed run keeps its logs and disk images.
  */
 @Tag("extended")
+@Tag("journal")
 class JournalFaultsIT {
   private static final int FAULTS = Integer.getInteger("raft.journal.faults", 20);
   private static final long SEED = Long.getLong("raft.journal.seed", 1);

@@ -11,17 +11,17 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * On file systems of this machine's kernel, so it needs root, {@code mkfs.ext4}, {@code mkfs.btrfs}
- * and {@code python3}: {@code mvn -Ppowerloss -pl persistence -am verify -Dit.test=PowerLossIT
- * -Dtest=None}.
+ * and {@code python3}: {@code mvn -pl persistence -am verify -Dit.test=PowerLossIT -Dtest=None}.
  */
-@EnabledIfSystemProperty(named = "raft.powerloss", matches = "true")
+@Tag("extended")
+@Tag("machine")
 class PowerLossIT {
   private static final int ROUNDS = Integer.getInteger("raft.powerloss.rounds", 50);
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The page in a real browser; skipped where no Chromium is installed. */
 @Tag("extended")
+@Tag("machine")
 class BrowserTest {
   private static final String STEP = "document.querySelector('#now .when').textContent";
   private static final String WHAT = "document.querySelector('#now .what').textContent";

@@ -12,17 +12,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * On pekko-persistence-jdbc with a PostgreSQL server that this test starts and stops: {@code mvn
- * -Ppostgresql -pl testkit -am test -Dtest=PostgresqlStoresTest}. Needs the server's programs
- * (Debian: {@code apt-get install postgresql}); started by root it uses the user {@code postgres}.
+ * -pl testkit -am test -Dtest=PostgresqlStoresTest}. Needs the server's programs (Debian: {@code
+ * apt-get install postgresql}); started by root it uses the user {@code postgres}.
  */
-@EnabledIfSystemProperty(named = "raft.postgresql", matches = "true")
+@Tag("extended")
+@Tag("machine")
 class PostgresqlStoresTest {
   private static final Path PACKAGES = Path.of("/usr/lib/postgresql");
 

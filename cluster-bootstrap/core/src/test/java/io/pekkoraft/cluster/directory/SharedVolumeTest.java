@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @EnabledIf("canBecomeAnotherUser")
 @Tag("extended")
+@Tag("machine")
 class SharedVolumeTest {
   private static final int GROUP = 2000;
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The log can keep a minority of the Cluster, but Sharding's coordinator writes its state only to
  * the oldest nodes: by default a majority and three more.
  */
+@Tag("downing")
 class SurvivingMinorityIT {
   private static final EntityTypeKey<String> KEY = EntityTypeKey.create(String.class, "account");
   private static final List<String> IDS =

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A full member that is cut from the leader falls behind the witness, and cannot be elected. */
+@Tag("downing")
 class WitnessCutIT {
   @TempDir Path temp;
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import scala.Option;
 
 /** Downing with Pekko's own Cluster, Sharding and singleton. No test may see an actor run twice. */
+@Tag("downing")
 class DowningIT {
   @TempDir Path temp;
 

@@ -16,16 +16,17 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs the store on an ext4 file system in an image file, so it needs root, {@code mkfs.ext4} and
  * {@code python3}: {@code mvn -pl cluster-bootstrap -am verify -Dtest=None
- * -Dit.test=RocksStoreFileSystemIT -Draft.powerloss=true}.
+ * -Dit.test=RocksStoreFileSystemIT}.
  */
-@EnabledIfSystemProperty(named = "raft.powerloss", matches = "true")
+@Tag("extended")
+@Tag("machine")
 class RocksStoreFileSystemIT {
   private static final int ROUNDS = Integer.getInteger("raft.powerloss.rounds", 30);
 
