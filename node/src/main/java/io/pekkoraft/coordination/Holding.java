@@ -43,6 +43,13 @@ public final class Holding {
   private final Set<Grant> handOversAsked = new HashSet<>();
   private final Map<String, Instance> located = new HashMap<>();
 
+  /**
+   * The greatest token under which each watched name was located. A group that was recovered or
+   * formed again takes its tokens from a clock that may be behind, so this is then forgotten.
+   */
+  private final Map<String, Long> newestLocated = new HashMap<>();
+
+
   private @Nullable Pong newest;
   private @Nullable Long lastSentNanos;
 
@@ -102,6 +109,7 @@ public final class Holding {
   public void unwatch(String name) {
     needs.unwatch(name);
     located.remove(name);
+    newestLocated.remove(name);
   }
 
   /**
@@ -203,6 +211,9 @@ public final class Holding {
     // First what is over: a lease that was found lapsed must not come back unnoticed.
     List<HoldingEvent> events = new ArrayList<>(tick(nowNanos));
     boolean isRecovered = isFirstOfRecoveredGroup(pong);
+    if (isRecovered) {
+      newestLocated.clear();
+    }
     newest = pong;
     Map<String, Held> listed = new TreeMap<>();
     Set<Grant> grants = new HashSet<>();
@@ -280,6 +291,7 @@ public final class Holding {
     new TreeMap<>(held).values().forEach(lease -> lost(lease, events));
     held = Map.of();
     handOversAsked.clear();
+    newestLocated.clear();
     needs.keepReleased(Set.of());
     newest = null;
     id = new SessionId(id.name(), id.life() == -1 ? 1 : id.life() + 1);
@@ -366,7 +378,10 @@ public final class Holding {
 
   private void locate(Pong pong, List<HoldingEvent> events) {
     for (Instance instance : pong.instances()) {
-      if (needs.watches(instance.name())) {
+      if (needs.watches(instance.name()) && !isOldNews(instance)) {
+        if (!instance.path().isEmpty()) {
+          newestLocated.put(instance.name(), instance.token());
+        }
         Instance before = located.put(instance.name(), instance);
         String path = before == null ? "" : before.path();
         boolean same =
@@ -377,6 +392,11 @@ public final class Holding {
         }
       }
     }
+  }
+
+  private boolean isOldNews(Instance instance) {
+    return !instance.path().isEmpty()
+        && instance.token() < newestLocated.getOrDefault(instance.name(), 0L);
   }
 
   // --- time

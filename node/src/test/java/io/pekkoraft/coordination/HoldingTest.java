@@ -295,11 +295,46 @@ class HoldingTest {
     assertThat(located(6, new Instance("w", 9, ""))).hasSize(1);
   }
 
+  @Test
+  void a_watcher_is_never_sent_back_to_an_older_tenure() {
+    holding.watch("w");
+    ping(1_000);
+    assertThat(located(1, new Instance("w", 9, "p"))).hasSize(1);
+    assertThat(located(2, new Instance("w", 7, "q"))).isEmpty();
+    assertThat(located(3, new Instance("w", 0, ""))).hasSize(1);
+    assertThat(located(4, new Instance("w", 7, "q"))).isEmpty();
+    assertThat(located(5, new Instance("w", 9, "p"))).hasSize(1);
+  }
+
+  @Test
+  void a_watcher_follows_a_recovered_group_whose_tokens_are_lower() {
+    holding.watch("w");
+    ping(1_000);
+    located(1, new Instance("w", 9, "p"));
+    assertThat(locatedInTerm(RECOVERED, 1, new Instance("w", 7, "q")))
+        .containsExactly(new Located("w", new Instance("w", 7, "q")));
+  }
+
+  @Test
+  void a_watcher_follows_a_group_that_was_formed_again_and_whose_tokens_are_lower() {
+    holding.watch("w");
+    ping(1_000);
+    locatedInTerm(5, 1, new Instance("w", 9, "p"));
+    ping(60_000);
+    hear(60_001, 1, 1, 60_000); // begins a new session
+    assertThat(located(2, new Instance("w", 7, "q")))
+        .containsExactly(new Located("w", new Instance("w", 7, "q")));
+  }
+
   private List<HoldingEvent> located(long counter, Instance... instances) {
+    return locatedInTerm(1, counter, instances);
+  }
+
+  private List<HoldingEvent> locatedInTerm(long term, long counter, Instance... instances) {
     return holding.onPong(
         new Pong(
             holding.id(),
-            1,
+            term,
             counter,
             nanos(1_000),
             0,

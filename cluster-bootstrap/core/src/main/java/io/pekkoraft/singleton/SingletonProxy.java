@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Forwards each message for a singleton, unchanged and once, to the acting instance, and buffers
- * messages while none is known. It never goes back to an older tenure.
+ * messages while none is known. It follows the session, which never goes back to an older tenure.
+ * Tokens cannot tell that here, because they may begin lower in a group that was formed again.
  */
 final class SingletonProxy extends AbstractBehavior<Object> {
 
@@ -26,8 +27,8 @@ final class SingletonProxy extends AbstractBehavior<Object> {
   private final String name;
   private final SingletonCounters counters;
   private final MessageBuffer buffer;
-  private long newestToken;
-  private boolean newestEnded;
+  private long locatedToken;
+  private long endedToken;
   private @Nullable ActorRef<Object> tenure;
 
   private SingletonProxy(
@@ -69,17 +70,14 @@ final class SingletonProxy extends AbstractBehavior<Object> {
       return this;
     }
     Session.Location location = located.location().get();
-    boolean old = location.token() < newestToken;
-    boolean over = location.token() == newestToken && newestEnded;
-    if (!old && !over) {
+    if (location.token() != endedToken) {
       send(location);
     }
     return this;
   }
 
   private void send(Session.Location location) {
-    newestToken = location.token();
-    newestEnded = false;
+    locatedToken = location.token();
     ActorRef<Object> found =
         ActorRefResolver.get(getContext().getSystem()).resolveActorRef(location.actorPath());
     tenure = found;
@@ -99,9 +97,8 @@ final class SingletonProxy extends AbstractBehavior<Object> {
   }
 
   private Behavior<Object> onEnded(Ended ended) {
-    if (ended.token() >= newestToken) {
-      newestToken = ended.token();
-      newestEnded = true;
+    endedToken = ended.token();
+    if (endedToken == locatedToken) {
       forget("its instance here has ended");
     }
     return this;

@@ -298,7 +298,7 @@ class TenureTest {
   }
 
   @Test
-  void the_proxy_never_goes_back_to_an_older_tenure() {
+  void the_proxy_follows_the_session_even_to_a_lower_token() {
     TestProbe<String> seven = kit.createTestProbe(String.class);
     TestProbe<String> nine = kit.createTestProbe(String.class);
     session.located(NAME, Optional.of(at(seven, 7)));
@@ -307,15 +307,10 @@ class TenureTest {
     session.located(NAME, Optional.of(at(nine, 9)));
     proxy.tell("two");
     nine.expectMessage("two");
-    session.located(NAME, Optional.of(at(seven, 7))); // Old news.
-    proxy.tell("three");
-    nine.expectMessage("three");
     session.located(NAME, Optional.empty());
-    session.located(NAME, Optional.of(at(seven, 7)));
-    proxy.tell("four");
-    seven.expectNoMessage(SHORT);
-    session.located(NAME, Optional.of(at(nine, 9)));
-    nine.expectMessage("four");
+    proxy.tell("three");
+    session.located(NAME, Optional.of(at(seven, 7))); // as in a group that was formed again
+    seven.expectMessage("three");
   }
 
   @Test
