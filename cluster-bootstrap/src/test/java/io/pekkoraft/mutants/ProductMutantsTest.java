@@ -6,13 +6,12 @@ import io.pekkoraft.product.ProductTrial;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongFunction;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -20,12 +19,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * The random test of the whole product finds each mutant of {@link Trial#PRODUCT}. A seed counts if
- * it violates an invariant that the mutant {@link Mutant#breaks}, and passes without the mutant.
+ * The random test of the whole product finds each mutant of {@link Trial#PRODUCT}. A run counts if
+ * it violates an invariant that the mutant {@link Mutant#breaks}. A run that also fails without the
+ * mutant has found a fault of the product, and fails this test.
  *
- * <p>The recorded seed is tried first. Almost any change of timing gives a seed another run, so the
- * search then goes on with the ordinary seeds that draw what the mutant {@link Mutant#needs}. The
- * options are:
+ * <p>The recorded seed is tried first, with its recorded features. Almost any change of timing
+ * gives a seed another run, so the search then goes on with the ordinary seeds that draw what the
+ * mutant {@link Mutant#needs}. The options are:
  *
  * <ul>
  *   <li>{@code -Draft.mutants.record=true}: records the new seeds, and prints their reports
@@ -34,7 +34,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * </ul>
  */
 @ExtendWith(QuietLog.class)
-@Tag("sweep")
 @Tag("mutants")
 class ProductMutantsTest {
   private static final long CANDIDATES = 2_000;
@@ -42,7 +41,8 @@ class ProductMutantsTest {
   private static final boolean RECORDS = Boolean.getBoolean("raft.mutants.record");
 
   private final Hunt hunt = new Hunt();
-  private final Map<Long, Boolean> passesUnchanged = new HashMap<>();
+
+  private record Candidate(long seed, String features) {}
 
   @Test
   @Timeout(value = 1, unit = TimeUnit.HOURS) // minutes, unless the recorded seeds are outdated
@@ -58,47 +58,45 @@ class ProductMutantsTest {
   }
 
   private boolean isFound(Mutant mutant, Hunt.@Nullable Catch known) throws IOException {
-    LongFunction<@Nullable String> trial = hunt.loader(mutant).newTrial(Trial.PRODUCT);
+    @SuppressWarnings("unchecked") // a ProductTrial of the mutant's loader
+    BiFunction<Long, String, @Nullable String> trial =
+        (BiFunction<Long, String, @Nullable String>) hunt.loader(mutant).newTrial(Trial.PRODUCT);
     int tried = 0;
-    for (long seed : seeds(mutant, known)) {
+    for (Candidate run : candidates(mutant, known)) {
       tried++;
-      String failure = trial.apply(seed);
+      String failure = trial.apply(run.seed, run.features);
       if (failure == null) {
         continue;
       }
+      hunt.requirePassesUnchanged(
+          run.toString(), () -> new ProductTrial().apply(run.seed, run.features));
       String violated = failure.lines().findFirst().orElseThrow();
       if (!Mutant.list(mutant.breaks()).contains(violated)) {
         System.out.printf("%s: this is another symptom, and does not count: %s%n", mutant, failure);
-      } else if (!passesUnchanged.computeIfAbsent(seed, ProductMutantsTest::passes)) {
-        System.out.printf("%s: seed %d also fails without the mutant%n", mutant, seed);
-      } else {
-        boolean isNew = known == null || known.seed() != seed || !known.by().equals(violated);
-        System.out.printf(
-            "%s: found by seed %d, %s%n", mutant, seed, isNew ? "at try " + tried : "as recorded");
-        if (isNew && RECORDS) {
-          System.out.println(failure);
-          Records.write(Map.of(mutant, new Hunt.Catch(seed, tried, violated)), MutantsTest.all());
-        }
-        return true;
+        continue;
       }
+      Hunt.Catch found = new Hunt.Catch(run.seed, tried, violated, run.features);
+      boolean isNew = !found.equals(known);
+      System.out.printf(
+          "%s: found by seed %d, %s%n",
+          mutant, run.seed, isNew ? "at try " + tried : "as recorded");
+      if (isNew && RECORDS) {
+        System.out.println(failure);
+        Records.write(Map.of(mutant, found), MutantsTest.all());
+      }
+      return true;
     }
     return false;
   }
 
-  private static boolean passes(long seed) {
-    String failure = new ProductTrial().apply(seed);
-    if (failure != null) {
-      System.out.println(failure);
-    }
-    return failure == null;
-  }
-
-  private static Set<Long> seeds(Mutant mutant, Hunt.@Nullable Catch known) {
-    Set<Long> seeds = new LinkedHashSet<>();
+  private static Set<Candidate> candidates(Mutant mutant, Hunt.@Nullable Catch known) {
+    Set<Candidate> runs = new LinkedHashSet<>();
     if (known != null) {
-      seeds.add(known.seed());
+      runs.add(new Candidate(known.seed(), known.features()));
     }
-    ProductTrial.seedsWith(mutant.needs(), CANDIDATES).limit(TRIES).forEach(seeds::add);
-    return seeds;
+    ProductTrial.seedsWith(mutant.needs(), CANDIDATES)
+        .limit(TRIES)
+        .forEach(seed -> runs.add(new Candidate(seed, ProductTrial.featuresOf(seed))));
+    return runs;
   }
 }

@@ -9,12 +9,19 @@ import java.util.List;
  */
 final class AbsenceOperation implements Operation {
 
-  /** Counts the members that had to catch up without a snapshot, and did. */
-  static final String CAUGHT_UP = "a return without a snapshot";
-
   @Override
   public String name() {
     return "absent member";
+  }
+
+  @Override
+  public double weight() {
+    return 6;
+  }
+
+  @Override
+  public boolean fits(Mix mix) {
+    return mix.has(Mix.Feature.LARGE_LEDGER);
   }
 
   @Override
@@ -43,7 +50,7 @@ final class AbsenceOperation implements Operation {
           !ledger.wasRestored,
           Invariant.LOG_IS_KEPT,
           () -> node + " has fetched a snapshot instead of the entries that it missed");
-      run.story.count(CAUGHT_UP);
+      run.story.reached(Situation.RETURN_WITHOUT_SNAPSHOT);
     }
   }
 

@@ -177,7 +177,7 @@ final class AppProcess {
 
   /** Repeats a task, with random pauses of about this length. */
   void every(int millis, Runnable task) {
-    every(millis * run.mix.slowness, task, true);
+    every(run.mix.has(Mix.Feature.HEAVY_LOAD) ? millis : 2 * millis, task, true);
   }
 
   private void every(int millis, Runnable task, boolean varies) {

@@ -11,10 +11,9 @@ import java.util.stream.Stream;
  * of the run have to wait for theirs.
  */
 final class CrowdWorkload {
-  static final long FIRST_SEED = 90_001;
 
   static final Workload.Kind KIND =
-      new Workload.Kind("a crowd", 1, Group.LEDGER, run -> CrowdWorkload::start);
+      new Workload.Kind("a crowd", 0.1, Group.LEDGER, run -> CrowdWorkload::start);
 
   private CrowdWorkload() {}
 

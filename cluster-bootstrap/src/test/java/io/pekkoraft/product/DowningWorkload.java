@@ -23,8 +23,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * keep their processes.
  */
 final class DowningWorkload implements Workload {
-  static final long FIRST_SEED = 40_001;
-  static final Kind KIND = new Kind("node leases", 1, Group.COORDINATION, DowningWorkload::new);
+  static final Kind KIND = new Kind("node leases", 0.5, Group.COORDINATION, DowningWorkload::new);
   static final String CONFIG = "downing { mode = grant-only, heal-within = 3 s }\n";
 
   private final Run run;
@@ -44,11 +43,6 @@ final class DowningWorkload implements Workload {
 
   private DowningWorkload(Run run) {
     this.run = run;
-  }
-
-  /** The story counts the expulsions of each cause under this name. */
-  static String expulsion(Expulsion.Cause cause) {
-    return "expelled: " + cause;
   }
 
   @Override
@@ -136,7 +130,9 @@ final class DowningWorkload implements Workload {
   private void onExpulsion(Expulsion expulsion) {
     if (haveRun.contains(expulsion.node()) && expelled.add(expulsion.node())) {
       run.story.tell(expulsion.toString());
-      run.story.count(expulsion(expulsion.cause()));
+      if (expulsion.cause() == Expulsion.Cause.DOWNED) {
+        run.story.reached(Situation.NODE_DOWNED);
+      }
     }
   }
 }

@@ -175,7 +175,7 @@ final class EntityInstance {
     }
     // The clocks of the processes drift by a few percent.
     boolean hasTimedOut = run.now() - stepBegan > timeout.toNanos() * 8 / 10;
-    run.story.count(hasTimedOut ? EntityWorkload.TIMED_OUT : EntityWorkload.REFUSED);
+    run.story.reached(hasTimedOut ? Situation.ENTITY_TIMED_OUT : Situation.ENTITY_REFUSED);
     // A process hears of a new era only when it asks, so its first entities there may fail too.
     boolean mayBeOutdated = history.era() > 0 && process.node.kind == Node.Kind.CLIENT;
     run.require(

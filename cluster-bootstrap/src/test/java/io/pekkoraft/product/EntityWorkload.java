@@ -13,10 +13,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class EntityWorkload implements Workload {
 
-  // The counts of the entities that have failed.
-  static final String TIMED_OUT = "an entity without an answer";
-  static final String REFUSED = "a refused entity";
-
   private static final String KIND = "a write of an entity";
   private static final List<EntityInstance.Kind> CONTESTED =
       List.of(
@@ -32,6 +28,10 @@ final class EntityWorkload implements Workload {
     this.run = run;
   }
 
+  static boolean setsClocksWrong(Run run) {
+    return run.workloads.stream().anyMatch(EntityWorkload.class::isInstance);
+  }
+
   /** The short one is shorter than many faults, so that outcomes stay unknown. */
   static Duration requestTimeout(Mix mix) {
     return Duration.ofSeconds(mix.stream("request timeout").nextBoolean() ? 2 : 10);
@@ -39,7 +39,10 @@ final class EntityWorkload implements Workload {
 
   /** Ids that differ only in their last character would be in one partition. */
   static String ownId(Mix mix, Node node) {
-    return EntityInstance.TYPE + "|" + node + (mix.hasPartitions() ? "'s own account" : "");
+    return EntityInstance.TYPE
+        + "|"
+        + node
+        + (mix.has(Mix.Feature.PARTITIONS) ? "'s own account" : "");
   }
 
   @Override

@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
  * used for the first time. Only seeds with sleep have them.
  */
 final class IdleClients {
-  static final String SERVED = "an idle remote client is served";
-
   /** Enough for the clients of their process to poll as rarely as they ever do. */
   private static final int CLIENTS = 20;
 
@@ -32,7 +30,7 @@ final class IdleClients {
 
   /** Begins when all is served. */
   void check() {
-    if (!run.mix.hasSleep()) {
+    if (!run.mix.has(Mix.Feature.SLEEP)) {
       return;
     }
     for (Node node : run.deployment.select(one -> one.kind == Node.Kind.CLIENT)) {
@@ -65,6 +63,6 @@ final class IdleClients {
             && view.epoch() == epoch,
         Invariant.IDLE_CLIENT_IS_SERVED,
         () -> "it got %s in epoch %x, and the group is in %x".formatted(read, view.epoch(), epoch));
-    run.story.count(SERVED);
+    run.story.reached(Situation.IDLE_CLIENT_SERVED);
   }
 }

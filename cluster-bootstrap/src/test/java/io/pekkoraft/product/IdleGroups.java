@@ -7,8 +7,6 @@ import io.pekkoraft.cluster.formation.MembersReply;
 import io.pekkoraft.node.NodeObservers;
 import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.testkit.fullstack.Flight;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -18,25 +16,17 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Checks between the rounds what the groups of the {@link IdleWorkload}s do without requests. The
  * limits on sleep are far below the 25 s after which a sleeping group wakes by itself.
  */
 final class IdleGroups {
-  static final String FAULT_IN_SLEEP = "a fault at a sleeping member";
-  static final String LEADER_LOST = "a sleeping leader is lost";
-  static final String UNEVEN_LEADERS = "the leaders have to spread";
-
   private static final int LIMIT_MILLIS = 6_000;
   private static final int STEP_MILLIS = 50;
 
   /** A question from before the sleep is answered within this time. */
   private static final long ANSWER_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
-  /** After failed transfers, a process is offered nothing for up to 64 s. */
-  private static final int SPREAD_LIMIT_MILLIS = 64_000 + LIMIT_MILLIS;
 
   private static final List<Fault> LOSSES =
       List.of(
@@ -68,7 +58,7 @@ final class IdleGroups {
   }
 
   void startGroups(AppProcess process) {
-    if (!run.mix.hasSleep()) {
+    if (!run.mix.has(Mix.Feature.SLEEP)) {
       return;
     }
     Set<String> names = new HashSet<>();
@@ -82,6 +72,7 @@ final class IdleGroups {
                 changedNanos.put(group.group(), run.now());
                 if (now) {
                   names.add(group.group());
+                  run.story.reached(Situation.FELL_ASLEEP);
                 } else {
                   names.remove(group.group());
                 }
@@ -101,7 +92,7 @@ final class IdleGroups {
 
   void countFaultAt(Node victim) {
     if (all().stream().anyMatch(one -> sleeps(one, victim))) {
-      run.story.count(FAULT_IN_SLEEP);
+      run.story.reached(Situation.FAULT_IN_SLEEP);
     }
   }
 
@@ -112,13 +103,10 @@ final class IdleGroups {
 
   /** Begins when all is served, and leaves the groups asleep for the next operation. */
   void check() {
-    if (!run.mix.hasSleep()) {
+    if (!run.mix.has(Mix.Feature.SLEEP)) {
       return;
     }
     isChecking = true;
-    if (run.mix.hasSpreading()) {
-      awaitEvenLeaders();
-    }
     awaitSleep();
     run.elapse(run.random.nextInt(1_000));
     all().forEach(this::requireServiceWithoutElection);
@@ -152,34 +140,6 @@ final class IdleGroups {
     }
   }
 
-  /** Even leaders rest, so no transfer may change a term during the checks that follow. */
-  private void awaitEvenLeaders() {
-    if (!isEven(leaderships())) {
-      run.story.count(UNEVEN_LEADERS);
-    }
-    for (int waited = 0; !isEven(leaderships()); waited += STEP_MILLIS) {
-      if (waited > SPREAD_LIMIT_MILLIS) {
-        run.fail(
-            Invariant.LEADERS_SPREAD,
-            "the voters lead " + leaderships() + Membership.describe(run));
-      }
-      run.elapse(STEP_MILLIS);
-    }
-  }
-
-  private List<Integer> leaderships() {
-    List<@Nullable Node> leaders = new ArrayList<>();
-    run.mix.groups.forEach(group -> leaders.add(run.deployment.leader(group)));
-    return run.deployment.full().stream()
-        .map(node -> Collections.frequency(leaders, node))
-        .toList();
-  }
-
-  private boolean isEven(List<Integer> counts) {
-    return counts.stream().mapToInt(count -> count).sum() == run.mix.groups.size()
-        && Collections.max(counts) - Collections.min(counts) <= 1;
-  }
-
   private void requireServiceWithoutElection(IdleWorkload one) {
     long term = term(one, leader(one));
     AppProcess reader = run.any(run.deployment.select(Node::hasState)).process();
@@ -200,7 +160,7 @@ final class IdleGroups {
     Node victim = leader(run.any(all()));
     Fault loss = run.any(LOSSES);
     run.story.tell(loss.name() + " at the sleeping leader " + victim);
-    run.story.count(LEADER_LOST);
+    run.story.reached(Situation.SLEEPING_LEADER_LOST);
     run.service.disturb();
     Runnable end = loss.strike().at(run, victim);
     List<Node> others = run.deployment.full().stream().filter(node -> node != victim).toList();

@@ -1,14 +1,13 @@
 package io.pekkoraft.product;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
 /**
- * What a seed switches on (swarm testing). Each choice depends only on the seed and on its own
- * name, so a new entry in the catalog leaves the other choices of a seed as they are.
+ * What defines a run: a seed, and the names of its features, faults and operations. {@link Draw}
+ * chooses the names for a seed, but a mix that was written down does not depend on that choice.
  */
 final class Mix {
   /** How the group begins. */
@@ -27,151 +26,152 @@ final class Mix {
   }
 
   enum Feature {
-    DURABLE_STATE,
-    FREQUENT_SNAPSHOTS,
-    SCHEDULED_BACKUPS,
-    REMOTE_CLIENT,
-    THROWING_CODE,
-    CLOCK_DRIFT
+    DURABLE_STATE(0.5),
+    FREQUENT_SNAPSHOTS(0.5),
+    SCHEDULED_BACKUPS(0.5),
+    REMOTE_CLIENT(0.5),
+    THROWING_CODE(0.5),
+    CLOCK_DRIFT(0.5),
+    /** The workloads pause half as long. Most runs are lightly loaded, to be quick. */
+    HEAVY_LOAD(0.2),
+    /** The ledger reports a size for which the members keep their log for an absent one. */
+    LARGE_LEDGER(0.3),
+    STRUCTURES(0.35),
+    JOURNAL(0.45),
+    PARTITIONS(0.25),
+    SLEEP(0.25),
+    SPREADING(0.2);
+
+    /** The share of the seeds that have it, among those that {@link Rules} allow to. */
+    final double share;
+
+    Feature(double share) {
+      this.share = share;
+    }
   }
-
-  private static final int ROUNDS = 3;
-
-  /** The name and the share of the runs that go on with two more rounds. */
-  private static final String GROUP_ROUNDS = "group rounds";
-
-  private static final double GROUP_ROUNDS_SHARE = 0.4;
-
-  /** What is never drawn, to narrow a failure down. */
-  private static final List<String> WITHOUT =
-      List.of(System.getProperty("raft.swarm.without", "").split(",", -1));
 
   final long seed;
   final Founders founders;
   final Fourth fourth;
-
-  /** The workloads' pauses are multiplied by it. Most runs are lightly loaded, to be quick. */
-  final int slowness;
-
-  /** Whether the ledger is a {@code DurableState} that reports a large size. */
-  final boolean hasLargeLedger;
-
-  final List<Feature> features;
   final List<Workload.Kind> workloads;
-  final List<Group> groups;
   final List<Fault> faults;
   final List<Operation> operations = new ArrayList<>();
 
-  Mix(long seed) {
-    this.seed = seed;
+  /** The groups of which every member process has a member. */
+  final List<Group> groups;
 
-    workloads = Catalog.workloadsOf(seed).filter(one -> draws(one.name(), one.share())).toList();
-    Founders first = Founders.values()[stream("founders").nextInt(Founders.values().length)];
-    founders =
-        first == Founders.TWO_AND_A_WITNESS && hasPlacement() ? Founders.THREE_MEMBERS : first;
-    Fourth drawn = Fourth.values()[stream("fourth").nextInt(Fourth.values().length)];
-    if (hasPlacement() && drawn != Fourth.STANDBY) {
-      drawn = Fourth.VOTER;
+  private final List<Feature> features;
+
+  /**
+   * @param names from the {@link Catalog}. Only the order of the operations matters: each is a
+   *     round
+   * @throws IllegalArgumentException if no run can have these
+   */
+  Mix(long seed, List<String> names) {
+    this.seed = seed;
+    for (String name : names) {
+      Catalog.requireKnown(name);
+      Rules.objection(name, names)
+          .ifPresent(
+              reason -> {
+                throw new IllegalArgumentException(reason);
+              });
     }
-    // The autopilot, which comes with a standby, would keep all groups awake.
-    fourth = drawn == Fourth.STANDBY && hasSleep() ? Fourth.NO_FOURTH : drawn;
-    slowness = stream("load").nextInt(5) == 0 ? 1 : 2;
-    hasLargeLedger = Catalog.isStateSeed(seed) && draws(Catalog.LARGE_LEDGER, 0.6);
-    features =
-        Stream.of(Feature.values())
-            .filter(
-                one -> draws(one.name(), 0.5) || (hasLargeLedger && one == Feature.DURABLE_STATE))
-            .toList();
-    groups =
-        workloads.stream()
-            .map(Workload.Kind::group)
-            .filter(group -> group != Group.JOURNAL || !hasPlacement())
-            .flatMap(
-                group ->
-                    group == Group.JOURNAL && hasPartitions()
-                        ? Group.PARTITIONS.stream()
-                        : Stream.of(group))
-            .distinct()
-            .sorted()
-            .toList();
-    faults = Catalog.FAULTS.stream().filter(one -> draws(one.name(), 0.6)).toList();
-    if (hasPlacement()) {
-      operations.add(Catalog.RETIREMENT);
-      addRound(Catalog.PLACEMENT_OPERATIONS);
-      operations.add(Catalog.RETIREMENT);
-      return;
+    founders = oneAmong(Founders.values(), names);
+    fourth = oneAmong(Fourth.values(), names);
+    features = among(Feature.values(), names);
+    workloads = Catalog.WORKLOADS.stream().filter(one -> names.contains(one.name())).toList();
+    faults = Catalog.FAULTS.stream().filter(one -> names.contains(one.name())).toList();
+    groups = unplacedGroups();
+    for (String name : names) {
+      Catalog.allOperations()
+          .filter(one -> one.name().equals(name))
+          .findFirst()
+          .ifPresent(operations::add);
     }
-    for (int round = 0; round < ROUNDS; round++) {
-      addRound(Catalog.OPERATIONS);
+  }
+
+  /** Reads what {@link #toString} has written. */
+  static Mix parse(long seed, String names) {
+    return new Mix(seed, Stream.of(names.split(",", -1)).map(String::strip).toList());
+  }
+
+  static <E extends Enum<E>> List<E> among(E[] values, List<String> names) {
+    return Stream.of(values).filter(one -> names.contains(one.name())).toList();
+  }
+
+  private static <E extends Enum<E>> E oneAmong(E[] values, List<String> names) {
+    List<E> named = among(values, names);
+    if (named.size() != 1) {
+      throw new IllegalArgumentException("a run needs exactly one of " + List.of(values));
     }
-    if (hasLargeLedger && !WITHOUT.contains(Catalog.ABSENCE.name())) {
-      operations.set(stream(Catalog.ABSENCE.name()).nextInt(ROUNDS), Catalog.ABSENCE);
+    return named.get(0);
+  }
+
+  private List<Group> unplacedGroups() {
+    List<Group> all = new ArrayList<>(List.of(Group.LEDGER));
+    workloads.stream()
+        .map(Workload.Kind::group)
+        .filter(one -> one != Group.JOURNAL)
+        .forEach(all::add);
+    if (has(Feature.STRUCTURES)) {
+      all.add(Group.STRUCTURES);
     }
-    if (draws(GROUP_ROUNDS, GROUP_ROUNDS_SHARE)) {
-      addRound(Catalog.GROUP_OPERATIONS);
-      addRound(Catalog.FINAL_OPERATIONS);
+    if (has(Feature.JOURNAL) && !hasPlacement()) {
+      all.addAll(partitions());
     }
+    return all.stream().distinct().sorted().toList();
   }
 
   /** A random stream of its own for each name. */
   SplittableRandom stream(String name) {
-    return new SplittableRandom(new SplittableRandom(seed).nextLong() + name.hashCode()).split();
-  }
-
-  /** One seed in twenty has everything on at once. */
-  private boolean draws(String name, double share) {
-    return !WITHOUT.contains(name) && (seed % 20 == 0 || stream(name).nextDouble() < share);
-  }
-
-  /** Each operation draws an exponential time by its weight, and the earliest one is taken. */
-  private void addRound(List<Operation> choices) {
-    int round = operations.size();
-    choices.stream()
-        .filter(one -> one.fits(this) && !WITHOUT.contains(one.name()))
-        .min(
-            Comparator.comparingDouble(
-                one -> -Math.log(stream(round + one.name()).nextDouble()) / one.weight()))
-        .ifPresent(operations::add);
+    return Draw.stream(seed, name);
   }
 
   boolean has(Feature feature) {
     return features.contains(feature);
   }
 
-  boolean hasPartitions() {
-    return workloads.contains(Catalog.PARTITIONED_ENTITIES);
-  }
-
   boolean hasPlacement() {
     return workloads.contains(Catalog.PLACEMENT);
   }
 
-  List<Group> groupsAndPartitions() {
-    return hasPlacement()
-        ? Stream.concat(groups.stream(), Group.PARTITIONS.stream()).toList()
-        : groups;
-  }
-
-  boolean hasSleep() {
-    return workloads.stream().anyMatch(Catalog.IDLE_WORKLOADS::contains);
-  }
-
-  boolean hasSpreading() {
-    return workloads.contains(Catalog.SPREADING);
+  /** Whether there are more storage nodes than replicas, so that one can be retired. */
+  boolean hasSpareStorageNode() {
+    return hasPlacement() && (fourth == Fourth.VOTER || fourth == Fourth.STANDBY);
   }
 
   boolean hasAutopilot() {
     return fourth == Fourth.STANDBY;
   }
 
-  /** The names of what is on for the whole run. */
-  List<String> names() {
+  /** The groups that store the journal, if there is one. */
+  List<Group> partitions() {
+    return has(Feature.PARTITIONS) ? Group.PARTITIONS : List.of(Group.JOURNAL);
+  }
+
+  List<Group> groupsAndPartitions() {
+    return hasPlacement() ? Stream.concat(groups.stream(), partitions().stream()).toList() : groups;
+  }
+
+  /** The names of what is on for the whole run, in the order of {@link Catalog#FEATURES}. */
+  List<String> features() {
     List<String> names = new ArrayList<>(List.of(founders.name(), fourth.name()));
     features.forEach(feature -> names.add(feature.name()));
-    if (hasLargeLedger) {
-      names.add(Catalog.LARGE_LEDGER);
-    }
     workloads.forEach(workload -> names.add(workload.name()));
     return names;
+  }
+
+  /** The names of the features, faults and operations. */
+  List<String> names() {
+    List<String> names = features();
+    faults.forEach(fault -> names.add(fault.name()));
+    operations.forEach(operation -> names.add(operation.name()));
+    return names;
+  }
+
+  @Override
+  public String toString() {
+    return String.join(",", names());
   }
 }

@@ -44,7 +44,7 @@ final class NodeConfig {
   }
 
   private static String ofJournal(Mix mix) {
-    if (!mix.groups.contains(Group.JOURNAL) && !mix.hasPartitions()) {
+    if (!mix.has(Mix.Feature.JOURNAL)) {
       return "";
     }
     return """
@@ -54,9 +54,7 @@ final class NodeConfig {
     pekko-raft.journal { enabled = on, partitions = %d, query.page-size = 8 }
     pekko-raft.request-timeout = %d ms
     """
-        .formatted(
-            mix.hasPartitions() ? Group.PARTITIONS.size() : 1,
-            EntityWorkload.requestTimeout(mix).toMillis());
+        .formatted(mix.partitions().size(), EntityWorkload.requestTimeout(mix).toMillis());
   }
 
   private String ofMix(Mix mix) {
@@ -73,11 +71,11 @@ final class NodeConfig {
     if (mix.hasPlacement()) {
       text.append("journal.replicas = 3\n");
     }
-    if (mix.hasSleep()) {
+    if (mix.has(Mix.Feature.SLEEP)) {
       text.append("sleep.after = %d ms\n".formatted(mix.stream("sleep").nextInt(1, 600)));
       text.append("sleep.clients = %b\n".formatted(mix.stream("sleeping clients").nextInt(3) > 0));
     }
-    if (mix.hasSpreading()) {
+    if (mix.has(Mix.Feature.SPREADING)) {
       text.append("spread-leaders { enabled = on, steady-for = 1 s }\n");
     }
     if (mix.has(Mix.Feature.FREQUENT_SNAPSHOTS)) {

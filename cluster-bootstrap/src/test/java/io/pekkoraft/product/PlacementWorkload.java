@@ -55,8 +55,8 @@ final class PlacementWorkload implements Workload {
             || (placement != null
                 && askedNanos >= since
                 && placement.isSettled()
-                && placement.nodes().size() == members.size()
-                && Group.PARTITIONS.stream()
+                && placement.nodes().size() == run.deployment.full().size()
+                && run.mix.partitions().stream()
                     .allMatch(partition -> isAsListed(partition, placement)));
     return isDone ? List.of() : UNSETTLED;
   }
@@ -85,7 +85,7 @@ final class PlacementWorkload implements Workload {
 
   /** One line for each copy of each placed partition. */
   static String describe(Run run) {
-    return Group.PARTITIONS.stream()
+    return run.mix.partitions().stream()
         .filter(partition -> run.mix.hasPlacement())
         .flatMap(partition -> copies(run, partition).stream())
         .map(

@@ -1,15 +1,13 @@
 package io.pekkoraft.product;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.LongFunction;
+import java.util.function.BiFunction;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One run of the whole product, as a trial for mutants. */
-public final class ProductTrial implements LongFunction<@Nullable String> {
+/** One run of the whole product, as a trial for mutants. It takes a seed and its features. */
+public final class ProductTrial implements BiFunction<Long, String, @Nullable String> {
   private static final String NO = "no ";
 
   /**
@@ -17,55 +15,51 @@ public final class ProductTrial implements LongFunction<@Nullable String> {
    *     report
    */
   @Override
-  public @Nullable String apply(long seed) {
+  public @Nullable String apply(Long seed, String features) {
     Thread thread = Thread.currentThread();
     ClassLoader before = thread.getContextClassLoader();
     // Pekko makes many things from class names, and has to find those of the mutant.
     thread.setContextClassLoader(ProductTrial.class.getClassLoader());
     try {
-      Run.Result result = Run.of(seed);
+      Run.Result result = Run.of(Mix.parse(seed, features));
       return result.violated() == null ? null : result.violated() + "\n" + result.report();
     } finally {
       thread.setContextClassLoader(before);
     }
   }
 
-  /**
-   * Those of {@code count} seeds whose mix has all that is needed. They begin at 1, or at the first
-   * seed of a later range if only that can meet a need. Those with the fewest groups come first,
-   * because they are the quickest to run.
-   *
-   * @param needs each is a name from the {@link Catalog} or of a {@link Group}, {@code A or B}, or
-   *     {@code no A}
-   */
-  public static LongStream seedsWith(List<String> needs, long count) {
-    long first = needs.stream().mapToLong(ProductTrial::firstSeedWith).max().orElse(1);
-    return LongStream.range(first, first + count)
-        .mapToObj(Mix::new)
-        .filter(mix -> needs.stream().allMatch(need -> isMet(need, drawn(mix))))
-        .sorted(Comparator.comparingInt(mix -> mix.groups.size()))
-        .mapToLong(mix -> mix.seed);
+  /** Returns what this seed draws today. */
+  public static String featuresOf(long seed) {
+    return Draw.of(seed).toString();
   }
 
-  private static List<String> drawn(Mix mix) {
-    List<String> names = new ArrayList<>(mix.names());
-    mix.groups.forEach(group -> names.add(group.name()));
-    mix.operations.forEach(operation -> names.add(operation.name()));
-    mix.faults.forEach(fault -> names.add(fault.name()));
-    return names;
+  /**
+   * @throws IllegalArgumentException if no run can have these features
+   */
+  public static void requireValid(String features) {
+    Mix.parse(0, features);
+  }
+
+  /**
+   * Those of the first {@code count} seeds whose mix has all that is needed. Those with the fewest
+   * groups come first, because they are the quickest to run.
+   *
+   * @param needs each is a name from the {@link Catalog}, {@code A or B}, or {@code no A}
+   */
+  public static LongStream seedsWith(List<String> needs, long count) {
+    return LongStream.rangeClosed(1, count)
+        .mapToObj(Draw::of)
+        .filter(mix -> needs.stream().allMatch(need -> isMet(need, mix.names())))
+        .sorted(Comparator.comparingInt(mix -> mix.groupsAndPartitions().size()))
+        .mapToLong(mix -> mix.seed);
   }
 
   private static boolean isMet(String need, List<String> drawn) {
     if (need.startsWith(NO)) {
       return !isMet(need.substring(NO.length()), drawn);
     }
-    return Stream.of(need.split(" or ", -1)).anyMatch(drawn::contains);
-  }
-
-  private static long firstSeedWith(String need) {
-    boolean isNegated = need.startsWith(NO);
-    String[] names = need.substring(isNegated ? NO.length() : 0).split(" or ", -1);
-    long first = Stream.of(names).mapToLong(Catalog::firstSeedWith).min().orElseThrow();
-    return isNegated ? 1 : first;
+    List<String> alternatives = List.of(need.split(" or ", -1));
+    alternatives.forEach(Catalog::requireKnown);
+    return alternatives.stream().anyMatch(drawn::contains);
   }
 }

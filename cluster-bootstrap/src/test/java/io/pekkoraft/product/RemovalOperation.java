@@ -15,20 +15,41 @@ import java.util.List;
 final class RemovalOperation implements Operation {
   private static final int ATTEMPTS = 40;
 
-  @Override
-  public String name() {
-    return "removal";
+  private final boolean isAtOnce;
+
+  private RemovalOperation(boolean isAtOnce) {
+    this.isAtOnce = isAtOnce;
+  }
+
+  /** Uses {@code changeMembers}. */
+  static Operation fromEachGroup() {
+    return new RemovalOperation(false);
+  }
+
+  /** Uses {@code PekkoRaft.removeMember}. */
+  static Operation fromAllGroups() {
+    return new RemovalOperation(true);
   }
 
   @Override
-  public double weight() {
-    return 2;
+  public String name() {
+    return isAtOnce ? "removal from all groups" : "removal";
+  }
+
+  /** The manual has the operator retire a storage node first, which takes a spare one. */
+  @Override
+  public boolean fits(Mix mix) {
+    return !mix.hasPlacement() || mix.hasSpareStorageNode();
   }
 
   @Override
   public void perform(Run run) {
-    run.service.disturb();
     Node node = run.any(removable(run));
+    if (run.mix.hasPlacement()) {
+      RetirementOperation.retire(run, node);
+      run.service.await();
+    }
+    run.service.disturb();
     Node asked = run.deployment.anyFullBut(node);
     run.story.tell(node + " is removed at " + asked);
     if (run.chance(0.25)) {
@@ -37,7 +58,7 @@ final class RemovalOperation implements Operation {
       removeOnSlowDisks(run, node, asked);
     }
     node.isAway = true;
-    if (run.mix.seed >= Catalog.FIRST_LATER_SEED) {
+    if (isAtOnce) {
       removeFromAllGroups(run, node, asked);
     } else {
       run.mix.groups.forEach(group -> removeForSure(run, group, node, asked));

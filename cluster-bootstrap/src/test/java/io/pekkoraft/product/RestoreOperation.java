@@ -55,6 +55,11 @@ final class RestoreOperation implements Operation {
 
   /** Whether the schedule has a backup of each group, and no other group has been there. */
   private static boolean hasOwnSchedule(Run run) throws IOException {
+    // With wrong clocks, the backups of an earlier era can look newer. The restore then refuses to
+    // choose, and has the operator name the files.
+    if (run.journal.era() > 0 && EntityWorkload.setsClocksWrong(run)) {
+      return false;
+    }
     String files = run.files.scheduledBackups().toString();
     return run.mix.operations.stream().noneMatch(SecondFormationOperation.class::isInstance)
         && run.mix.groupsAndPartitions().stream().allMatch(group -> files.contains(group.id + "-"));

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The run of one seed, and what its parts share. All of it happens on one thread. */
+/** The run of one {@link Mix}, and what its parts share. All of it happens on one thread. */
 final class Run {
   final Mix mix;
   final VirtualWorld world;
@@ -36,6 +36,7 @@ final class Run {
   /**
    * @param violated the name of the invariant; null if the run has passed
    * @param report what went wrong, the story, and how to replay it
+   * @param exercised the features that have had an effect; empty if the run has failed
    * @param hash equal in two runs that did the same
    */
   record Result(
@@ -43,6 +44,7 @@ final class Run {
       @Nullable String violated,
       String report,
       Map<String, Integer> counts,
+      List<String> exercised,
       long steps,
       long hash) {}
 
@@ -54,10 +56,10 @@ final class Run {
     }
   }
 
-  private Run(long seed, RealFiles files) {
+  private Run(Mix mix, RealFiles files) {
     this.files = files;
-    mix = new Mix(seed);
-    world = VirtualWorld.of(seed);
+    this.mix = mix;
+    world = VirtualWorld.of(mix.seed);
     random = mix.stream("run");
     story = new Story(world);
     history = new History(this);
@@ -70,9 +72,9 @@ final class Run {
     service = new Service(this);
   }
 
-  static Result of(long seed) {
+  static Result of(Mix mix) {
     try (RealFiles files = new RealFiles()) {
-      Run run = new Run(seed, files);
+      Run run = new Run(mix, files);
       try {
         run.play();
         return run.result(null, "passed");
@@ -91,22 +93,26 @@ final class Run {
   }
 
   private void play() throws IOException {
-    story.tell("mix: " + String.join(", ", mix.names()));
-    mix.names().forEach(story::count);
     mix.workloads.forEach(kind -> workloads.add(kind.factory().apply(this)));
     deployment.nodes.forEach(deployment::start);
-    service.await();
-    idleClients.check();
-    idle.check();
+    checkAtRest();
     for (Operation operation : mix.operations) {
       story.tell("--- " + operation.name());
       story.count(operation.name());
       operation.perform(this);
       Storm.blow(this);
-      service.await();
-      idleClients.check();
-      idle.check();
+      checkAtRest();
     }
+    if (!files.scheduledBackups().isEmpty()) {
+      story.reached(Situation.SCHEDULED_BACKUP_WRITTEN);
+    }
+  }
+
+  private void checkAtRest() {
+    service.await();
+    idleClients.check();
+    EvenLeaders.check(this);
+    idle.check();
   }
 
   private static String withoutTrace(Throwable failure) {
@@ -118,13 +124,16 @@ final class Run {
         """
         seed %1$d: %2$s
         %3$s
-        replay: mvn -pl cluster-bootstrap -am test -Dtest=ProductSwarmTest#replay -Draft.seed=%1$d
+        replay: mvn -pl cluster-bootstrap -am test -Dtest=ProductSwarmTest#replay -Draft.seed=%1$d \
+        -Draft.features='%4$s'
         """
-            .formatted(mix.seed, what, story);
+            .formatted(mix.seed, what, story, mix);
     if (Boolean.getBoolean("raft.fullstack.log")) {
       report += String.join("\n", world.lines());
     }
-    return new Result(mix.seed, violated, report, story.counts(), world.steps(), world.traceHash());
+    List<String> exercised = violated == null ? Coverage.exercised(mix, story.counts()) : List.of();
+    return new Result(
+        mix.seed, violated, report, story.counts(), exercised, world.steps(), world.traceHash());
   }
 
   // --- invariants

@@ -5,6 +5,7 @@ import io.pekkoraft.singleton.RaftSingletonActor;
 import io.pekkoraft.testkit.fullstack.Instances;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -29,7 +30,8 @@ final class SingletonWorkload implements Workload {
     ActorRef<String> proxy =
         RaftSingleton.get(process.system)
             .init(
-                RaftSingletonActor.of(token -> instances.observed(token.value(), instance()), NAME)
+                RaftSingletonActor.of(
+                        token -> instances.observed(ordered(token.value()), instance()), NAME)
                     .withStopMessage(STOP));
     process.expect(Group.COORDINATION, NAME);
     process.every(
@@ -39,6 +41,15 @@ final class SingletonWorkload implements Workload {
           arrivals.add(() -> process.served(NAME, sent));
           proxy.tell(String.valueOf(arrivals.size() - 1));
         });
+  }
+
+  /**
+   * A group that was restored or formed again takes its tokens from the time of day. With wrong
+   * clocks they may go back, as the manual says, so each era then counts three hours more.
+   */
+  private long ordered(long token) {
+    long hours = EntityWorkload.setsClocksWrong(run) ? 3L * run.journal.era() : 0;
+    return token + TimeUnit.HOURS.toMicros(hours);
   }
 
   private Behavior<String> instance() {

@@ -107,7 +107,7 @@ final class StateQueryWorkload implements Workload {
   }
 
   private int partitionOf(Revision state) {
-    int count = run.mix.hasPartitions() ? Group.PARTITIONS.size() : 1;
+    int count = run.mix.partitions().size();
     return new Partitioning(Group.JOURNAL.id, count).ofId(state.id());
   }
 

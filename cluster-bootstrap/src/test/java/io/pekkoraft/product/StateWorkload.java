@@ -38,7 +38,7 @@ final class StateWorkload implements Workload {
         + "|"
         + process.node
         + run.now() / 8_000_000_000L
-        + (run.mix.hasPartitions() ? " in some partition" : "");
+        + (run.mix.has(Mix.Feature.PARTITIONS) ? " in some partition" : "");
   }
 
   @Override

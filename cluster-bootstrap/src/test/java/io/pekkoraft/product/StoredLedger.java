@@ -24,7 +24,7 @@ final class StoredLedger extends Ledger implements DurableState {
   StoredLedger(Run run, Node node) {
     super(run, node);
     this.store = node.store;
-    this.isLarge = run.mix.hasLargeLedger;
+    this.isLarge = run.mix.has(Mix.Feature.LARGE_LEDGER);
   }
 
   @Override

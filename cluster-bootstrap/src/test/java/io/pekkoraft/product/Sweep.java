@@ -3,6 +3,7 @@ package io.pekkoraft.product;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -10,50 +11,53 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.LongStream;
 
-/** Runs a range of seeds, on several threads if asked to, and sums up what they found. */
+/** Runs seeds, also after one has failed, and sums up what they found. */
 final class Sweep {
+  /** About twice as many as it takes to cover all pairs from nothing. */
+  private static final int MOST_FURTHER_SEEDS = 50;
+
   private final Map<String, List<Long>> failedSeeds = new TreeMap<>();
   private final Map<String, Integer> counts = new TreeMap<>();
   private final List<String> reports = new ArrayList<>();
+  private final Coverage coverage = new Coverage();
+  private int seeds;
   private long steps;
 
-  private Sweep() {}
-
-  /**
-   * @param keepsGoing whether later seeds run after one has failed; reports are printed as they
-   *     come
-   */
-  static Sweep of(long first, int seeds, int threads, boolean keepsGoing)
-      throws InterruptedException, ExecutionException {
-    Sweep sweep = new Sweep();
+  void run(LongStream range, int threads) throws InterruptedException, ExecutionException {
     ExecutorService pool = Executors.newFixedThreadPool(threads);
     try {
       List<Future<Run.Result>> runs =
-          LongStream.range(first, first + seeds)
-              .mapToObj(seed -> pool.submit(() -> Run.of(seed)))
-              .toList();
+          range.mapToObj(seed -> pool.submit(() -> Run.of(Draw.of(seed)))).toList();
       for (Future<Run.Result> run : runs) {
-        Run.Result result = run.get();
-        sweep.add(result);
-        if (result.violated() != null && !keepsGoing) {
-          runs.forEach(later -> later.cancel(false));
-          break;
-        } else if (result.violated() != null) {
-          System.out.println(result.report());
-        }
+        add(run.get());
       }
     } finally {
-      pool.shutdown();
+      pool.shutdownNow();
     }
-    return sweep;
+  }
+
+  /** Chance may leave out a rare pair, so this runs later seeds that draw the missing ones. */
+  void runMissingPairs(long first) {
+    long next = first;
+    for (int i = 0; i < MOST_FURTHER_SEEDS && !coverage.missing().isEmpty(); i++) {
+      OptionalLong seed = coverage.bestSeedFrom(next);
+      if (seed.isEmpty()) {
+        return;
+      }
+      add(Run.of(Draw.of(seed.getAsLong())));
+      next = seed.getAsLong() + 1;
+    }
   }
 
   private void add(Run.Result result) {
+    seeds++;
     steps += result.steps();
     result.counts().forEach((name, count) -> counts.merge(name, count, Integer::sum));
+    coverage.add(result.exercised());
     if (result.violated() != null) {
       failedSeeds.computeIfAbsent(result.violated(), any -> new ArrayList<>()).add(result.seed());
       reports.add(result.report());
+      System.out.println(result.report());
     }
   }
 
@@ -66,12 +70,16 @@ final class Sweep {
     }
   }
 
-  List<String> neverReached() {
-    return Catalog.names().stream().filter(name -> !counts.containsKey(name)).toList();
+  Coverage coverage() {
+    return coverage;
   }
 
   Map<String, Integer> counts() {
     return counts;
+  }
+
+  int seeds() {
+    return seeds;
   }
 
   long steps() {

@@ -9,7 +9,7 @@ interface Workload {
   /**
    * An entry of the catalog.
    *
-   * @param share of the seeds that have it
+   * @param share of the seeds that have it, among those that {@link Rules} allow to
    * @param group that it needs
    */
   record Kind(String name, double share, Group group, Function<Run, Workload> factory) {}

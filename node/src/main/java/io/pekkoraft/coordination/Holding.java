@@ -49,7 +49,6 @@ public final class Holding {
    */
   private final Map<String, Long> newestLocated = new HashMap<>();
 
-
   private @Nullable Pong newest;
   private @Nullable Long lastSentNanos;
 

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * @param tests those that must notice it, if they are named: {@code package.Class#method}, below
  *     the package of the persistence module unless it begins with {@code node}, {@code testkit} or
  *     {@code io.pekkoraft}; or {@code folder/name.scenario}
- * @param edits by production file, below the root of the sources
+ * @param edits by production file, whose path begins below {@code src/main/java} of any module
  */
 record Mutant(
     String id,
@@ -46,16 +46,6 @@ record Mutant(
    * @param after what stands there instead
    */
   record Edit(List<String> before, List<String> after) {}
-
-  /** Nothing is changed: what notices this is no good. */
-  static Mutant none(Trial trial) {
-    return new Mutant("none", "The code as it is", "", "", trial, List.of(), List.of(), Map.of());
-  }
-
-  /** The same trial and tests, on the unchanged code. */
-  Mutant withoutEdits() {
-    return new Mutant(id, title, origin, breaks, trial, needs, tests, Map.of());
-  }
 
   /** The same mutant, put to another trial. */
   Mutant on(Trial other) {
@@ -134,14 +124,13 @@ record Mutant(
   /**
    * The changed sources, by file.
    *
-   * @param root where the modules are
    * @throws AssertionError if a place is not there exactly once: the source has changed, and the
    *     mutant has to follow it
    */
-  Map<String, String> sources(Path root) throws IOException {
+  Map<String, String> sources() throws IOException {
     Map<String, String> sources = new LinkedHashMap<>();
     for (Map.Entry<String, List<Edit>> entry : edits.entrySet()) {
-      List<String> lines = Files.readAllLines(root.resolve(entry.getKey()));
+      List<String> lines = Files.readAllLines(Modules.one("src/main/java/" + entry.getKey()));
       for (Edit edit : entry.getValue()) {
         lines = applied(edit, lines, entry.getKey());
       }
@@ -160,8 +149,8 @@ record Mutant(
     }
     if (places.size() != 1) {
       throw new AssertionError(
-          "%s: %s has %d places with these lines, not one. Has it been changed? Then change the mutant too.%n%s"
-              .formatted(id, file, places.size(), String.join("\n", edit.before())));
+          "%s has %d places with these lines, not one. Has it been changed? Then change the mutant too.%n%s"
+              .formatted(file, places.size(), String.join("\n", edit.before())));
     }
     int place = places.get(0);
     List<String> changed = new ArrayList<>(lines.subList(0, place));

@@ -4,7 +4,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,17 +19,12 @@ import javax.tools.ToolProvider;
 
 /** Compiles the changed sources of a mutant, in memory, against all other classes as they are. */
 final class MutantCompiler {
-  private final Path root;
   private final String classPath;
 
   /** Kept open, as it would read the whole class path again for each mutant. Not thread-safe. */
   private final JavaFileManager files;
 
-  /**
-   * @param root where the modules are
-   */
-  MutantCompiler(Path root, String classPath) {
-    this.root = root;
+  MutantCompiler(String classPath) {
     this.classPath = classPath;
     this.files = compiler().getStandardFileManager(null, null, null);
   }
@@ -48,11 +42,8 @@ final class MutantCompiler {
    * @throws AssertionError if the mutant does not compile
    */
   synchronized Map<String, byte[]> compile(Mutant mutant) throws IOException {
-    if (mutant.edits().isEmpty()) {
-      return Map.of();
-    }
     List<Source> sources = new ArrayList<>();
-    mutant.sources(root).forEach((file, text) -> sources.add(new Source(file, text)));
+    mutant.sources().forEach((file, text) -> sources.add(new Source(file, text)));
     DiagnosticCollector<JavaFileObject> diagnostics = new DiagnosticCollector<>();
     InMemory classes = new InMemory(files);
     List<String> options = List.of("-proc:none", "-nowarn", "-parameters", "-g", "-cp", classPath);

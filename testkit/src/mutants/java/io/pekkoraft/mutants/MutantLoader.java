@@ -8,8 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongFunction;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Loads this project's classes once more, apart from all others, and some of them changed. So a
@@ -37,13 +35,9 @@ final class MutantLoader extends ClassLoader {
   }
 
   /** The trial, of classes of this loader alone. */
-  LongFunction<@Nullable String> newTrial(Trial trial) {
+  Object newTrial(Trial trial) {
     try {
-      @SuppressWarnings("unchecked") // what every trial is, as Trial says
-      LongFunction<@Nullable String> created =
-          (LongFunction<@Nullable String>)
-              loadClass(trial.className()).getConstructor().newInstance();
-      return created;
+      return loadClass(trial.className()).getConstructor().newInstance();
     } catch (InvocationTargetException e) {
       throw new IllegalStateException(e.getCause());
     } catch (ReflectiveOperationException e) {

@@ -8,10 +8,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Each mutant of this module still fits the source that it changes. */
+/** Each mutant of this module still fits the sources. This test compiles and runs none of them. */
 class MutantsFitTest {
   private static final Path MUTANTS = Path.of("src/test/resources/mutants");
 
@@ -21,20 +20,20 @@ class MutantsFitTest {
 
   @Test
   void each_fits_the_source() throws IOException {
-    Path root = Hunt.root();
-    assertThat(misfits(mutant -> mutant.sources(root))).isEmpty();
+    assertThat(misfits(Mutant::sources)).isEmpty();
   }
 
   @Test
-  @Tag("sweep")
-  @Tag("mutants")
-  void each_compiles() throws IOException {
-    MutantCompiler compiler =
-        new MutantCompiler(Hunt.root(), System.getProperty("java.class.path", ""));
-    assertThat(misfits(compiler::compile)).isEmpty();
+  void each_names_only_tests_that_exist() throws IOException {
+    assertThat(misfits(MutantsFitTest::requireTests)).isEmpty();
   }
 
-  /** All are named at once: a run of the mutants stops at the first. */
+  private static void requireTests(Mutant mutant) throws IOException {
+    for (String test : mutant.tests()) {
+      NamedTests.requireSource(test);
+    }
+  }
+
   private static List<String> misfits(Check check) throws IOException {
     List<Mutant> mutants = new ArrayList<>();
     try (Stream<Path> files = Files.walk(MUTANTS)) {
@@ -48,7 +47,7 @@ class MutantsFitTest {
       try {
         check.look(mutant);
       } catch (AssertionError misfit) {
-        misfits.add(misfit.getMessage());
+        misfits.add(mutant.id() + ": " + misfit.getMessage());
       }
     }
     return misfits;

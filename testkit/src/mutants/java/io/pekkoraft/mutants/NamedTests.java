@@ -3,6 +3,7 @@ package io.pekkoraft.mutants;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
 import static org.junit.platform.launcher.EngineFilter.includeEngines;
 
+import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
@@ -36,16 +37,41 @@ final class NamedTests {
    * @return what failed first, or null if all passed
    * @throws AssertionError if there is no such test, or it was not run
    */
-  static @Nullable String failure(ClassLoader loader, String test) throws ClassNotFoundException {
-    return test.endsWith(SCENARIO) ? ofScenario(loader, test) : ofTest(loader, test);
+  static @Nullable String failure(ClassLoader loader, String test) {
+    try {
+      return test.endsWith(SCENARIO) ? ofScenario(loader, test) : ofTest(loader, test);
+    } catch (ClassNotFoundException e) {
+      throw new AssertionError("there is no test " + test, e);
+    }
   }
 
-  private static @Nullable String ofScenario(ClassLoader loader, String file)
-      throws ClassNotFoundException {
+  /**
+   * @throws AssertionError if no module has the source of this test or scenario
+   */
+  static void requireSource(String test) throws IOException {
+    if (test.endsWith(SCENARIO)) {
+      scenario(test);
+      return;
+    }
+    int hash = test.indexOf('#');
+    String type = packageAbove(test) + test.substring(0, hash);
+    Path source = Modules.one("src/test/java/" + type.replace('.', '/') + ".java");
+    if (!Files.readString(source).contains(" " + test.substring(hash + 1) + "(")) {
+      throw new AssertionError("there is no test " + test);
+    }
+  }
+
+  private static Path scenario(String file) {
     Path path = SCENARIOS.resolve(file);
     if (!Files.exists(path)) {
       throw new AssertionError("there is no scenario " + file);
     }
+    return path;
+  }
+
+  private static @Nullable String ofScenario(ClassLoader loader, String file)
+      throws ClassNotFoundException {
+    Path path = scenario(file);
     try {
       loader
           .loadClass("io.pekkoraft.testkit.scenario.ScenarioRunner")

@@ -8,20 +8,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
 
-/** What was found last: a file with the seeds. */
+/**
+ * What was found last. Each line of the file has a mutant's id, the seed and what it violates. For
+ * {@link Trial#PRODUCT} the features of the run follow, so that it does not depend on the draw.
+ */
 final class Records {
   private static final Path SEEDS = Path.of("src/test/resources/mutants/recorded.tsv");
 
   private Records() {}
 
-  /** What is recorded of each mutant, by its id: tried were all seeds from 1 on. */
+  /** What is recorded of each mutant, by its id. */
   static Map<String, Hunt.Catch> read() throws IOException {
     Map<String, Hunt.Catch> seeds = new LinkedHashMap<>();
     if (Files.exists(SEEDS)) {
       for (String line : Files.readAllLines(SEEDS)) {
         String[] fields = line.split("\t", -1);
-        long seed = Long.parseLong(fields[1]);
-        seeds.put(fields[0], new Hunt.Catch(seed, Math.toIntExact(seed), fields[2]));
+        String features = fields.length > 3 ? fields[3] : "";
+        seeds.put(fields[0], new Hunt.Catch(Long.parseLong(fields[1]), 1, fields[2], features));
       }
     }
     return seeds;
@@ -42,9 +45,12 @@ final class Records {
       }
     }
     StringBuilder seeds = new StringBuilder();
-    caught.forEach(
-        (mutant, c) -> seeds.append(mutant.id() + "\t" + c.seed() + "\t" + c.by()).append('\n'));
+    caught.forEach((mutant, c) -> seeds.append(line(mutant, c)).append('\n'));
     Files.writeString(SEEDS, seeds);
+  }
+
+  private static String line(Mutant mutant, Hunt.Catch c) {
+    return String.join("\t", mutant.id(), String.valueOf(c.seed()), c.by(), c.features()).strip();
   }
 
   /** For the console. */

@@ -31,6 +31,7 @@ enum Trial {
 
   /**
    * The whole product through its public API: see {@code ProductMutantsTest} in cluster-bootstrap.
+   * This one is a {@code BiFunction}, which takes the features of the run beside its seed.
    */
   PRODUCT("io.pekkoraft.product.ProductTrial"),
 

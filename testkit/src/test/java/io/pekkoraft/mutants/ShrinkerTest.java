@@ -16,7 +16,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A failure is shrunk by itself to what a person can read, and fails in the same way then. */
 @ExtendWith(QuietLog.class)
-@Tag("sweep")
 @Tag("mutants")
 class ShrinkerTest {
   private static final int FEW_EVENTS = 200;

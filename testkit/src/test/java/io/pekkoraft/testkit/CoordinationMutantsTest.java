@@ -7,7 +7,7 @@ import io.pekkoraft.coordination.GrantsSettings;
 import io.pekkoraft.coordination.Ping;
 import io.pekkoraft.coordination.Pong;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongConsumer;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** Known mistakes in granting leases, put back: the random runs have to find each of them. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
-@Tag("sweep")
 @Tag("mutants")
 class CoordinationMutantsTest {
   private static final int SEEDS = 400;
@@ -26,18 +25,27 @@ class CoordinationMutantsTest {
    */
   private static void isFound(String mistake, long first, Supplier<CoordinationFaults> faults) {
     isFound(
-        mistake, first, seed -> CoordinationSwarm.run(seed, false, "seed " + seed, faults.get()));
+        mistake,
+        first,
+        (seed, some) -> CoordinationSwarm.run(seed, false, "seed " + seed, some),
+        faults);
   }
 
-  private static void isFound(String mistake, long first, LongConsumer run) {
+  /** The seed that finds the mistake has to pass without it. */
+  private static void isFound(
+      String mistake,
+      long first,
+      BiConsumer<Long, CoordinationFaults> run,
+      Supplier<CoordinationFaults> faults) {
     for (long seed = first; seed < first + SEEDS; seed++) {
       try {
-        run.accept(seed);
+        run.accept(seed, faults.get());
       } catch (InvariantViolation violation) {
         System.out.printf(
             "%s: seed %d, %s%n",
             mistake, seed, String.valueOf(violation.getMessage()).lines().findFirst().orElse(""));
         assertThat(violation).hasMessageMatching("(?s)(I30|no two handlers).*");
+        run.accept(seed, new CoordinationFaults());
         return;
       }
     }
@@ -141,20 +149,19 @@ class CoordinationMutantsTest {
     isFound(
         "no handler grace",
         51L,
-        seed ->
-            CoordinationScenarioTest.holderIsCutOff(
-                seed,
-                new CoordinationFaults() {
-                  @Override
-                  GrantsSettings settings(GrantsSettings honest) {
-                    return new GrantsSettings(
-                        honest.electionTimeoutNanos(),
-                        honest.driftBound(),
-                        honest.pingIntervalNanos(),
-                        0,
-                        honest.rebalanceAfterNanos());
-                  }
-                }));
+        CoordinationScenarioTest::holderIsCutOff,
+        () ->
+            new CoordinationFaults() {
+              @Override
+              GrantsSettings settings(GrantsSettings honest) {
+                return new GrantsSettings(
+                    honest.electionTimeoutNanos(),
+                    honest.driftBound(),
+                    honest.pingIntervalNanos(),
+                    0,
+                    honest.rebalanceAfterNanos());
+              }
+            });
   }
 
   @Test
@@ -190,15 +197,14 @@ class CoordinationMutantsTest {
     isFound(
         "commands are proposed in any term",
         3L,
-        seed ->
-            CoordinationScenarioTest.decisionOutlivesItsLeader(
-                seed,
-                new CoordinationFaults() {
-                  @Override
-                  long onlyInTerm(long honest) {
-                    return 0;
-                  }
-                }));
+        CoordinationScenarioTest::decisionOutlivesItsLeader,
+        () ->
+            new CoordinationFaults() {
+              @Override
+              long onlyInTerm(long honest) {
+                return 0;
+              }
+            });
   }
 
   @Test

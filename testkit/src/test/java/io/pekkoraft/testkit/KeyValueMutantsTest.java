@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Test;
  * Known bugs that clients could see, put back: the order of commits notices those of answers, the
  * search notices all of them from outside.
  */
-@Tag("sweep")
 @Tag("mutants")
 class KeyValueMutantsTest {
   private static final int SEEDS = 20;
@@ -54,6 +53,7 @@ class KeyValueMutantsTest {
         System.out.println(
             mutant + ": seed " + seed + ", by " + why.lines().findFirst().orElse(""));
         assertThat(why).containsAnyOf(by.toArray(String[]::new));
+        KeyValueSwarm.run(seed, "without the mutant: " + mutant, Variant.honest(variant.search()));
         return;
       }
     }

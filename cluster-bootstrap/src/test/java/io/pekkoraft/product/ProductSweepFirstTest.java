@@ -1,0 +1,17 @@
+package io.pekkoraft.product;
+
+import io.pekkoraft.testkit.fullstack.QuietLog;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** A part of {@link FixedSweep}. */
+@ExtendWith(QuietLog.class)
+@Tag("sweep")
+class ProductSweepFirstTest {
+  @Test
+  void these_seeds_keep_all_promises() throws Exception {
+    FixedSweep.FIRST.run(
+        Situation.ENTITY_REFUSED, Situation.NODE_DOWNED, Situation.IDLE_CLIENT_SERVED);
+  }
+}

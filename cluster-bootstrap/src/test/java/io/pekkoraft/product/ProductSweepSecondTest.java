@@ -1,0 +1,16 @@
+package io.pekkoraft.product;
+
+import io.pekkoraft.testkit.fullstack.QuietLog;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** A part of {@link FixedSweep}. */
+@ExtendWith(QuietLog.class)
+@Tag("sweep")
+class ProductSweepSecondTest {
+  @Test
+  void these_seeds_keep_all_promises() throws Exception {
+    FixedSweep.SECOND.run(Situation.FAULT_IN_SLEEP, Situation.SLEEPING_LEADER_LOST);
+  }
+}

@@ -1,0 +1,17 @@
+package io.pekkoraft.product;
+
+import io.pekkoraft.testkit.fullstack.QuietLog;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** A part of {@link FixedSweep}. */
+@ExtendWith(QuietLog.class)
+@Tag("sweep")
+class ProductSweepThirdTest {
+  @Test
+  void these_seeds_keep_all_promises() throws Exception {
+    FixedSweep.THIRD.run(
+        Situation.ENTITY_TIMED_OUT, Situation.RETURN_WITHOUT_SNAPSHOT, Situation.LEADERS_UNEVEN);
+  }
+}
