@@ -916,7 +916,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- The third tier: tests that assert wall-clock times, take long, or depend on the machine. -->
+      <!-- The third tier, which .ci/extended sets up and runs part by part. -->
       <id>extended</id>
       <properties>
         <test.groups>extended</test.groups>
@@ -927,12 +927,12 @@
       </properties>
     </profile>
     <profile>
-      <!-- The second and third tier without the mutants. -->
+      <!-- For bin/quality-report: the second tier, and the tests of the third that need no set-up. -->
       <id>sweeps</id>
       <properties>
         <test.groups>sweep,slow,extended</test.groups>
         <test.compiler/>
-        <test.excludedGroups>mutants</test.excludedGroups>
+        <test.excludedGroups>mutants,seeds,machine,applications</test.excludedGroups>
       </properties>
     </profile>
     <profile>
@@ -940,7 +940,6 @@
       <id>mutants</id>
       <properties>
         <test.groups>mutants</test.groups>
-        <test.compiler/>
         <test.excludedGroups/>
       </properties>
     </profile>
@@ -1020,7 +1019,7 @@
       <id>soak</id>
       <properties>
         <test.compiler/>
-        <test.excludedGroups/>
+        <test.excludedGroups>machine,applications</test.excludedGroups>
       </properties>
       <build>
         <pluginManagement>
