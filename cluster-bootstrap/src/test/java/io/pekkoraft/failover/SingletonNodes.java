@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 
 /** Three nodes that have one instance among them, as their starter sees them. */
@@ -92,16 +91,15 @@ public final class SingletonNodes implements AutoCloseable {
    */
   public Optional<String> awaitSettled(Duration patience) {
     long end = System.nanoTime() + patience.toNanos();
-    AtomicReference<Optional<String>> instance = new AtomicReference<>(Optional.empty());
-    boolean settled =
-        Waiting.within(
-            Waiting.await("one instance").atMost(patience).pollInterval(AGAIN),
-            () -> {
-              instance.set(look(remaining(end)));
-              // Twice, as the first answers may be of an instance that was about to stop.
-              return instance.get().isPresent() && instance.get().equals(look(remaining(end)));
-            });
-    return settled ? instance.get() : Optional.empty();
+    return Waiting.find(
+        Waiting.await("one instance").atMost(patience).pollInterval(AGAIN),
+        () -> {
+          Optional<String> instance = look(remaining(end));
+          // Twice, as the first answers may be of an instance that was about to stop.
+          return instance.isPresent() && instance.equals(look(remaining(end)))
+              ? instance
+              : Optional.empty();
+        });
   }
 
   private static Duration remaining(long end) {

@@ -1,6 +1,7 @@
 package io.pekkoraft.testing;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -56,6 +57,15 @@ public final class Waiting {
       return true;
     } catch (ConditionTimeoutException late) {
       return false;
+    }
+  }
+
+  /** Waits for a value that need not come. The result is empty if it did not come in time. */
+  public static <T> Optional<T> find(ConditionFactory wait, Callable<Optional<T>> value) {
+    try {
+      return wait.until(value, Optional::isPresent);
+    } catch (ConditionTimeoutException late) {
+      return Optional.empty();
     }
   }
 

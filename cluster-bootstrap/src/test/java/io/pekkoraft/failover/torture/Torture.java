@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** Three nodes, their resource and their faults, round after round. */
@@ -121,16 +120,15 @@ final class Torture implements AutoCloseable {
 
   /** Waits until all is as it should, and returns the instance. */
   private String settle() throws InterruptedException {
-    AtomicReference<Optional<String>> instance = new AtomicReference<>(Optional.empty());
-    Waiting.within(
-        patience,
-        () -> {
-          revive();
-          instance.set(nodes.awaitSettled(LOOK));
-          return instance.get().isPresent();
-        });
-    if (instance.get().isPresent()) {
-      return instance.get().get();
+    Optional<String> instance =
+        Waiting.find(
+            Waiting.await("one instance").atMost(patience),
+            () -> {
+              revive();
+              return nodes.awaitSettled(LOOK);
+            });
+    if (instance.isPresent()) {
+      return instance.get();
     }
     check(Optional.empty());
     String why = "not all users are answered by one instance within " + patience.toSeconds() + " s";
