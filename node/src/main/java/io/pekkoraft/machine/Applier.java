@@ -200,7 +200,13 @@ public final class Applier {
       return null;
     } catch (Throwable e) {
       stopped = "the state machine's store cannot be used: " + e;
-      return new NodeCommand.StateMachineFailed(entries.get(0).index(), e);
+      boolean hasOwnRemedy =
+          UserCode.isFatal(e)
+              || e instanceof StateLostException
+              || e instanceof UnprovenStoreException
+              || e instanceof UnknownVersionException;
+      return new NodeCommand.StateMachineFailed(
+          entries.get(0).index(), hasOwnRemedy ? e : new StoreNotOpenedException(e));
     }
   }
 

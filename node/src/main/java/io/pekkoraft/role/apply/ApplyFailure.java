@@ -5,6 +5,7 @@ import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.machine.LocalFailure;
 import io.pekkoraft.machine.StateLostException;
+import io.pekkoraft.machine.StoreNotOpenedException;
 import io.pekkoraft.machine.UnknownVersionException;
 import io.pekkoraft.machine.UnprovenStoreException;
 import io.pekkoraft.role.context.NodeContext;
@@ -105,8 +106,7 @@ final class ApplyFailure {
     threwNanos = node.monotonicNanos();
     threw = threwNanos - goesOnNanos >= pauseNanos(threw + 1) ? 1 : threw + 1;
     needsOperator = cause instanceof UnknownVersionException;
-    boolean isLost = cause instanceof StateLostException;
-    if (isLost && index == base) {
+    if (cause instanceof StateLostException && index == base) {
       awaitsStateAt = Math.max(1, index);
     }
     String how = index == base ? "the state machine cannot restore its state at that entry: " : "";
@@ -114,16 +114,25 @@ final class ApplyFailure {
         new StoppedApplying(
             index,
             node.state().log().hashAt(index),
-            needsOperator ? String.valueOf(cause.getMessage()) : how + cause,
-            cause instanceof LocalFailure ? LOCAL_ADVICE : advice(isLost, index == base)),
+            needsOperator || cause instanceof StoreNotOpenedException
+                ? String.valueOf(cause.getMessage())
+                : how + cause,
+            advice(cause, index == base)),
         cause);
   }
 
-  private String advice(boolean isLost, boolean wasRestoring) {
+  private String advice(Throwable cause, boolean wasRestoring) {
+    if (cause instanceof LocalFailure) {
+      return LOCAL_ADVICE;
+    }
+    if (cause instanceof StoreNotOpenedException) {
+      return "remove what keeps the store from opening, and restart this member. No command is at"
+          + " fault";
+    }
     if (needsOperator) {
       return "restart this member with a state machine that supports that version";
     }
-    if (isLost) {
+    if (cause instanceof StateLostException) {
       return node.state().configuration().others(node.self()).isEmpty()
           ? "no other member has the state: put back a store that belongs to this log, or name the"
               + " data directory that belongs to this store to bin/raft recover"
