@@ -26,10 +26,12 @@ import org.apache.pekko.remote.RARP;
 import org.apache.pekko.remote.transport.ThrottlerTransportAdapter;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Processes that listen for each other on this machine, as they are configured. */
+@Tag("pekko-internals")
 class TransportExtensionTest {
 
   @TempDir Path temp;

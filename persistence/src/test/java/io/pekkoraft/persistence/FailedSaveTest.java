@@ -9,9 +9,11 @@ import org.apache.pekko.persistence.RecoveryCompleted;
 import org.apache.pekko.persistence.SaveSnapshotFailure;
 import org.apache.pekko.persistence.SaveSnapshotSuccess;
 import org.apache.pekko.persistence.SnapshotOffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An application's own persistent actor, whose snapshot cannot be saved. */
+@Tag("pekko-internals")
 class FailedSaveTest extends PluginContract {
   private static final String TOO_LARGE = "x".repeat(3 << 20);
 

@@ -9,9 +9,11 @@ import io.pekkoraft.persistence.JournalRefusedException.Reason;
 import java.io.IOException;
 import java.util.List;
 import org.apache.pekko.persistence.RecoveryTimedOut;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Founding, and writing, over a journal and a snapshot store of Pekko's. */
+@Tag("pekko-internals")
 class JournalActorTest extends JournalActorFixture {
   @Test
   void an_empty_journal_is_founded_once_when_it_may_be() throws InterruptedException {

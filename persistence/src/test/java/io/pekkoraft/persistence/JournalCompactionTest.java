@@ -15,9 +15,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Snapshots, and what of the log they let go of. */
+@Tag("pekko-internals")
 class JournalCompactionTest extends JournalActorFixture {
   @Test
   void compaction_saves_the_descriptor_below_the_newest_event_and_keeps_the_tail()

@@ -13,12 +13,14 @@ import org.apache.pekko.remote.AddressUidExtension;
 import org.apache.pekko.remote.RARP;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 import scala.Option;
 
 /** Both processes report a quarantine by Artery, until one of them has restarted. */
+@Tag("pekko-internals")
 class QuarantineTest {
   private static final String ARTERY_ONLY = "pekko-raft.lane.enabled = off";
 

@@ -29,10 +29,12 @@ import org.apache.pekko.cluster.typed.ClusterSingletonSettings;
 import org.apache.pekko.cluster.typed.SingletonActor;
 import org.apache.pekko.coordination.lease.LeaseUsageSettings;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import scala.concurrent.duration.FiniteDuration;
 
 /** An application of Pekko's {@code ClusterSingleton}, unchanged, served by ours. */
+@Tag("pekko-internals")
 class RaftClusterSingletonTest {
   private static final Config CLUSTER =
       ConfigFactory.parseString(

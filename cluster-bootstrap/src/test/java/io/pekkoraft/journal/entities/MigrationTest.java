@@ -49,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Imports and exports with real actor systems, RocksDB and a {@link JdbcDatabase}. */
 @Tag("slow")
+@Tag("pekko-internals")
 class MigrationTest {
   private static final String REDIRECTED =
       "jdbc-read-journal "

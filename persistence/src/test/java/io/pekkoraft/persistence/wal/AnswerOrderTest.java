@@ -14,6 +14,7 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.persistence.AbstractPersistentActor;
 import org.apache.pekko.testkit.javadsl.TestKit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Pekko finds the handler of an answer by the order of the answers alone, so that one which comes
  * too early is given to a handler that it is not for.
  */
+@Tag("pekko-internals")
 class AnswerOrderTest {
   private static final int ROUNDS = 40;
   private static final List<String> EVENTS = Collections.nCopies(5000, "event");

@@ -20,12 +20,14 @@ import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.PersistentRepr$;
 import org.apache.pekko.persistence.journal.WriteEventAdapter;
 import org.apache.pekko.testkit.javadsl.TestKit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scala.collection.immutable.Seq;
 import scala.jdk.javaapi.CollectionConverters;
 
 /** The answers that the journal gives itself, beside those that Pekko gives in its place. */
+@Tag("pekko-internals")
 class DirectRepliesTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final Duration LITTLE = Duration.ofMillis(1);

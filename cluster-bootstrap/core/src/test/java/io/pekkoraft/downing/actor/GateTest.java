@@ -27,11 +27,13 @@ import org.apache.pekko.dispatch.MessageQueue;
 import org.apache.pekko.pattern.Patterns;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import scala.Option;
 import scala.concurrent.duration.FiniteDuration;
 import scala.jdk.javaapi.CollectionConverters;
 
+@Tag("pekko-internals")
 class GateTest {
   private static final String MAILBOX = "pekko-raft.downing.mailbox";
 

@@ -28,6 +28,7 @@ class DowningIT {
 
   @Test
   @Tag("slow")
+  @Tag("pekko-internals")
   void an_isolated_node_stops_its_work_is_expelled_and_the_others_take_over() {
     try (GatedSystems nodes = new GatedSystems(temp)) {
       // Pekko's own detector never gives up here, so only the expulsion can end the wait.
@@ -57,6 +58,7 @@ class DowningIT {
 
   @Test
   @Tag("slow")
+  @Tag("pekko-internals")
   void a_lost_majority_stops_all_work_and_ends_no_node() {
     try (GatedSystems nodes = new GatedSystems(temp)) {
       nodes.startAll(3, INCLUDE + "pekko-raft.downing.heal-within = 1m");
@@ -116,6 +118,7 @@ class DowningIT {
 
   @Test
   @Tag("extended")
+  @Tag("pekko-internals")
   void a_partial_cut_and_a_quarantine_cost_one_node_each_and_no_voter() {
     try (GatedSystems nodes = new GatedSystems(temp)) {
       nodes.startAll(5, INCLUDE + "pekko-raft.lane.enabled = on");

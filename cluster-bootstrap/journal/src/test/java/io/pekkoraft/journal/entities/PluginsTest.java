@@ -26,9 +26,11 @@ import org.apache.pekko.persistence.state.javadsl.DurableStateUpdateStore;
 import org.apache.pekko.persistence.state.javadsl.GetObjectResult;
 import org.apache.pekko.persistence.typed.javadsl.RetentionCriteria;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What Pekko Persistence expects of its plug-ins, on one simulated member. */
+@Tag("pekko-internals")
 class PluginsTest {
   private static final Object UNSERIALIZABLE = new Object();
 

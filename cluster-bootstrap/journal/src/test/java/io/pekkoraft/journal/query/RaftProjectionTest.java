@@ -33,6 +33,7 @@ import org.apache.pekko.projection.eventsourced.javadsl.EventSourcedProvider;
 import org.apache.pekko.projection.javadsl.ActorHandler;
 import org.apache.pekko.projection.javadsl.Handler;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -42,6 +43,7 @@ import scala.jdk.javaapi.FutureConverters;
 /** Projections with their offsets in the journal. The process c uses timestamps as offsets. */
 @ExtendWith(QuietLog.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("pekko-internals")
 class RaftProjectionTest {
   private static final Duration BACKOFF = Duration.ofMillis(100);
   private static final CompletionStage<Done> DONE = completedFuture(Done.getInstance());
