@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * cost.
  */
 @Tag("extended")
+@Tag("load")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class IdleClientsIT {
   private static final int GROUPS = Integer.getInteger("raft.groups", 1000);

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * 1,000 by default. {@link ManyGroupsBenchmark} measures what they cost.
  */
 @Tag("extended")
+@Tag("load")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class ManyGroupsIT {
   private static final int GROUPS = Integer.getInteger("raft.groups", 1000);

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * small machine {@code -Draft.clients.nodes=1} puts more load on one node.
  */
 @Tag("extended")
+@Tag("load")
 @Timeout(value = 2, unit = TimeUnit.HOURS)
 class DemandingClientsIT {
   private static final Duration TIME = Duration.ofSeconds(Long.getLong("raft.clients.seconds", 30));
