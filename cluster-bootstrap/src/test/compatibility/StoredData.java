@@ -4,10 +4,11 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftGroup;
-import io.pekkoraft.bootstrap.kv.KeyValueCommand;
-import io.pekkoraft.bootstrap.kv.KeyValueStore;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.persistence.tool.LogTool;
+import io.pekkoraft.server.kv.ServerState;
+import io.pekkoraft.server.kv.KeyValueCommand;
+import io.pekkoraft.server.kv.KeyValueStore;
 import io.pekkoraft.singleton.RaftSingleton;
 import io.pekkoraft.singleton.RaftSingletonActor;
 import java.io.IOException;
@@ -169,7 +170,8 @@ final class StoredData {
 
   private static void runApplication() throws Exception {
     AtomicLong token = new AtomicLong();
-    KeyValueStore keys = new KeyValueStore();
+    ServerState served = new ServerState();
+    KeyValueStore keys = served.store();
     KeyValueStore articles = new KeyValueStore();
     List<RaftGroup> stock = new ArrayList<>();
     List<ActorSystem<Void>> systems = new ArrayList<>();
@@ -178,7 +180,7 @@ final class StoredData {
           ActorSystem.create(Behaviors.empty(), "pekko-raft", embedded(node));
       systems.add(system);
       boolean last = systems.size() == NODES.size();
-      PekkoRaft.get(system).start("kv", last ? keys : new KeyValueStore());
+      PekkoRaft.get(system).start("kv", last ? served : new ServerState());
       stock.add(PekkoRaft.get(system).start("stock", last ? articles : new KeyValueStore()));
       RaftSingleton.get(system)
           .init(

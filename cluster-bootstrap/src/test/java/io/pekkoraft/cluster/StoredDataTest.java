@@ -11,6 +11,7 @@ import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.tool.LogTool;
 import io.pekkoraft.server.kv.KeyValueStore;
+import io.pekkoraft.server.kv.ServerState;
 import io.pekkoraft.singleton.RaftSingleton;
 import io.pekkoraft.singleton.RaftSingletonActor;
 import java.io.ByteArrayOutputStream;
@@ -57,7 +58,7 @@ class StoredDataTest {
    * Terms, votes, members, and the hash of all entries up to each: line by line, as it was said.
    */
   @ParameterizedTest
-  @EnumSource(names = {"V0_1_0", "V0_2_0"})
+  @EnumSource
   void every_event_and_snapshot_is_read_as_by_the_release(Release release) throws IOException {
     release.unpack("nodes.zip", temp);
     for (String id : IDS) {
@@ -82,7 +83,7 @@ class StoredDataTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"V0_1_0", "V0_2_0"})
+  @EnumSource
   void an_application_that_is_rebuilt_goes_on_where_it_was(Release release) throws Exception {
     release.unpack("nodes.zip", temp);
     Map<String, KeyValueStore> keys = new TreeMap<>();
@@ -92,7 +93,9 @@ class StoredDataTest {
     try (Systems systems = new Systems(temp, IDS.toArray(String[]::new))) {
       for (String id : IDS) {
         ActorSystem<Void> system = systems.start(id, "pekko-raft.node.cluster = stored");
-        start(system, "kv", keys.computeIfAbsent(id, any -> new KeyValueStore()));
+        ServerState served = new ServerState(); // what the runnable node runs
+        PekkoRaft.get(system).start("kv", served);
+        keys.put(id, served.store());
         start(system, "stock", stock.computeIfAbsent(id, any -> new KeyValueStore()));
         RaftSingleton.get(system)
             .init(
