@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.jar.JarFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -96,9 +97,9 @@ class OfferedTypesTest {
         changed.put(type.getKey(), "was " + type.getValue() + ", is " + now);
       }
     }
-    assertThat(changed)
-        .as("the types that have changed since %s", release)
-        .containsOnlyKeys(knownBreaks(release));
+    assertThat(changed.keySet())
+        .as("the types that have changed since %s: %s", release, changed)
+        .isEqualTo(new TreeSet<>(knownBreaks(release)));
   }
 
   @Test
