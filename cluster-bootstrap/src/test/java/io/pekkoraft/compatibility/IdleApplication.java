@@ -33,7 +33,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 /**
  * A member of {@link UpgradeIT} that makes no requests of its own. Its status reports say whether
  * it leads, is ready, and sleeps, and how many of six further groups its process leads. It runs on
- * the previous release too, so it may call only that API.
+ * 0.2.0 too, so it may call only that API.
  *
  * <p>Its input has the commands {@code write NUMBER}, {@code leader ID} and {@code leader any}.
  */

@@ -3,6 +3,9 @@ package io.pekkoraft.compatibility;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.cluster.Release;
+import io.pekkoraft.testing.Checkout;
+import io.pekkoraft.testing.Program;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -11,6 +14,7 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -19,22 +23,22 @@ import javax.tools.ToolProvider;
 
 /** Builds a released commit from the Git history, against the libraries of the present build. */
 final class ReleaseBuild {
-  private static final Path PROJECT = Path.of("..").toAbsolutePath().normalize();
   private static final List<String> MODULES = List.of("persistence", "node", "cluster-bootstrap");
 
   private ReleaseBuild() {}
 
   /**
    * @param directory gets the sources and classes
-   * @return a class path with the release, its libraries and the test classes of this module
+   * @return a class path with the release, its libraries and the present test classes
    */
-  static String build(String commit, Path directory) throws IOException, InterruptedException {
-    export(commit, directory);
+  static String build(Release release, Path directory) throws IOException {
+    export(release, MODULES.stream().map(module -> module + "/src/main").toList(), directory);
     Path classes = directory.resolve("classes");
     String libraries = libraries();
     List<String> arguments =
         new ArrayList<>(List.of("-nowarn", "-proc:none", "-parameters", "-encoding", "UTF-8"));
-    arguments.addAll(List.of("-cp", libraries, "-d", classes.toString()));
+    arguments.addAll(
+        List.of("-cp", libraries + File.pathSeparator + discovery(), "-d", classes.toString()));
     List<String> path = new ArrayList<>(List.of(classes.toString()));
     for (String module : MODULES) {
       Path main = directory.resolve(module).resolve("src/main");
@@ -47,25 +51,26 @@ final class ReleaseBuild {
     int result =
         ToolProvider.getSystemJavaCompiler()
             .run(null, said, said, arguments.toArray(String[]::new));
-    assertThat(result).as("compiling %s: %s", commit, said.toString(UTF_8)).isZero();
-    path.add(Path.of("target", "test-classes").toAbsolutePath().toString());
+    assertThat(result).as("compiling %s: %s", release, said.toString(UTF_8)).isZero();
+    present()
+        .filter(entry -> entry.endsWith("test-classes") || entry.endsWith("-tests.jar"))
+        .forEach(path::add);
     path.add(libraries);
     return String.join(File.pathSeparator, path);
   }
 
-  private static void export(String commit, Path directory)
-      throws IOException, InterruptedException {
+  /** Copies the release's files below the given paths into the directory. */
+  static void export(Release release, List<String> paths, Path directory) throws IOException {
     Path archive = Files.createDirectories(directory).resolve("sources.zip");
-    List<String> command =
-        new ArrayList<>(List.of("git", "archive", "--output", archive.toString(), commit));
-    MODULES.forEach(module -> command.add(module + "/src/main"));
-    Process git =
-        new ProcessBuilder(command).directory(PROJECT.toFile()).redirectErrorStream(true).start();
-    String said = new String(git.getInputStream().readAllBytes(), UTF_8);
-    assertThat(git.waitFor())
+    Program.Ended git =
+        Program.of("git", "archive", "--output", archive, release.commit())
+            .with(paths)
+            .in(Checkout.ROOT)
+            .run();
+    assertThat(git.exitCode())
         .as(
             "%s has to be in the Git history; try git fetch --unshallow. Git said: %s",
-            commit, said)
+            release.commit(), git.output())
         .isZero();
     try (FileSystem zip = FileSystems.newFileSystem(archive);
         Stream<Path> files = Files.walk(zip.getPath("/"))) {
@@ -77,9 +82,28 @@ final class ReleaseBuild {
     }
   }
 
+  /**
+   * Only the compiler needs Pekko Discovery. It is not on this class path, but the build of the
+   * core has fetched it.
+   */
+  private static Path discovery() throws IOException {
+    Path versions =
+        Path.of(System.getProperty("localRepository"), "org/apache/pekko/pekko-discovery_2.13");
+    try (Stream<Path> files = Files.walk(versions)) {
+      return files
+          .filter(file -> file.toString().matches(".*\\d\\.jar"))
+          .max(Comparator.naturalOrder())
+          .orElseThrow();
+    }
+  }
+
+  private static Stream<String> present() {
+    return Stream.of(Program.CLASS_PATH.split(File.pathSeparator, -1));
+  }
+
   /** The class path of this test without the modules of the project. */
   private static String libraries() {
-    return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+    return present()
         .filter(
             entry -> entry.endsWith(".jar") && !new File(entry).getName().startsWith("pekko-raft-"))
         .collect(Collectors.joining(File.pathSeparator));

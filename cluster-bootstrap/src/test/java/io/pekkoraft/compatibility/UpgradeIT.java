@@ -3,11 +3,13 @@ package io.pekkoraft.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.cluster.FreePorts;
+import io.pekkoraft.cluster.Release;
 import io.pekkoraft.failover.Board;
 import io.pekkoraft.failover.ChildProcess;
 import io.pekkoraft.failover.Report;
 import io.pekkoraft.linearizability.MemberProcesses;
 import io.pekkoraft.structures.Structures;
+import io.pekkoraft.testing.Program;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -15,34 +17,29 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Members of the previous release are upgraded one by one, while they and a client of each version
- * write, count, lock and watch ({@link UpgradedApplication}). Each version leads the other one for
- * a while. The log is short, so a member that returns needs a snapshot from the other version.
- *
- * <p>A second test upgrades an idle group ({@link IdleApplication}) to members that have sleep on,
- * and that spread the leaders of further groups.
+ * Members of a release run beside members of the present build, and are upgraded one by one. The
+ * release is built from the Git history. The newest one is tested in continuous integration, and
+ * the older ones only in the third tier.
  */
-@Tag("slow")
 class UpgradeIT {
-  private static final String PREVIOUS = "f2333219";
   private static final List<String> MEMBERS = List.of("a", "b", "c");
   private static final List<String> ALL = List.of("a", "b", "c", "old-client", "new-client");
   private static final Duration PATIENCE = Duration.ofMinutes(3);
@@ -50,7 +47,7 @@ class UpgradeIT {
   /** Of each process, between two steps. Together they fill the retained log. */
   private static final int ROUNDS = 10;
 
-  private static final String PRESENT = System.getProperty("java.class.path");
+  private static final String PRESENT = Program.CLASS_PATH;
 
   // The fields of a status report of IdleApplication.
   private static final int LEADS = 0;
@@ -64,10 +61,9 @@ class UpgradeIT {
       pekko-raft.spread-leaders { enabled = on, steady-for = 1 s, except = [idle] }
       """;
 
-  /** The directory and the class path of the previous release. */
-  private static String release = "";
+  private static final Map<Release, String> CLASS_PATHS = new EnumMap<>(Release.class);
 
-  private static String previous = "";
+  @TempDir static Path builds;
 
   /** Kept after a failure, with the logs of the processes. */
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -96,10 +92,11 @@ class UpgradeIT {
     }
   }
 
-  @BeforeAll
-  static void buildPreviousRelease(@TempDir Path built) throws Exception {
-    release = built.toString();
-    previous = ReleaseBuild.build(PREVIOUS, built);
+  private static String classPath(Release release) throws IOException {
+    if (!CLASS_PATHS.containsKey(release)) {
+      CLASS_PATHS.put(release, ReleaseBuild.build(release, builds.resolve(release.toString())));
+    }
+    return Objects.requireNonNull(CLASS_PATHS.get(release));
   }
 
   @AfterEach
@@ -108,8 +105,29 @@ class UpgradeIT {
   }
 
   @Test
-  @Timeout(value = 20, unit = TimeUnit.MINUTES) // about a minute, unless the machine is busy
-  void members_are_upgraded_one_by_one_and_nothing_is_lost() throws Exception {
+  @Tag("slow")
+  void members_of_the_newest_release_are_upgraded_one_by_one() throws Exception {
+    upgradeMembers(classPath(Release.newest()));
+  }
+
+  /** Members of 0.1.0 talk to no later version. */
+  static List<Release> olderReleases() {
+    return Release.since(Release.V0_2_0).stream().filter(one -> one != Release.newest()).toList();
+  }
+
+  @ParameterizedTest
+  @MethodSource("olderReleases")
+  @Tag("extended")
+  void members_of_an_older_release_are_upgraded_one_by_one(Release release) throws Exception {
+    upgradeMembers(classPath(release));
+  }
+
+  /**
+   * The members and a client of each version write, count, lock and watch ({@link
+   * UpgradedApplication}). Each version leads the other one for a while. The log is short, so a
+   * member that returns needs a snapshot from the other version.
+   */
+  private void upgradeMembers(String previous) throws Exception {
     for (String id : ALL) {
       start(id, id.equals("new-client") ? PRESENT : previous);
     }
@@ -126,10 +144,7 @@ class UpgradeIT {
     }
     awaitRounds();
 
-    running.values().forEach(one -> one.process().tell("pause"));
-    for (String id : ALL) {
-      await(id + " pauses", () -> !process(id).said("paused").isEmpty());
-    }
+    pauseAll();
     checkRounds();
     for (String id : ALL) {
       checkWatch(id);
@@ -137,15 +152,63 @@ class UpgradeIT {
     for (String id : List.of("old-client", "new-client")) {
       stop(id); // it checks that it kept its lock and its key all the time
     }
-    for (String id : ALL) {
+    checkThatAllMessagesWereUnderstood(ALL);
+  }
+
+  /**
+   * The nodes run sharded persistent entities with the replicated journal and node leases ({@link
+   * ShardedApplication}). Every cart moves at least once, and recovers from what the other version
+   * has stored.
+   */
+  @Test
+  @Tag("slow")
+  void a_cluster_application_is_upgraded_node_by_node_and_loses_no_confirmed_event()
+      throws Exception {
+    application = ShardedApplication.class;
+    for (String id : MEMBERS) {
+      start(id, classPath(Release.newest()));
+    }
+    awaitRounds();
+    for (String id : List.of("c", "a", "b")) {
+      restart(id, PRESENT);
+    }
+    pauseAll();
+
+    process("a").process().tell("read");
+    await("a reads the carts", () -> process("a").said("cart").size() == ShardedApplication.CARTS);
+    for (Report cart : process("a").said("cart")) {
+      assertThat(cart.fields().stream().skip(1))
+          .as("the items of cart %s", cart.text(0))
+          .isNotEmpty()
+          .containsExactlyInAnyOrderElementsOf(
+              rounds.stream()
+                  .filter(round -> round.text(0).equals(cart.text(0)))
+                  .map(round -> round.text(1))
+                  .toList());
+    }
+    checkThatAllMessagesWereUnderstood(MEMBERS);
+  }
+
+  private void pauseAll() throws InterruptedException {
+    running.values().forEach(one -> one.process().tell("pause"));
+    for (String id : running.keySet()) {
+      await(id + " pauses", () -> !process(id).said("paused").isEmpty());
+    }
+  }
+
+  private void checkThatAllMessagesWereUnderstood(List<String> ids) throws IOException {
+    for (String id : ids) {
       assertThat(Files.readAllLines(log(id)))
           .as("the log of %s", id)
           .noneMatch(line -> line.contains("is dropped") || line.contains("cannot be read"));
     }
   }
 
+  /** The present members ({@link IdleApplication}) sleep, and spread the leaders of more groups. */
   @Test
-  void an_idle_group_sleeps_only_while_no_old_member_runs() throws Exception {
+  @Tag("extended")
+  void an_idle_group_sleeps_only_while_no_member_of_0_2_0_runs() throws Exception {
+    String previous = classPath(Release.V0_2_0);
     application = IdleApplication.class;
     start("a", PRESENT);
     start("b", PRESENT);
@@ -286,8 +349,12 @@ class UpgradeIT {
   }
 
   private void start(String id, String classPath) throws IOException, InterruptedException {
-    boolean maySleep = application == IdleApplication.class && classPath.equals(PRESENT);
-    String more = maySleep ? SLEEP_AND_SPREAD : "";
+    String more = "";
+    if (application == ShardedApplication.class) {
+      more = clusterConfiguration(id);
+    } else if (application == IdleApplication.class && classPath.equals(PRESENT)) {
+      more = SLEEP_AND_SPREAD;
+    }
     Path file = Files.writeString(directory.resolve(id + ".conf"), configuration(id) + more);
     List<Report> reports = new ArrayList<>();
     ChildProcess process =
@@ -303,9 +370,9 @@ class UpgradeIT {
     await(id + " starts", () -> !process(id).said("code").isEmpty());
     board.change(
         () ->
-            assertThat(Path.of(URI.create(reports.get(0).text(0))).startsWith(release))
-                .as("%s runs the previous release", id)
-                .isEqualTo(classPath.startsWith(release)));
+            assertThat(Path.of(URI.create(reports.get(0).text(0))).startsWith(builds))
+                .as("%s runs a release", id)
+                .isEqualTo(!classPath.equals(PRESENT)));
   }
 
   private void note(String id, Report report, List<Report> reports) {
@@ -332,6 +399,26 @@ class UpgradeIT {
     pekko-raft.persistence.journal.segment-size = 1 MiB
     """
         .formatted(port(id), isMember ? id : "", isMember ? directory.resolve(id) : "", members);
+  }
+
+  /**
+   * The first node forms the Cluster, and every other one joins the running nodes. No node is
+   * killed, so a long {@code stop-after} does no harm, and allows for a slow machine.
+   */
+  private String clusterConfiguration(String node) {
+    String seeds =
+        (running.isEmpty() ? Stream.of(node) : running.keySet().stream())
+            .map(id -> "\"pekko://shop@127.0.0.1:%d\"".formatted(port(id)))
+            .collect(Collectors.joining(", "));
+    return Shop.SETTINGS
+        + """
+        include classpath("pekko-raft-cluster.conf")
+        pekko-raft.downing.stop-after = 20 s
+        pekko.actor.provider = cluster
+        pekko.cluster.seed-nodes = [ %s ]
+        pekko.cluster.sharding.number-of-shards = 6
+        """
+            .formatted(seeds);
   }
 
   private int port(String id) {
