@@ -1,0 +1,265 @@
+package io.pekkoraft.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.cluster.FreePorts;
+import io.pekkoraft.cluster.Release;
+import io.pekkoraft.cluster.config.ProductVersion;
+import io.pekkoraft.testing.Program;
+import io.pekkoraft.testing.RunningProgram;
+import io.pekkoraft.testing.Waiting;
+import java.io.File;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * The example projects of every release build and run against the present artifacts. They come from
+ * the Git history, and only the version of pekko-raft is changed in their POMs.
+ */
+@Tag("extended")
+@Tag("applications")
+class ReleasedProgramsIT {
+  /** What the POMs of the first three releases call their own version. */
+  private static final String RELEASED_VERSION = "0.1.0-SNAPSHOT";
+
+  private static final String QUICK = "-XX:TieredStopAtLevel=1";
+  private static final String PASSED = "Tests run: [1-9]\\d*, Failures: 0, Errors: 0, Skipped: 0";
+
+  @TempDir static Path published;
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path directory;
+
+  private final PublishedBuild build = new PublishedBuild(published);
+  private final List<RunningProgram> running = new ArrayList<>();
+  private final HttpClient http =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+  @BeforeAll
+  @Timeout(value = 20, unit = TimeUnit.MINUTES)
+  static void publish() throws IOException {
+    new PublishedBuild(published).publish();
+  }
+
+  @AfterEach
+  void endAll() {
+    running.forEach(RunningProgram::close);
+  }
+
+  /** Before 0.3.0 it imports {@code pekko-raft-parent} as its BOM. */
+  @ParameterizedTest
+  @EnumSource
+  void the_project_with_the_test_kit_passes_its_tests(Release release) throws IOException {
+    assertThat(maven(project(release, "testkit/src/it/inventory"), "test")).containsPattern(PASSED);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = "V0_1_0", mode = EnumSource.Mode.EXCLUDE)
+  void three_processes_of_the_shaded_jar_form_a_group(Release release) throws IOException {
+    Path project = project(release, "cluster-bootstrap/src/it/shaded-jar");
+    maven(project, "package");
+    List<Integer> ports = FreePorts.take(3);
+    for (int i = 0; i < 3; i++) {
+      String id = List.of("a", "b", "c").get(i);
+      start(
+          jar(project)
+              .variable("SHOP_ID", id)
+              .variable("SHOP_PORT", ports.get(i))
+              .variable("SHOP_DATA", directory.resolve(id))
+              .variable("SHOP_PORT_A", ports.get(0))
+              .variable("SHOP_PORT_B", ports.get(1))
+              .variable("SHOP_PORT_C", ports.get(2)));
+    }
+    running.forEach(node -> node.awaitOutput("visitors: "));
+    assertThat(running.stream().flatMap(node -> node.output().lines()))
+        .contains("visitors: 1", "visitors: 2", "visitors: 3");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = "V0_1_0", mode = EnumSource.Mode.EXCLUDE)
+  void the_application_of_spring_boot_counts_a_visitor(Release release) throws IOException {
+    Path project = project(release, "cluster-bootstrap/src/it/spring-boot");
+    maven(project, "package");
+    int port = FreePorts.take();
+    RunningProgram shop =
+        start(
+            alone(jar(project))
+                .variable("SERVER_ADDRESS", "127.0.0.1")
+                .variable("SERVER_PORT", port));
+    shop.awaitOutput("Tomcat started");
+    assertThat(answer(shop, "POST", port, "/visitors", "")).isEqualTo("200 1");
+  }
+
+  @Test
+  void the_application_with_the_bom_of_0_2_0_counts_a_visitor() throws IOException {
+    runWithOneDependency(Release.V0_2_0, "shop.Shop");
+  }
+
+  @Test
+  void the_application_with_one_dependency_counts_a_visitor() throws IOException {
+    runWithOneDependency(
+        Release.V0_3_0,
+        "shop.Shop",
+        "-Drelease.artifact=pekko-raft-cluster-bootstrap",
+        "-Drelease.type=jar");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"pekko-raft-journal", "pekko-raft-scala-journal_2.13"})
+  void the_entity_that_depends_on_the_journal_as_a_pom_counts_a_visitor(String artifact)
+      throws IOException {
+    runWithOneDependency(
+        Release.V0_3_0,
+        "shop.Visits",
+        "-Drelease.artifact=" + artifact,
+        "-Drelease.type=pom",
+        "-Drelease.sources=journal/java",
+        "-Drelease.resources=journal/resources");
+  }
+
+  /** Builds the project of the release's {@code bin/release}, which takes properties. */
+  private void runWithOneDependency(Release release, String main, String... properties)
+      throws IOException {
+    Path project = project(release, "cluster-bootstrap/src/release", "cluster-bootstrap/src/it");
+    Path target = directory.resolve("target");
+    List<String> arguments = new ArrayList<>(List.of(properties));
+    arguments.addAll(
+        List.of(
+            "-Drelease.url=" + build.repository().toUri(),
+            "-Drelease.version=" + ProductVersion.get(),
+            "-Drelease.pekko=1.7.0",
+            "-Drelease.target=" + target,
+            "-DincludeScope=runtime",
+            "compile",
+            "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies"));
+    build.maven(project, arguments);
+    String path = target.resolve("classes") + File.pathSeparator + target.resolve("dependency/*");
+    start(alone(Program.java(path, main, List.of(QUICK)))).awaitOutput("visitors: 1");
+  }
+
+  /** Its POM starts the server, and fails unless that ends with the exit code 0. */
+  @Test
+  void the_project_that_depends_on_the_server_as_a_pom_starts_it() throws IOException {
+    Path project = project(Release.V0_3_0, "cluster-bootstrap/src/server/src/it/main");
+    assertThat(maven(project, "process-sources")).contains("pekko-raft " + ProductVersion.get());
+  }
+
+  @Test
+  void the_scala_application_gets_its_answer() throws IOException {
+    Path project = project(Release.V0_3_0, "cluster-bootstrap/src/poms/scala_2.13/src/it/shop");
+    assertThat(maven(project, "process-classes")).contains("apples: Success(5)");
+  }
+
+  @Test
+  void the_tutorial_passes_its_tests() throws IOException {
+    Path project = project(Release.V0_3_0, "cluster-bootstrap/src/it/tutorial");
+    assertThat(maven(project, "package")).containsPattern(PASSED);
+  }
+
+  @Test
+  void the_carts_store_an_item_and_their_projection_counts_it() throws IOException {
+    Path project = project(Release.V0_3_0, "cluster-bootstrap/src/it/carts");
+    maven(project, "package");
+    int port = FreePorts.takeInARow(3);
+    RunningProgram carts =
+        start(
+            Program.of("bash", project.resolve("run"))
+                .variable("JAVA_HOME", System.getProperty("java.home"))
+                .variable("JAVA_TOOL_OPTIONS", "-Dpekko-raft.downing.stop-after=20s")
+                .variable("CARTS_PORT", FreePorts.takeInARow(3))
+                .variable("CARTS_HTTP_PORT", port));
+    carts.awaitOutput("Try this");
+    String cart = "200 {\"items\":{\"tea\":2}}";
+    assertThat(answer(carts, "PUT", port, "/carts/ann/tea", "quantity=2")).isEqualTo(cart);
+    assertThat(answer(carts, "GET", port + 1, "/carts/ann", "")).isEqualTo(cart);
+    Waiting.until(
+        "the projection has counted the item",
+        () -> answer(carts, "GET", port + 2, "/products/tea", "").equals("200 {\"inCarts\":2}"),
+        carts::output);
+  }
+
+  /** Copies a project out of a release, and gives it the present version of pekko-raft. */
+  private Path project(Release release, String path, String... otherSources) throws IOException {
+    List<String> paths = new ArrayList<>(List.of("pom.xml", path));
+    paths.addAll(List.of(otherSources));
+    Path sources = directory.resolve("release");
+    ReleaseBuild.export(release, paths, sources);
+    String root = Files.readString(sources.resolve("pom.xml"));
+    Files.delete(sources.resolve("pom.xml"));
+    Path pom = sources.resolve(path).resolve("pom.xml");
+    String text = Files.readString(pom).replace(RELEASED_VERSION, ProductVersion.get());
+    // The release's build filled in these versions of plugins and libraries from its root POM.
+    Files.writeString(
+        pom,
+        Pattern.compile("@([a-z.]+)@").matcher(text).replaceAll(at -> property(root, at.group(1))));
+    return sources.resolve(path);
+  }
+
+  private static String property(String pom, String name) {
+    Matcher value = Pattern.compile("<" + Pattern.quote(name) + ">(.*?)<").matcher(pom);
+    assertThat(value.find()).as(name).isTrue();
+    return value.group(1);
+  }
+
+  private String maven(Path project, String phase) {
+    return build.maven(project, List.of(phase));
+  }
+
+  private static Program jar(Path project) {
+    return Program.ofJdk("java")
+        .with("-Xmx256m", QUICK, "-jar", project.resolve("target/application.jar"));
+  }
+
+  /** Configures a shop that is the only member of its group. */
+  private Program alone(Program shop) {
+    return shop.variable("SHOP_PORT", FreePorts.take())
+        .variable("SHOP_DATA", directory.resolve("data"));
+  }
+
+  private RunningProgram start(Program program) {
+    RunningProgram started = program.start();
+    running.add(started);
+    return started;
+  }
+
+  /** Repeats a request while the answer is 503, and returns the status and the body. */
+  private String answer(RunningProgram server, String method, int port, String path, String form) {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+            .header("Content-Type", "application/x-www-form-urlencoded")
+            .method(method, HttpRequest.BodyPublishers.ofString(form))
+            .timeout(Duration.ofMinutes(1))
+            .build();
+    List<String> answers = new ArrayList<>();
+    Waiting.until(
+        "an answer to " + request,
+        () -> {
+          HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
+          answers.add(answer.statusCode() + " " + answer.body());
+          return answer.statusCode() != 503;
+        },
+        server::output);
+    return answers.get(answers.size() - 1);
+  }
+}
