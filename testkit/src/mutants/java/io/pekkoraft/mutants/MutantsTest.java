@@ -45,9 +45,11 @@ class MutantsTest {
   }
 
   static List<Mutant> selected() throws IOException {
-    return all().stream()
-        .filter(mutant -> ONLY.stream().anyMatch(mutant.id()::startsWith))
-        .toList();
+    return all().stream().filter(MutantsTest::isSelected).toList();
+  }
+
+  static boolean isSelected(Mutant mutant) {
+    return ONLY.stream().anyMatch(mutant.id()::startsWith);
   }
 
   static List<Mutant> all() throws IOException {

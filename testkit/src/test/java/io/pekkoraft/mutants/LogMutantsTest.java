@@ -1,5 +1,7 @@
 package io.pekkoraft.mutants;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -18,15 +20,12 @@ class LogMutantsTest {
   /** In it, segments are used again; in a few others none is, and what guards that is not seen. */
   private static final List<Long> WORKLOADS = List.of(5L);
 
-  private static final String ONLY = System.getProperty("raft.mutants.only", "");
-
   @Test
   @Timeout(value = 1, unit = TimeUnit.HOURS)
   void every_mutant_of_the_log_is_caught() throws Exception {
-    List<Mutant> mutants =
-        Mutant.readAll(Path.of("src/test/resources/mutants/log")).stream()
-            .filter(mutant -> mutant.id().startsWith(ONLY))
-            .toList();
+    List<Mutant> all = Mutant.readAll(Path.of("src/test/resources/mutants/log"));
+    assertThat(all).isNotEmpty();
+    List<Mutant> mutants = all.stream().filter(MutantsTest::isSelected).toList();
     System.out.println(table(new Hunt().catchAll(mutants, mutant -> WORKLOADS)));
   }
 
