@@ -28,6 +28,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * effects, structures and a changed membership. {@code src/test/compatibility/StoredGroups.java}
  * made them, and shows what they hold.
  */
+@Tag("slow")
 class StoredGroupsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
