@@ -14,6 +14,7 @@ import io.pekkoraft.failover.Report;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.node.NodeObservers;
 import io.pekkoraft.role.NodeObserver;
+import io.pekkoraft.testing.Waiting;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -111,15 +112,13 @@ final class IdleApplication implements NodeObserver {
     }
   }
 
-  private static void write(RaftGroup member, byte number) throws InterruptedException {
-    while (true) {
-      Outcome outcome = member.propose(new byte[] {number}, TIMEOUT).toCompletableFuture().join();
-      if (outcome instanceof Outcome.Committed committed) {
-        Report.say("wrote-" + number, committed.result()[0]);
-        return;
-      }
-      TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
-    }
+  private static void write(RaftGroup member, byte number) {
+    Outcome outcome =
+        Waiting.await(number + " is committed")
+            .until(
+                () -> member.propose(new byte[] {number}, TIMEOUT).toCompletableFuture().join(),
+                answer -> answer instanceof Outcome.Committed);
+    Report.say("wrote-" + number, ((Outcome.Committed) outcome).result()[0]);
   }
 
   private void readCommands() {

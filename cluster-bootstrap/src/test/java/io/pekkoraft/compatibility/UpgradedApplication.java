@@ -16,6 +16,7 @@ import io.pekkoraft.structures.RaftHolding;
 import io.pekkoraft.structures.RaftMap;
 import io.pekkoraft.structures.RaftStructures;
 import io.pekkoraft.structures.Structures;
+import io.pekkoraft.testing.Waiting;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.InputStreamReader;
@@ -81,9 +82,8 @@ final class UpgradedApplication {
 
   private void run() throws InterruptedException {
     new Thread(this::readCommands).start();
-    while (!(get(shared.counter("rounds").get(TIMEOUT)) instanceof TypedOutcome.Answered)) {
-      TimeUnit.MILLISECONDS.sleep(MILLIS_BETWEEN_ROUNDS); // the group is being formed
-    }
+    Waiting.await("the group is formed")
+        .until(() -> get(shared.counter("rounds").get(TIMEOUT)) instanceof TypedOutcome.Answered);
     RaftMap<String> services = shared.map("services", Codec.text());
     RaftHolding lock = answer(shared.lock(id).acquire(TIMEOUT));
     RaftHolding key = answer(services.register(id, "here", TIMEOUT));
