@@ -4,8 +4,8 @@ import io.pekkoraft.log.Configuration;
 import org.apache.pekko.annotation.DoNotInherit;
 
 /**
- * How a change of a group's members ended. Later versions may add kinds of outcomes, so prefer
- * {@link #isDone} and {@link #mayBeDone} to a list of all kinds.
+ * How a change of a group's members ended. Most callers need only {@link #isDone} and {@link
+ * #mayBeDone}.
  *
  * <p>After any outcome it is safe to repeat the request with the same two configurations. The group
  * continues from the point that it has reached.

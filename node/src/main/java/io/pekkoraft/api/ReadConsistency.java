@@ -7,8 +7,7 @@ import org.apache.pekko.annotation.DoNotInherit;
  * Specifies which writes a read must see. You choose it for each call of {@link RaftClient#read};
  * if in doubt, use {@link #linearizable}. No level needs a log entry or a disk flush.
  *
- * <p>Later releases may add levels. Create values with the static methods, and do not switch over
- * the records.
+ * <p>Create values with the static methods.
  */
 @DoNotInherit
 public sealed interface ReadConsistency {
