@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.failover.Report;
 import io.pekkoraft.journal.RaftJournal;
+import io.pekkoraft.testing.Waiting;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.InputStreamReader;
@@ -58,9 +59,8 @@ final class ShardedApplication {
     new Thread(this::readCommands).start();
     var unused = system.getWhenTerminated().thenRun(this::reportUnwantedEnd);
     Shop.startSharding(system);
-    while (!PekkoRaft.get(system).health().toCompletableFuture().join().ready()) {
-      TimeUnit.MILLISECONDS.sleep(MILLIS_BETWEEN_ROUNDS);
-    }
+    Waiting.await("the node is ready")
+        .until(() -> PekkoRaft.get(system).health().toCompletableFuture().join().ready());
     work(name);
     isStopping = true;
     CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.unknownReason());
