@@ -11,19 +11,23 @@ import java.util.stream.Stream;
  * operation and fault: {@code DrawTest} checks that, and proposes further seeds if they do not.
  * Each part has a test class of its own, so that several JVMs can share the work.
  */
-enum FixedSweep {
-  FIRST(1, 2, 3, 4, 5, 6, 155, 24637, 27762, 29663, 31649, 32509, 38834),
-  SECOND(7, 8, 9, 10, 11, 12, 8904, 10565, 14377, 21138, 30887, 33121, 39683),
-  THIRD(13, 14, 15, 16, 17, 18, 66, 293, 4050, 13568, 24490, 26678, 32789, 33184, 36508);
+final class FixedSweep {
+  static final FixedSweep FIRST =
+      new FixedSweep(1, 2, 3, 4, 5, 6, 155, 24637, 27762, 29663, 31649, 32509, 38834);
+  static final FixedSweep SECOND =
+      new FixedSweep(7, 8, 9, 10, 11, 12, 8904, 10565, 14377, 21138, 30887, 33121, 39683);
+  static final FixedSweep THIRD =
+      new FixedSweep(
+          13, 14, 15, 16, 17, 18, 66, 293, 4050, 13568, 24490, 26678, 32789, 33184, 36508);
 
   private final long[] seeds;
 
-  FixedSweep(long... seeds) {
+  private FixedSweep(long... seeds) {
     this.seeds = seeds;
   }
 
   static List<Mix> all() {
-    return Stream.of(values()).flatMap(FixedSweep::mixes).toList();
+    return Stream.of(FIRST, SECOND, THIRD).flatMap(FixedSweep::mixes).toList();
   }
 
   private Stream<Mix> mixes() {
