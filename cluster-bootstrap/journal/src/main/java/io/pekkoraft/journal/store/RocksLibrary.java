@@ -1,7 +1,10 @@
 package io.pekkoraft.journal.store;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
 
 /** Loads RocksDB's native library, and explains what to do if that fails. */
@@ -15,9 +18,9 @@ final class RocksLibrary {
   static synchronized void load() throws IOException {
     if (failure == null) {
       try {
-        RocksDB.loadLibrary();
+        loadWithoutLeftovers();
         return;
-      } catch (LinkageError | RuntimeException e) {
+      } catch (IOException | LinkageError | RuntimeException e) {
         failure = e;
       }
     }
@@ -38,5 +41,34 @@ final class RocksLibrary {
                 failure,
                 System.getProperty("java.io.tmpdir")),
         failure);
+  }
+
+  /**
+   * Left to itself, RocksDB unpacks the library under a new name at each start, and deletes it only
+   * at an orderly exit. A loaded library needs its file no longer, so it is deleted at once.
+   */
+  private static void loadWithoutLeftovers() throws IOException {
+    NativeLibraryLoader loader = NativeLibraryLoader.getInstance();
+    String chosen = System.getenv("ROCKSDB_SHAREDLIB_DIR");
+    Path parent =
+        Path.of(chosen == null || chosen.isEmpty() ? System.getProperty("java.io.tmpdir") : chosen);
+    // A library that is installed on java.library.path needs no writable directory.
+    if (Files.isWritable(parent)) {
+      Path directory = Files.createTempDirectory(parent, "rocksdbjni");
+      try {
+        loader.loadLibrary(directory.toString());
+      } finally {
+        delete(directory);
+      }
+    }
+    RocksDB.loadLibrary(); // loads nothing twice
+  }
+
+  private static void delete(Path directory) {
+    try {
+      CommitDirectories.deleteTree(directory);
+    } catch (IOException inUse) {
+      // Some file systems, such as NFS, keep an open file. RocksDB deletes it at the exit.
+    }
   }
 }
