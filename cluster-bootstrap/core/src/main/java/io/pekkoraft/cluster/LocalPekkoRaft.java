@@ -13,6 +13,7 @@ import io.pekkoraft.cluster.config.AddressSettings.From;
 import io.pekkoraft.cluster.config.ConfigurationReader;
 import io.pekkoraft.cluster.config.ContactPoints;
 import io.pekkoraft.cluster.config.CoordinatorLeaseCheck;
+import io.pekkoraft.cluster.config.CoreLibraries;
 import io.pekkoraft.cluster.config.NodeConfiguration;
 import io.pekkoraft.cluster.config.NodeConfiguration.ListedMember;
 import io.pekkoraft.cluster.config.OwnAddress;
@@ -24,6 +25,7 @@ import io.pekkoraft.cluster.directory.Ownership;
 import io.pekkoraft.cluster.member.LocalMember;
 import io.pekkoraft.cluster.member.ProcessContext;
 import io.pekkoraft.cluster.remote.RemoteAdmin;
+import io.pekkoraft.downing.actor.DowningSettings;
 import io.pekkoraft.downing.actor.DowningStatus;
 import io.pekkoraft.host.Host;
 import io.pekkoraft.log.Configuration;
@@ -132,6 +134,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
     NodeConfiguration configuration = NodeConfiguration.of(config);
     BackupSchedule.Settings backups = BackupSchedule.Settings.of(config);
     ClassLoader loader = system.dynamicAccess().classLoader();
+    CoreLibraries.check(configuration.self() != null, DowningSettings.isEnabled(config), loader);
     List<Function<ServiceContext, SystemService>> services =
         SystemServices.enabledProviders(system).stream()
             .map(provider -> provider.configure(config, configuration, loader))

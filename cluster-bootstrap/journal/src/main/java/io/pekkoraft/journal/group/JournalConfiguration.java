@@ -5,7 +5,6 @@ import com.typesafe.config.ConfigException;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.cluster.config.NodeConfiguration;
 import io.pekkoraft.cluster.config.NodeConfiguration.ListedMember;
-import io.pekkoraft.cluster.config.ProductVersion;
 import io.pekkoraft.journal.client.JournalClientSettings;
 import io.pekkoraft.journal.protocol.Partitioning;
 import io.pekkoraft.journal.store.RocksStore;
@@ -32,20 +31,18 @@ public record JournalConfiguration(
   public static final String ENABLED = "pekko-raft.journal.enabled";
 
   private static final String ROOT = "pekko-raft.journal.";
-  private static final String ROCKSDB = "org.rocksdb.RocksDB";
   private static final long MIB = 1 << 20;
 
   /**
    * @param loader has to find RocksDB if this process stores the journal
-   * @throws OperatorException naming the key that is wrong, or the dependency that is missing
+   * @throws OperatorException naming the key that is wrong, or the library that is missing or too
+   *     old
    */
   public static JournalConfiguration of(Config all, NodeConfiguration node, ClassLoader loader) {
     try {
       JournalConfiguration journal = read(all, node);
       ListedMember self = node.self();
-      if (self != null && !self.witness() && journal.usesRocksDb()) {
-        requireRocksDb(loader);
-      }
+      JournalLibraries.check(self != null && !self.witness() && journal.usesRocksDb(), loader);
       return journal;
     } catch (ConfigException | IllegalArgumentException wrong) {
       throw OperatorException.configuration("configuration: " + wrong.getMessage());
@@ -108,17 +105,5 @@ public record JournalConfiguration(
       throw new IllegalArgumentException(ROOT + key + " must be at least 1 s");
     }
     return duration;
-  }
-
-  private static void requireRocksDb(ClassLoader loader) {
-    try {
-      Class.forName(ROCKSDB, false, loader);
-    } catch (ClassNotFoundException | NoClassDefFoundError missing) {
-      throw OperatorException.configuration(
-          "a member of the replicated journal needs org.rocksdb:rocksdbjni, which is not on the"
-              + " class path. Add the dependency io.pekkoraft:pekko-raft-journal-plugin:"
-              + ProductVersion.get()
-              + ", which brings it.");
-    }
   }
 }

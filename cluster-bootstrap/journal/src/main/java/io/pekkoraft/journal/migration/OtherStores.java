@@ -3,6 +3,7 @@ package io.pekkoraft.journal.migration;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.cluster.OperatorException;
+import io.pekkoraft.cluster.config.Library;
 import io.pekkoraft.journal.JournalMigration;
 import io.pekkoraft.journal.RaftJournal;
 import io.pekkoraft.journal.plugin.Payloads;
@@ -30,6 +31,15 @@ import org.apache.pekko.stream.javadsl.StreamConverters;
 final class OtherStores implements AutoCloseable {
   private static final String JDBC = "org.apache.pekko.persistence.jdbc.";
   private static final String BINDINGS = "event-adapter-bindings";
+
+  /** Version 1.1.0 changed the type of its databases, with Slick 3.5. */
+  private static final Library JDBC_PLUGIN =
+      new Library(
+          "pekko-persistence-jdbc",
+          "1.1.0",
+          JDBC + "db.SlickDatabase",
+          "slick.jdbc.JdbcBackend$JdbcDatabaseDef",
+          null);
 
   private final MigrationPlan plan;
   private final boolean isImport;
@@ -114,6 +124,7 @@ final class OtherStores implements AutoCloseable {
   }
 
   private JdbcTables tables(Config plugin, String table) {
+    JDBC_PLUGIN.require("an import or export", system.dynamicAccess().classLoader());
     JdbcTables tables = new JdbcTables(plan.system(), plugin, table);
     databases.add(tables);
     tables.check();

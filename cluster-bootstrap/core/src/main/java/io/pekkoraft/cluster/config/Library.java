@@ -1,0 +1,83 @@
+package io.pekkoraft.cluster.config;
+
+import io.pekkoraft.cluster.OperatorException;
+import java.security.CodeSource;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A library of which the application's build may have chosen too old a version. The check looks for
+ * a class or method that is needed, because a shaded jar has no versions. It initializes no class,
+ * and uses only what SLF4J 1.7 has. A library that is missing altogether passes.
+ *
+ * @param name what a build file calls it
+ * @param lowestVersion the first version that has the needed class or method
+ * @param anyClass a class that all versions have
+ * @param neededMethod a public method of the needed class without parameters, or null
+ */
+public record Library(
+    String name,
+    String lowestVersion,
+    String anyClass,
+    String neededClass,
+    @Nullable String neededMethod) {
+
+  /**
+   * Refuses a version with which the feature cannot work at all.
+   *
+   * @param feature the subject of the message, in the singular
+   * @throws OperatorException naming the jar that was found and the version that is needed
+   */
+  public void require(String feature, ClassLoader loader) {
+    Optional<String> problem = problem(feature, loader);
+    if (problem.isPresent()) {
+      throw OperatorException.configuration(problem.get());
+    }
+  }
+
+  /** Logs the same as a warning, for a feature that the application may never use. */
+  public void recommend(String feature, ClassLoader loader) {
+    problem(feature, loader).ifPresent(LoggerFactory.getLogger(Library.class)::warn);
+  }
+
+  private Optional<String> problem(String feature, ClassLoader loader) {
+    return find(anyClass, loader)
+        .filter(present -> !isNewEnough(loader))
+        .map(
+            present ->
+                ("%s needs %s %s or newer, but the class path has an older version in %s. See"
+                        + " \"Other libraries\" in docs/setup.md.")
+                    .formatted(feature, name, lowestVersion, jarOf(present)));
+  }
+
+  private boolean isNewEnough(ClassLoader loader) {
+    try {
+      Class<?> needed = Class.forName(neededClass, false, loader);
+      if (neededMethod != null) {
+        var unused = needed.getMethod(neededMethod);
+      }
+      return true;
+    } catch (ReflectiveOperationException | LinkageError missing) {
+      return false;
+    }
+  }
+
+  static Optional<Class<?>> find(String className, ClassLoader loader) {
+    try {
+      return Optional.of(Class.forName(className, false, loader));
+    } catch (ClassNotFoundException | LinkageError missing) {
+      return Optional.empty();
+    }
+  }
+
+  /** The file name, which usually has the version. That of a nested jar ends with "!/". */
+  private static String jarOf(Class<?> type) {
+    CodeSource source = type.getProtectionDomain().getCodeSource();
+    if (source == null || source.getLocation() == null) {
+      return "the jar of " + type.getName();
+    }
+    String path = source.getLocation().toString().replaceFirst("!?/$", "");
+    return path.substring(path.lastIndexOf('/') + 1);
+  }
+}

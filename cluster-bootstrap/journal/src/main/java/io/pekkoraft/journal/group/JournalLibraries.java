@@ -1,0 +1,56 @@
+package io.pekkoraft.journal.group;
+
+import io.pekkoraft.cluster.OperatorException;
+import io.pekkoraft.cluster.config.Library;
+import io.pekkoraft.cluster.config.ProductVersion;
+
+/** Checks the libraries that the replicated journal uses. */
+final class JournalLibraries {
+  private static final String ROCKSDB_CLASS = "org.rocksdb.RocksDB";
+
+  private static final Library ROCKSDB =
+      new Library(
+          "org.rocksdb:rocksdbjni", "9.0.0", ROCKSDB_CLASS, ROCKSDB_CLASS, "enableFileDeletions");
+
+  private static final Library PEKKO_FOR_STATES =
+      new Library(
+          "Pekko",
+          "1.1.0",
+          "org.apache.pekko.persistence.Persistence",
+          "org.apache.pekko.persistence.state.exception.DeleteRevisionException",
+          null);
+
+  private static final Library PEKKO_FOR_QUERIES =
+      new Library(
+          "Pekko",
+          "1.2.0",
+          "org.apache.pekko.persistence.query.PersistenceQuery",
+          "org.apache.pekko.persistence.query.javadsl.CurrentLastSequenceNumberByPersistenceIdQuery",
+          null);
+
+  private JournalLibraries() {}
+
+  /**
+   * @throws OperatorException if this process needs RocksDB, and that is missing or too old
+   */
+  static void check(boolean needsRocksDb, ClassLoader loader) {
+    if (needsRocksDb) {
+      requirePresence(loader);
+      ROCKSDB.require("a member of the replicated journal", loader);
+    }
+    PEKKO_FOR_STATES.recommend("The replicated journal's store of durable states", loader);
+    PEKKO_FOR_QUERIES.recommend("A query of the replicated journal", loader);
+  }
+
+  private static void requirePresence(ClassLoader loader) {
+    try {
+      Class.forName(ROCKSDB_CLASS, false, loader);
+    } catch (ClassNotFoundException | NoClassDefFoundError missing) {
+      throw OperatorException.configuration(
+          "a member of the replicated journal needs org.rocksdb:rocksdbjni, which is not on the"
+              + " class path. Add the dependency io.pekkoraft:pekko-raft-journal-plugin:"
+              + ProductVersion.get()
+              + ", which brings it.");
+    }
+  }
+}
