@@ -32,7 +32,6 @@
     <dependency>
       <groupId>org.rocksdb</groupId>
       <artifactId>rocksdbjni</artifactId>
-      <version>${rocksdb.version}</version>
     </dependency>
     <dependency>
       <!-- Brought by applications that use RaftProjection. -->

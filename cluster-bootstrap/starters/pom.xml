@@ -57,6 +57,8 @@
     <repository.url/>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <pekko.version>1.7.0</pekko.version>
+    <netty.version>4.1.141.Final</netty.version>
+    <slf4j.version>2.0.17</slf4j.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <!-- The starters set this to package. -->
     <empty.jar.phase>none</empty.jar.phase>

@@ -13,7 +13,7 @@
   <artifactId>pekko-raft-bom</artifactId>
   <packaging>pom</packaging>
   <name>pekko-raft-bom</name>
-  <description>The versions of all pekko-raft artifacts, to be imported beside the BOM of Pekko</description>
+  <description>The versions of all pekko-raft artifacts, and of Netty, RocksDB and SLF4J, to be imported beside the BOM of Pekko</description>
 
   <dependencyManagement>
     <dependencies>
@@ -140,6 +140,24 @@
         <artifactId>pekko-raft-scala-journal_3</artifactId>
         <version>${project.version}</version>
         <type>pom</type>
+      </dependency>
+      <!-- Maven takes the version that it meets first, so other libraries could replace these with older ones. -->
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.rocksdb</groupId>
+        <artifactId>rocksdbjni</artifactId>
+        <version>${rocksdb.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.slf4j</groupId>
+        <artifactId>slf4j-api</artifactId>
+        <version>${slf4j.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

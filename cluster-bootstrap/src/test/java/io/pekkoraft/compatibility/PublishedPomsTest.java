@@ -98,6 +98,8 @@ class PublishedPomsTest {
       strings = {
         "version",
         "properties/pekko.version",
+        "properties/netty.version",
+        "properties/slf4j.version",
         "properties/rocksdb.version",
         "properties/project.build.outputTimestamp",
         "url",
