@@ -6,6 +6,7 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.Header;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
@@ -264,8 +265,21 @@ public final class Follower extends Role {
       // A witness asks for no votes, so a copy that no leader reaches would never speak again.
       subsystems.staleDisk.greetAll();
     }
+    wakeSilentLeader();
     node.arm(Timeout.ELECTION, timer.timeoutNanos());
     return this;
+  }
+
+  /** The order to sleep may have been lost. A member that may stand does this by its pre-vote. */
+  private void wakeSilentLeader() {
+    NodeId last = node.contact().leaderOf(state().term());
+    if (node.sleepAfterNanos() > 0
+        && last != null
+        && node.isWatched(last)
+        && node.isUnderstoodBy(last, Feature.SLEEP)
+        && !subsystems.ownMembership.isRemoved()) {
+      node.send(last, new WakeUp(state().term()));
+    }
   }
 
   private Role giveUpDisk() {

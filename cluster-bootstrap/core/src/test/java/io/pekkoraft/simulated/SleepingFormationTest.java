@@ -9,6 +9,7 @@ import io.pekkoraft.cluster.formation.FormationMessage;
 import io.pekkoraft.cluster.formation.MembersReply;
 import io.pekkoraft.cluster.formation.MembersRequest;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.Sleep;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import io.pekkoraft.testkit.fullstack.Flight;
@@ -126,6 +127,22 @@ class SleepingFormationTest extends SleepFixture {
     cluster.elapse(FAILOVER);
 
     assertThat(sendersTo("a", MembersRequest.class)).containsExactly("c");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"LEARNER", "WITNESS"})
+  void a_learner_or_witness_that_misses_the_order_to_sleep_wakes_its_leader(Shape shape) {
+    ApplicationCluster cluster = startAsleep(shape, "b");
+    cluster.network().hold(flight -> flight.is(Sleep.class) && flight.to().name().equals("c"));
+    call("b", member -> member.propose(ADD, LIMIT));
+    awaitSleepOf(List.of("b"));
+    assertThat(cluster.network().held()).isNotEmpty();
+    cluster.network().holdNothing();
+    cluster.network().dropHeld();
+
+    cluster.elapse(Duration.ofSeconds(5));
+
+    assertThat(call("c", RaftMember::status).leader()).hasToString("b");
   }
 
   /** The founder starts again at once, so no time is left to notice that it was away. */
