@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An event about a member or its group, delivered to the listeners of {@link RaftGroup#subscribe}.
+ * Later releases may add events, so a {@code switch} needs a default branch.
  */
 @DoNotInherit
 public interface GroupEvent {
