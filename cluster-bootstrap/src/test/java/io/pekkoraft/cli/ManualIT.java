@@ -3,7 +3,7 @@ package io.pekkoraft.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.cli.command.Subcommand;
-import io.pekkoraft.server.Page;
+import io.pekkoraft.testing.Page;
 import io.pekkoraft.testing.RunningProgram;
 import io.pekkoraft.testing.Waiting;
 import java.nio.file.Files;

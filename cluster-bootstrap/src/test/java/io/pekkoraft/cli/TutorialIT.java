@@ -2,7 +2,7 @@ package io.pekkoraft.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.server.Page;
+import io.pekkoraft.testing.Page;
 import io.pekkoraft.testing.RunningProgram;
 import io.pekkoraft.testing.Waiting;
 import java.io.IOException;

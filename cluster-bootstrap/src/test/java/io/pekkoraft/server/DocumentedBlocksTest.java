@@ -2,6 +2,7 @@ package io.pekkoraft.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.testing.Page;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

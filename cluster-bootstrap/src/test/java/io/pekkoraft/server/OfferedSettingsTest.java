@@ -16,6 +16,7 @@ import io.pekkoraft.cli.RaftCommand;
 import io.pekkoraft.cluster.Release;
 import io.pekkoraft.persistence.tool.LogTool;
 import io.pekkoraft.testing.Checkout;
+import io.pekkoraft.testing.Page;
 import io.pekkoraft.testing.Program;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

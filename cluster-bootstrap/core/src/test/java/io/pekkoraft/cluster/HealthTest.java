@@ -3,7 +3,7 @@ package io.pekkoraft.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.RaftHealth;
-import io.pekkoraft.server.Page;
+import io.pekkoraft.testing.Page;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -9,7 +9,7 @@ import ch.qos.logback.core.read.ListAppender;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.persistence.wal.WalStores;
-import io.pekkoraft.server.Page;
+import io.pekkoraft.testing.Page;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.cluster.config.NodeConfiguration.ListedMember;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.testing.Page;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;

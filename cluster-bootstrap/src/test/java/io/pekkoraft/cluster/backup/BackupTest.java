@@ -20,7 +20,7 @@ import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.observe.GroupLogs;
 import io.pekkoraft.persistence.snapshot.BackupFile;
-import io.pekkoraft.server.Page;
+import io.pekkoraft.testing.Page;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;

@@ -6,7 +6,7 @@ import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.server.Page;
+import io.pekkoraft.testing.Page;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;

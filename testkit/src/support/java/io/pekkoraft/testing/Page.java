@@ -1,6 +1,5 @@
-package io.pekkoraft.server;
+package io.pekkoraft.testing;
 
-import io.pekkoraft.testing.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +22,7 @@ public record Page(String name, String text) {
   }
 
   /** All but the history, which names what is gone. */
-  static List<Page> all() throws IOException {
+  public static List<Page> all() throws IOException {
     List<Page> pages = new ArrayList<>();
     try (Stream<Path> top = Files.list(PROJECT);
         Stream<Path> docs = Files.walk(PROJECT.resolve("docs"))) {
