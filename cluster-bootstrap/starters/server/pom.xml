@@ -19,17 +19,34 @@
     <empty.jar.phase>package</empty.jar.phase>
   </properties>
 
+  <!-- cluster-bootstrap, and the libraries of the server that it excludes. -->
   <dependencies>
-    <dependency>
-      <!-- First, because the next dependency has this one without its libraries. -->
-      <groupId>io.pekkoraft</groupId>
-      <artifactId>pekko-raft-server-app</artifactId>
-      <version>${project.version}</version>
-    </dependency>
     <dependency>
       <groupId>io.pekkoraft</groupId>
       <artifactId>pekko-raft-cluster-bootstrap</artifactId>
       <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-http_2.13</artifactId>
+      <version>${pekko.http.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-prometheus</artifactId>
+      <version>${micrometer.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+      <version>${logback.version}</version>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.pekkoraft</groupId>
+      <artifactId>pekko-raft-testkit</artifactId>
+      <version>${project.version}</version>
+      <scope>runtime</scope>
     </dependency>
   </dependencies>
 

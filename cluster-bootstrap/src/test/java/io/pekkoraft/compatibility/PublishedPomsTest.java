@@ -100,6 +100,9 @@ class PublishedPomsTest {
         "properties/pekko.version",
         "properties/netty.version",
         "properties/slf4j.version",
+        "properties/pekko.http.version",
+        "properties/micrometer.version",
+        "properties/logback.version",
         "properties/rocksdb.version",
         "properties/project.build.outputTimestamp",
         "url",
@@ -140,6 +143,19 @@ class PublishedPomsTest {
         .contains("pekko-raft-core", "pekko-raft-journal-plugin", "pekko-raft-server-app")
         .contains("picocli", "jackson-core")
         .noneMatch(name -> name.matches(".*(http|rocksdb|logback|micrometer|testkit).*"));
+  }
+
+  /** Maven keeps the exclusions of whichever way to a jar it meets first. */
+  @ParameterizedTest
+  @CsvSource({"server, server-app", "journal, journal-plugin"})
+  void a_starter_itself_names_the_libraries_that_the_released_artifact_excludes(
+      String starter, String jar) throws Exception {
+    List<String> excluded =
+        select(".", PASSED_ON + "[artifactId='pekko-raft-" + jar + "']//exclusion/artifactId");
+    assertThat(excluded)
+        .isNotEmpty()
+        .map(name -> name.replace("${scala.binary.version}", "2.13"))
+        .isSubsetOf(select(POMS + "/" + starter, PASSED_ON + "/artifactId"));
   }
 
   /** If both "x" and "x_3" are resolved, sbt stops with "Conflicting cross-version suffixes". */

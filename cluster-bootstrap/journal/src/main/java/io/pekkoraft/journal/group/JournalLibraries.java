@@ -48,7 +48,7 @@ final class JournalLibraries {
     } catch (ClassNotFoundException | NoClassDefFoundError missing) {
       throw OperatorException.configuration(
           "a member of the replicated journal needs org.rocksdb:rocksdbjni, which is not on the"
-              + " class path. Add the dependency io.pekkoraft:pekko-raft-journal-plugin:"
+              + " class path. Add the dependency io.pekkoraft:pekko-raft-journal:"
               + ProductVersion.get()
               + ", which brings it.");
     }

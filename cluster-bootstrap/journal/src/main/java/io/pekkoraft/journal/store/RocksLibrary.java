@@ -27,7 +27,7 @@ final class RocksLibrary {
     if (failure.getCause() instanceof ClassNotFoundException) {
       throw new IOException(
           "The journal needs RocksDB, which is not on the class path. Add the dependency"
-              + " io.pekkoraft:pekko-raft-journal-plugin.",
+              + " io.pekkoraft:pekko-raft-journal.",
           failure);
     }
     throw new IOException(

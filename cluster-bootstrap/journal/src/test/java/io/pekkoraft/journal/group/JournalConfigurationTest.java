@@ -57,8 +57,7 @@ class JournalConfigurationTest {
   void a_member_without_rocksdb_is_told_which_dependency_to_add() {
     assertThatThrownBy(() -> read("", WITHOUT_ROCKSDB))
         .isInstanceOf(OperatorException.class)
-        .hasMessageContainingAll(
-            "org.rocksdb:rocksdbjni", "io.pekkoraft:pekko-raft-journal-plugin");
+        .hasMessageContainingAll("org.rocksdb:rocksdbjni", "io.pekkoraft:pekko-raft-journal:");
   }
 
   @Test
