@@ -202,6 +202,7 @@ public final class Applier {
       stopped = "the state machine's store cannot be used: " + e;
       boolean hasOwnRemedy =
           UserCode.isFatal(e)
+              || e instanceof LocalFailure
               || e instanceof StateLostException
               || e instanceof UnprovenStoreException
               || e instanceof UnknownVersionException;

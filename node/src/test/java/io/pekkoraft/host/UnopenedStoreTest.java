@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.DurableState;
 import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.machine.LocalFailure;
 import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -49,6 +51,21 @@ class UnopenedStoreTest extends LoneMember {
         () -> reason(group));
 
     assertThat(reason(group)).contains("store cannot be opened").doesNotContain("skip");
+  }
+
+  @Test
+  void a_failure_of_the_disk_keeps_its_own_advice() {
+    final class DiskFull extends IOException implements LocalFailure {
+      private static final long serialVersionUID = 1;
+    }
+    RaftGroup group = node(new Unopenable(new DiskFull()));
+
+    Waiting.until(
+        "the member names the failure",
+        () -> reason(group).contains("DiskFull"),
+        () -> reason(group));
+
+    assertThat(reason(group)).contains("free or repair the disk");
   }
 
   private static String reason(RaftGroup group) {
