@@ -52,6 +52,10 @@ import picocli.CommandLine.Model.CommandSpec;
 class OfferedSettingsTest {
   private static final Config FIRST = read(Release.V0_1_0);
 
+  private static final Config DELIBERATE =
+      ConfigFactory.parseFile(
+          Release.V0_1_0.baselines().resolveSibling("changed-defaults.conf").toFile());
+
   /** Defaults of the first release that did harm. Each key is still there. */
   private static final Set<String> CORRECTED =
       Set.of("pekko-raft.persistence.journal.recovery-event-timeout"); // a long opening failed
@@ -84,7 +88,7 @@ class OfferedSettingsTest {
     assertThat(keys.entrySet()).hasSizeGreaterThan(60);
     Predicate<String> mayChange =
         key -> release == Release.V0_1_0 && (CORRECTED.contains(key) || isRaised(key, packaged));
-    assertThat(changed(keys, packaged, mayChange)).isEmpty();
+    assertThat(changed(keys, DELIBERATE, packaged, mayChange)).isEmpty();
   }
 
   @ParameterizedTest
@@ -94,21 +98,31 @@ class OfferedSettingsTest {
     assertThat(includes.root()).hasSizeGreaterThan(3);
     for (String name : includes.root().keySet()) {
       Config packaged = ConfigFactory.parseResources(name + ".conf").resolve();
-      assertThat(changed(includes.getConfig(name), packaged, key -> false)).as(name).isEmpty();
+      String section = "includes." + name;
+      Config deliberate =
+          DELIBERATE.hasPath(section) ? DELIBERATE.getConfig(section) : ConfigFactory.empty();
+      assertThat(changed(includes.getConfig(name), deliberate, packaged, key -> false))
+          .as(name)
+          .isEmpty();
     }
   }
 
   private static Map<String, String> changed(
-      Config release, Config packaged, Predicate<String> mayChange) {
+      Config release, Config deliberate, Config packaged, Predicate<String> mayChange) {
     Map<String, String> changed = new TreeMap<>();
     for (Map.Entry<String, ConfigValue> key : release.entrySet()) {
-      Object before = key.getValue().unwrapped();
-      Object now = packaged.hasPath(key.getKey()) ? packaged.getAnyRef(key.getKey()) : "no key";
-      if (!now.equals(before) && (now.equals("no key") || !mayChange.test(key.getKey()))) {
-        changed.put(key.getKey(), before + " -> " + now);
+      String path = key.getKey();
+      Object expected = valueOf(path, deliberate.hasPathOrNull(path) ? deliberate : release);
+      Object now = valueOf(path, packaged);
+      if (!now.equals(expected) && (now.equals("no key") || !mayChange.test(path))) {
+        changed.put(path, expected + " -> " + now);
       }
     }
     return changed;
+  }
+
+  private static Object valueOf(String path, Config config) {
+    return config.hasPath(path) ? config.getAnyRef(path) : "no key";
   }
 
   private static boolean isRaised(String key, Config packaged) {
