@@ -2,7 +2,6 @@ package io.pekkoraft.downing;
 
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.coordination.TableCommand;
-import io.pekkoraft.coordination.TableView;
 import io.pekkoraft.downing.DowningMessage.Report;
 import io.pekkoraft.downing.DowningMessage.Verdict;
 import io.pekkoraft.downing.Expulsion.Cause;
@@ -16,9 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>A lease ends no later than the leader's own, as in {@link
  *       io.pekkoraft.coordination.Grants}.
  *   <li>A node is first <em>barred</em>: it gets no more leases in this term.
- *   <li>Its expulsion is proposed when all its leases have ended and it has had the time to stop.
+ *   <li>Its expulsion is proposed when all its leases have ended and its gate has closed ({@link
+ *       Bars}). Until then the bar may be lifted.
  *   <li>A proposal is appended in this term or never, so a later leader sees it before it grants.
  * </ul>
  *
@@ -42,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A node acts on the verdicts of one epoch only ({@link NodeAgent}). So to the new epoch,
  *       every node that has used a lease or learned an expulsion before is like a crashed one.
  *   <li>The new epoch cannot know those nodes. So it grants and decides nothing until the last
- *       lease of the old group has ended and its holder has had the time to stop.
+ *       lease of the old group has ended and its holder's gate has closed.
  *   <li>It then expels all nodes that the inherited roster admits, and only then records the roster
  *       as its own. From there on, the rules above apply as in a group without a past.
  * </ul>
@@ -58,46 +56,32 @@ public final class Arbiter {
   private record Proposed(TableCommand command, long atNanos) {}
 
   private final DowningTimes times;
-  private final LongSupplier memberEpoch;
-  private final Supplier<TableView> table;
-  private final Supplier<Majorities> majorities;
+  private final ArbiterPort port;
   private final Attendance attendance;
   private final BrokenLinks cuts;
   private final StoppedNodes stopped;
-  private final Map<ClusterNode, Cause> barred = new LinkedHashMap<>();
+  private final Evidence evidence;
+  private final Bars barred;
   private final Map<String, Proposed> pending = new LinkedHashMap<>();
   private final Map<ClusterNode, Long> foreignSinceNanos = new HashMap<>();
   private final Map<ClusterNode, Long> otherEpochSinceNanos = new HashMap<>();
-  private final Map<ClusterNode, Long> resignedNanos = new HashMap<>();
-
-  /**
-   * Kept across terms, because voters elect the same leader again without waiting for its lease.
-   */
-  private final Map<ClusterNode, Long> grantedNanos = new HashMap<>();
-
   private final List<Expulsion> unannounced = new ArrayList<>();
   private Roster roster;
   private @Nullable Leadership leadership;
   private long epoch;
   private long provenNanos;
 
-  /**
-   * @param memberEpoch the epoch of this member; 0 while it is unknown
-   * @param table what this member has applied
-   */
-  public Arbiter(
-      DowningTimes times,
-      LongSupplier memberEpoch,
-      Supplier<TableView> table,
-      Supplier<Majorities> majorities) {
+  public Arbiter(DowningTimes times, ArbiterPort port) {
     this.times = times;
-    this.memberEpoch = memberEpoch;
-    this.table = table;
-    this.majorities = majorities;
+    this.port = port;
     attendance = new Attendance(times);
     cuts = new BrokenLinks(times.healWithinNanos());
-    stopped = new StoppedNodes(Math.max(times.healWithinNanos(), times.leaseAndWindDownNanos()));
-    roster = new Roster(table.get());
+    stopped =
+        new StoppedNodes(
+            Math.max(times.healWithinNanos(), times.electionNanos() + times.longWaitNanos()));
+    evidence = new Evidence(times, port, attendance);
+    barred = new Bars(times);
+    roster = new Roster(port.table());
   }
 
   /**
@@ -116,16 +100,30 @@ public final class Arbiter {
       onOtherEpoch(node, nowNanos);
     }
     if (report.resigned() != null) {
-      resignedNanos.putIfAbsent(node, nowNanos);
-      bar(node, report.resigned());
+      barred.onResigned(node, nowNanos);
+      bar(node, report.resigned(), nowNanos);
     }
-    List<Expulsion> expelled = roster.expulsionsAmong(report.mentioned());
     if (!getsLeases(node)) {
-      return new Verdict(node, epoch, report.sentNanos(), 0, refusal(report), expelled);
+      barred.onRefusal(report);
+      return verdict(report, 0, refusal(report));
     }
-    report.departed().forEach(other -> bar(other, Cause.DOWNED));
-    grantedNanos.put(node, nowNanos);
-    return new Verdict(node, epoch, report.sentNanos(), leaseNanos, "", expelled);
+    report.departed().forEach(other -> bar(other, Cause.DOWNED, nowNanos));
+    barred.onGrant(report, nowNanos);
+    return verdict(report, leaseNanos, "");
+  }
+
+  /** An arbiter of 0.3.0 would not wait for a patient node, and any member may lead next. */
+  private Verdict verdict(Report report, long leaseNanos, String refusal) {
+    return new Verdict(
+        report.node(),
+        epoch,
+        report.sentNanos(),
+        leaseNanos,
+        refusal,
+        roster.expulsionsAmong(report.mentioned()),
+        !attendance.hasHeardOlder(
+            node -> !roster.isExpelled(node) && port.hasMember(node.address())),
+        barred.has(report.node()));
   }
 
   /**
@@ -135,7 +133,7 @@ public final class Arbiter {
   private void onOtherEpoch(ClusterNode node, long nowNanos) {
     long sinceNanos = otherEpochSinceNanos.computeIfAbsent(node, first -> nowNanos);
     if (roster.isAdmitted(node) || nowNanos - sinceNanos >= times.healWithinNanos()) {
-      bar(node, Cause.EPOCH);
+      bar(node, Cause.EPOCH, nowNanos);
     }
   }
 
@@ -173,9 +171,7 @@ public final class Arbiter {
       return List.of();
     }
     pending.values().removeIf(one -> roster.hasSettled(one.command()));
-    barred.keySet().removeIf(roster::isExpelled);
-    resignedNanos.keySet().retainAll(barred.keySet());
-    grantedNanos.keySet().removeIf(node -> !roster.isAdmitted(node));
+    barred.forgetExpelled(roster);
     attendance.forgetSilentExcept(roster::isAdmitted, nowNanos);
     Map<ClusterNode, Report> recent = attendance.recent(nowNanos);
     otherEpochSinceNanos.keySet().retainAll(recent.keySet());
@@ -186,12 +182,10 @@ public final class Arbiter {
     }
     barFailed(recent, nowNanos);
     admit(recent, nowNanos);
-    barred.forEach(
-        (node, cause) -> {
-          if (hasStopped(node, present, nowNanos)) {
-            decide(roster.expel(node, cause), nowNanos);
-          }
-        });
+    barred.liftIf(node -> isNeeded(node, nowNanos));
+    for (Expulsion due : barred.due(present, nowNanos)) {
+      decide(roster.expel(due.node(), due.cause()), nowNanos);
+    }
     forgetOldExpulsions(nowNanos);
     return due(nowNanos);
   }
@@ -218,7 +212,7 @@ public final class Arbiter {
 
   private boolean leads(Leadership present, long nowNanos) {
     // A leadership is over before the epoch changes, so one that holds after this read is of it.
-    long presentEpoch = memberEpoch.getAsLong();
+    long presentEpoch = port.epoch();
     if (presentEpoch == 0 || !present.holds(nowNanos)) {
       return false;
     }
@@ -231,13 +225,14 @@ public final class Arbiter {
       attendance.restart(nowNanos);
       cuts.clear();
       stopped.clear();
+      evidence.clear();
       foreignSinceNanos.clear();
     }
     leadership = present;
     epoch = presentEpoch;
     provenNanos = nowNanos;
     Roster known = roster;
-    roster = roster.updatedTo(table.get());
+    roster = roster.updatedTo(port.table());
     if (before == present && roster != known) {
       roster.expulsions().stream()
           .filter(one -> !known.isExpelled(one.node()))
@@ -247,11 +242,11 @@ public final class Arbiter {
   }
 
   private boolean getsLeases(ClusterNode node) {
-    return roster.belongsTo(epoch) && roster.isAdmitted(node) && !barred.containsKey(node);
+    return roster.belongsTo(epoch) && roster.isAdmitted(node) && !barred.has(node);
   }
 
   private boolean isLeaving(ClusterNode node) {
-    return barred.containsKey(node) || roster.isExpelled(node);
+    return barred.has(node) || roster.isExpelled(node);
   }
 
   private boolean isNew(ClusterNode node) {
@@ -270,7 +265,7 @@ public final class Arbiter {
   // --- a new epoch
 
   private void takeOverRoster(Leadership present, long nowNanos) {
-    if (nowNanos - present.electedNanos() < times.leaseAndWindDownNanos()) {
+    if (nowNanos - present.electedNanos() < times.electionNanos() + times.shortWaitNanos()) {
       return;
     }
     List<ClusterNode> inherited = roster.admitted();
@@ -320,19 +315,22 @@ public final class Arbiter {
     List<Report> holders = ofHolders(recent);
     // While all nodes have another downing provider, that one decides about their members.
     boolean logDecides = holders.stream().anyMatch(Report::logDecides);
+    List<ClusterNode> dead = evidence.dead(roster, recent, nowNanos);
     List<ClusterNode> silent =
-        roster.admitted().stream().filter(node -> attendance.isSilent(node, nowNanos)).toList();
-    (logDecides ? silent : unknownTo(holders, silent)).forEach(node -> bar(node, Cause.SILENT));
+        roster.admitted().stream()
+            .filter(node -> dead.contains(node) || attendance.isSilent(node, nowNanos))
+            .toList();
+    for (ClusterNode node : logDecides ? silent : unknownTo(holders, silent)) {
+      bar(node, Cause.SILENT, nowNanos);
+    }
+    dead.forEach(barred::shortenWait);
     if (logDecides) {
+      Predicate<ClusterNode> isAbsent = node -> getsLeases(node) && !recent.containsKey(node);
       Predicate<ClusterNode> isStranger = node -> isNew(node) && !recent.containsKey(node);
-      cuts.decide(holders, isStranger, () -> remaining(recent), nowNanos)
-          .forEach(node -> bar(node, Cause.CUT));
+      cuts.decide(holders, isAbsent, isStranger, () -> remaining(recent), nowNanos)
+          .forEach(node -> bar(node, Cause.CUT, nowNanos));
       barForeign(holders, recent, nowNanos);
-      for (ClusterNode node : stopped.overdue(holders, roster, nowNanos)) {
-        if (remaining(recent).canSpare(List.of(node))) {
-          bar(node, Cause.SILENT);
-        }
-      }
+      stopped.overdue(holders, roster, nowNanos).forEach(node -> bar(node, Cause.SILENT, nowNanos));
     } else {
       stopped.clear();
       foreignSinceNanos.clear();
@@ -351,7 +349,7 @@ public final class Arbiter {
       long sinceNanos = foreignSinceNanos.computeIfAbsent(node, first -> nowNanos);
       if (nowNanos - sinceNanos >= times.healWithinNanos()
           && isWorthRestarting(node, holders, remaining(recent))) {
-        bar(node, Cause.FOREIGN);
+        bar(node, Cause.FOREIGN, nowNanos);
       }
     }
   }
@@ -361,15 +359,24 @@ public final class Arbiter {
    * restarts would only join the others again, and they would be expelled in turns without end.
    */
   private static boolean isWorthRestarting(
-      ClusterNode node, List<Report> holders, Majorities left) {
-    boolean servesVoter = holders.stream().map(Report::node).anyMatch(left::isVoter);
-    return left.canSpare(List.of(node)) && (servesVoter || !left.isVoter(node));
+      ClusterNode node, List<Report> holders, @Nullable Majorities left) {
+    return left != null
+        && (!left.isVoter(node) || holders.stream().map(Report::node).anyMatch(left::isVoter));
   }
 
-  /** The majorities without the nodes that are silent, about to end, or have a failed member. */
-  private Majorities remaining(Map<ClusterNode, Report> recent) {
-    Majorities known = majorities.get();
-    Set<String> running = new HashSet<>(known.running());
+  /**
+   * The majorities without the nodes that are silent, about to end, or have a failed member. Null
+   * while the groups of this process are unknown.
+   */
+  private @Nullable Majorities remaining(Map<ClusterNode, Report> recent) {
+    List<Majorities.Group> here = port.groups();
+    if (here == null) {
+      return null;
+    }
+    Set<Majorities.Group> groups = new LinkedHashSet<>(here);
+    recent.values().forEach(report -> groups.addAll(report.groups()));
+    Set<String> running = new HashSet<>();
+    groups.forEach(group -> group.voters().stream().filter(port::answers).forEach(running::add));
     roster.admitted().forEach(node -> running.remove(node.address()));
     roster.expulsions().forEach(one -> running.remove(one.node().address()));
     recent.keySet().stream()
@@ -380,27 +387,32 @@ public final class Arbiter {
         running.remove(report.node().address());
       }
     }
-    return new Majorities(known.groups(), running);
+    return new Majorities(List.copyOf(groups), running);
   }
 
-  private void bar(ClusterNode node, Cause cause) {
-    if (!roster.isExpelled(node)) {
-      barred.putIfAbsent(node, cause);
+  private void bar(ClusterNode node, Cause cause, long nowNanos) {
+    if (!roster.isExpelled(node) && (barred.has(node) || !isNeeded(node, nowNanos))) {
+      barred.add(node, cause);
+      if (!roster.isAdmitted(node)) {
+        barred.shortenWait(node); // It has never had any work.
+      }
     }
   }
 
-  /** Whether a barred node has certainly no lease, and has had the time to finish its work. */
-  private boolean hasStopped(ClusterNode node, Leadership present, long nowNanos) {
-    Long resigned = resignedNanos.get(node);
-    if (resigned != null) {
-      return nowNanos - resigned >= times.graceNanos();
+  /**
+   * Whether the node runs, and a group would lose its majority with it. This holds up every bar and
+   * every expulsion, whatever its cause. A node that has resigned ends in any case, and one of
+   * another epoch has no member that this epoch could use.
+   */
+  private boolean isNeeded(ClusterNode node, long nowNanos) {
+    Map<ClusterNode, Report> recent = attendance.recent(nowNanos);
+    if (barred.hasResigned(node)
+        || otherEpochSinceNanos.containsKey(node)
+        || !evidence.runs(node, roster, recent)) {
+      return false;
     }
-    // The leases of other leaders ended before this election, unless it came by a transfer.
-    long earlierNanos =
-        present.byTransfer() ? Math.max(times.electionNanos(), present.earlierLeasesNanos()) : 0;
-    Long granted = grantedNanos.get(node);
-    return nowNanos - present.electedNanos() >= earlierNanos + times.windDownNanos()
-        && (granted == null || nowNanos - granted >= times.leaseAndWindDownNanos());
+    Majorities left = remaining(recent);
+    return left == null || !left.canSpare(List.of(node));
   }
 
   private void forgetOldExpulsions(long nowNanos) {

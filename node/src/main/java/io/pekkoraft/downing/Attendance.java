@@ -3,6 +3,7 @@ package io.pekkoraft.downing;
 import io.pekkoraft.downing.DowningMessage.Report;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -71,11 +72,27 @@ final class Attendance {
     return recent;
   }
 
+  /** Whether the node has not reported for the short wait, after the end of its lease. */
+  boolean hasMissedRenewals(ClusterNode node, long nowNanos) {
+    return isLate(node, times.shortWaitNanos(), nowNanos);
+  }
+
+  /** The same for the long wait, and for the time to reconnect if there was an outage. */
   boolean isSilent(ClusterNode node, long nowNanos) {
+    return isLate(node, times.longWaitNanos(), nowNanos) && !mayReconnect(node, nowNanos);
+  }
+
+  private boolean isLate(ClusterNode node, long waitNanos, long nowNanos) {
     Heard last = heard.get(node);
-    boolean isLate =
-        last == null ? nowNanos - sinceNanos >= times.windDownNanos() : isOverdue(last, nowNanos);
-    return isLate && !mayReconnect(node, nowNanos);
+    return last == null
+        ? nowNanos - sinceNanos >= waitNanos
+        : nowNanos - last.atNanos() >= times.electionNanos() + waitNanos;
+  }
+
+  /** Whether the latest report of such a node is of 0.3.0. */
+  boolean hasHeardOlder(Predicate<ClusterNode> which) {
+    return heard.values().stream()
+        .anyMatch(one -> !one.report().canWait() && which.test(one.report().node()));
   }
 
   /**
@@ -83,17 +100,15 @@ final class Attendance {
    * its own network, and no node is waiting to take work over.
    */
   private boolean isIsolated(long nowNanos) {
-    return nowNanos - lastReportNanos >= times.windDownNanos();
+    return nowNanos - lastReportNanos >= times.shortWaitNanos();
   }
 
-  /** Connections take time to come back after an outage, but not to a process that was replaced. */
+  /** Connections take time to come back after an outage. */
   private boolean mayReconnect(ClusterNode node, long nowNanos) {
     boolean followsOutage = (hadOutage || !hasHeardAdmitted) && !isComplete(nowNanos);
     boolean followsIsolation =
         isolatedFrom.contains(node) && nowNanos - isolationEndNanos < times.reconnectNanos();
-    return (isIsolated(nowNanos) || followsIsolation || followsOutage)
-        && heard.keySet().stream()
-            .noneMatch(other -> !other.equals(node) && other.address().equals(node.address()));
+    return isIsolated(nowNanos) || followsIsolation || followsOutage;
   }
 
   /** Whether every node has had the time to report, even after an outage. */
@@ -109,10 +124,8 @@ final class Attendance {
   }
 
   void forgetSilentExcept(Predicate<ClusterNode> kept, long nowNanos) {
-    heard.values().removeIf(one -> isOverdue(one, nowNanos) && !kept.test(one.report().node()));
-  }
-
-  private boolean isOverdue(Heard last, long nowNanos) {
-    return nowNanos - last.atNanos() >= times.electionNanos() + times.windDownNanos();
+    List.copyOf(heard.keySet()).stream()
+        .filter(node -> !kept.test(node) && hasMissedRenewals(node, nowNanos))
+        .forEach(heard::remove);
   }
 }

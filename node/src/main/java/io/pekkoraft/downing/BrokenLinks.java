@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks how long the links between nodes have been broken, and applies {@link CutRule} in time.
@@ -46,42 +47,50 @@ final class BrokenLinks {
    * Returns the nodes to expel now.
    *
    * @param reports of the nodes that are granted leases, the oldest node first
+   * @param isAbsent true of an admitted node that has no recent report
    * @param isStranger true of a member that has never asked for a lease
    */
   List<ClusterNode> decide(
       List<Report> reports,
+      Predicate<ClusterNode> isAbsent,
       Predicate<ClusterNode> isStranger,
-      Supplier<Majorities> majorities,
+      Supplier<@Nullable Majorities> majorities,
       long nowNanos) {
     List<ClusterNode> holders = reports.stream().map(Report::node).toList();
     Set<ClusterNode> holderSet = new HashSet<>(holders);
     Set<Link> broken = new HashSet<>();
+    Set<Link> suspended = new HashSet<>();
     for (Report report : reports) {
       for (ClusterNode other : report.unreachable()) {
+        Link link = new Link(report.node(), other);
         if (holderSet.contains(other) || isStranger.test(other)) {
-          Link link = new Link(report.node(), other);
           broken.add(link);
           brokenSince.putIfAbsent(link, nowNanos);
+        } else if (isAbsent.test(other)) {
+          suspended.add(link);
         }
       }
     }
-    brokenSince.keySet().retainAll(broken);
+    // A gap in a node's reports does not restart the time of a link, because a bad one has gaps.
+    brokenSince.keySet().stream()
+        .filter(link -> isAbsent.test(link.from()))
+        .forEach(suspended::add);
+    brokenSince.keySet().removeIf(link -> !broken.contains(link) && !suspended.contains(link));
     if (broken.isEmpty()) {
       stuck = false;
       description = "";
     }
-    if (brokenFor(healWithinNanos, nowNanos).isEmpty()) {
+    Majorities known = broken.isEmpty() ? null : majorities.get();
+    if (known == null || brokenFor(broken, healWithinNanos, nowNanos).isEmpty()) {
       return List.of();
     }
     // The nodes notice one cut at different times, so somewhat younger links belong to it too.
-    List<Link> lasting = brokenFor(healWithinNanos / 2, nowNanos);
+    List<Link> lasting = brokenFor(broken, healWithinNanos / 2, nowNanos);
     List<ClusterNode> strangers = lasting.stream().map(Link::to).filter(isStranger).toList();
     Set<ClusterNode> withoutLease =
         reports.stream().filter(Report::lacksLease).map(Report::node).collect(Collectors.toSet());
     List<ClusterNode> chosen =
-        strangers.isEmpty()
-            ? CutRule.fewest(holders, withoutLease, lasting, majorities.get())
-            : strangers;
+        strangers.isEmpty() ? CutRule.fewest(holders, withoutLease, lasting, known) : strangers;
     stuck = chosen.isEmpty();
     description = named(lasting);
     if (stuck) {
@@ -101,9 +110,9 @@ final class BrokenLinks {
     return more > 0 ? first + ", and " + more + " more links are broken" : first;
   }
 
-  private List<Link> brokenFor(long nanos, long nowNanos) {
+  private List<Link> brokenFor(Set<Link> broken, long nanos, long nowNanos) {
     return brokenSince.entrySet().stream()
-        .filter(link -> nowNanos - link.getValue() >= nanos)
+        .filter(link -> broken.contains(link.getKey()) && nowNanos - link.getValue() >= nanos)
         .map(Map.Entry::getKey)
         .toList();
   }

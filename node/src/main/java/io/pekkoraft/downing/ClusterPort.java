@@ -1,5 +1,7 @@
 package io.pekkoraft.downing;
 
+import java.util.List;
+
 /** The actions of a {@link NodeAgent} on Pekko Cluster and on the work of its own node. */
 public interface ClusterPort {
 
@@ -11,11 +13,35 @@ public interface ClusterPort {
     return false;
   }
 
+  /** The groups that have a member in this process, as far as they are known yet. */
+  default List<Majorities.Group> groups() {
+    return List.of();
+  }
+
+  /** Whether the node's coordinated shutdown has begun. */
+  default boolean isShuttingDown() {
+    return false;
+  }
+
+  /** Whether more messages wait behind the closed gate than the heap should hold. */
+  default boolean isFull() {
+    return false;
+  }
+
   /** Marks a present member as down, which may be this node. */
   void down(ClusterNode member);
 
-  /** Stops the shards and singletons of this node. */
-  void stopWork();
+  /**
+   * Sends the entities and singletons of this node their stop messages.
+   *
+   * @param withinNanos those that remain after this time are stopped without them
+   */
+  void stopWork(long withinNanos);
+
+  /** Whether some actors are left that {@link #stopWork} has told to stop. */
+  default boolean isStopping() {
+    return false;
+  }
 
   /** Announces an expulsion, once. */
   void expelled(Expulsion expulsion);

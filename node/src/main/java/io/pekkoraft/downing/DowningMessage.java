@@ -27,6 +27,9 @@ public sealed interface DowningMessage {
    * @param members the UIDs of the members that it knows
    * @param departed members that were downed or removed, and whose expulsion it has not seen
    * @param unreachable members that this node itself cannot reach
+   * @param canWait false if the node, or a member that relays the report, is of 0.3.0
+   * @param hasStopped true if none of its entities and singletons is left
+   * @param groups those with a member in its process; empty while the node sees no fault
    */
   record Report(
       ClusterNode node,
@@ -39,7 +42,10 @@ public sealed interface DowningMessage {
       Expulsion.@Nullable Cause resigned,
       List<Long> members,
       List<ClusterNode> departed,
-      List<ClusterNode> unreachable)
+      List<ClusterNode> unreachable,
+      boolean canWait,
+      boolean hasStopped,
+      List<Majorities.Group> groups)
       implements DowningMessage {
 
     /** The UIDs of all nodes whose expulsion the sender has to learn; some may repeat. */
@@ -57,6 +63,8 @@ public sealed interface DowningMessage {
    * @param leaseNanos how long the lease lasts from that time; 0 if it is refused
    * @param refusal the reason for refusing the lease, or empty
    * @param expelled the expelled nodes among those that the report mentions
+   * @param isPatient false while a member of 0.3.0 could become the leader
+   * @param isBarred true if the node is about to be expelled
    */
   record Verdict(
       ClusterNode node,
@@ -64,6 +72,8 @@ public sealed interface DowningMessage {
       long echoNanos,
       long leaseNanos,
       String refusal,
-      List<Expulsion> expelled)
+      List<Expulsion> expelled,
+      boolean isPatient,
+      boolean isBarred)
       implements DowningMessage {}
 }

@@ -5,37 +5,81 @@ import io.pekkoraft.rules.ClockDrift;
 /**
  * The durations of the protocol, in nanoseconds. {@code reference.conf} explains them.
  *
+ * <p>There are two waits after the end of a lease. The short one lets the gate close, and so keeps
+ * handlers apart. The long one also lets a node that still runs stop everything else.
+ *
  * @param electionNanos the election timeout, which is longer than any lease that this member grants
+ * @param olderStopAfterNanos what {@code stop-after} is in 0.3.0 with the same configuration
  */
 public record DowningTimes(
     long electionNanos,
     long handlerGraceNanos,
     long stopAfterNanos,
+    long olderStopAfterNanos,
     long healWithinNanos,
     double driftBound) {
+  private static final long SECOND = 1_000_000_000;
 
-  /** The handler grace on the arbiter's clock, which may be fast. */
+  /** The default of {@code stop-after} in 0.3.0, and the longest time that the gate stays open. */
+  public static final long SHORT_NANOS = SECOND;
+
+  /** The Split Brain Resolver ends a node that is cut off after about this time. */
+  static final long RESOLVER_ENDS_NANOS = 25 * SECOND;
+
+  /** The resolver then waits this long before it moves the node's work. */
+  private static final long RESOLVER_MARGIN_NANOS = 20 * SECOND;
+
+  /** A coordinated shutdown gives the shards 10 s for their handover. */
+  static final long PAUSE_IN_SHUTDOWN_NANOS = 3 * SECOND;
+
+  /** The times that an arbiter of 0.3.0 relies on. */
+  DowningTimes older() {
+    return new DowningTimes(
+        electionNanos,
+        handlerGraceNanos,
+        olderStopAfterNanos,
+        olderStopAfterNanos,
+        healWithinNanos,
+        driftBound);
+  }
+
+  // --- on the node's clock, which may be slow
+
+  /** How long the gate stays open after the end of the lease. */
+  long openNanos() {
+    return ClockDrift.atLeastNanos(Math.min(stopAfterNanos, SHORT_NANOS), driftBound);
+  }
+
+  /** How long after the end of its lease a node gives up, and stops its work. */
+  long giveUpNanos() {
+    return Math.min(
+        ClockDrift.atLeastNanos(stopAfterNanos, driftBound),
+        Math.max(RESOLVER_ENDS_NANOS, stopAfterNanos - RESOLVER_MARGIN_NANOS));
+  }
+
+  /** How long actors have for their stop messages. */
+  long stoppingNanos() {
+    return stopAfterNanos / 10;
+  }
+
+  // --- on the arbiter's clock, which may be fast
+
   long graceNanos() {
     return ClockDrift.onFastClockNanos(handlerGraceNanos, driftBound);
   }
 
-  /** How long a node stays paused before it stops, on its own clock, which may be slow. */
-  long pauseNanos() {
-    return ClockDrift.atLeastNanos(stopAfterNanos, driftBound);
+  /** How long after the end of its lease a node has certainly begun its last handler. */
+  long shortWaitNanos() {
+    return Math.min(stopAfterNanos, SHORT_NANOS) + graceNanos();
   }
 
-  /** How long the arbiter waits after the end of a node's lease. */
-  long windDownNanos() {
+  /** How long after the end of its lease a node that runs has stopped its work. */
+  long longWaitNanos() {
     return stopAfterNanos + graceNanos();
   }
 
   /** How long nodes have to report after an outage. */
   long reconnectNanos() {
-    return windDownNanos() + healWithinNanos;
-  }
-
-  /** How long after the grant of a lease its holder has certainly stopped, without a renewal. */
-  long leaseAndWindDownNanos() {
-    return electionNanos + windDownNanos();
+    return Math.max(longWaitNanos(), shortWaitNanos() + healWithinNanos);
   }
 }

@@ -3,6 +3,8 @@ package io.pekkoraft.downing;
 import io.pekkoraft.downing.DowningMessage.Report;
 import io.pekkoraft.downing.DowningMessage.Verdict;
 import io.pekkoraft.downing.Expulsion.Cause;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -20,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  * may have forgotten that this node was expelled. When only another epoch answers, the node ends,
  * so that its process restarts as a new node. {@link Arbiter} has the rest of the safety argument.
  *
- * <p>A node also ends when most arbiters have quarantined it, as they do after its expulsion. It
- * could never learn of that expulsion. The lack of a lease alone ends no node.
+ * <p>A node that could never learn of its expulsion ends by itself: when it has stopped on the side
+ * of a cut that the Split Brain Resolver would end, or when most arbiters have quarantined it. The
+ * lack of a lease alone ends no node.
  *
  * <p>Any thread may call {@link #mayRun}. The other methods are for one thread at a time.
  */
@@ -40,7 +43,7 @@ public final class NodeAgent {
   }
 
   private final ClusterNode self;
-  private final DowningTimes times;
+  private final DowningTimes configured;
   private final boolean logDecides;
   private final ClusterPort cluster;
   private final LongSupplier memberEpoch;
@@ -48,10 +51,24 @@ public final class NodeAgent {
   private final Set<ClusterNode> departed = new LinkedHashSet<>();
   private final Set<ClusterNode> expelled = new HashSet<>();
   private final Set<ClusterNode> quarantinedBy = new HashSet<>();
-  private volatile long untilNanos;
+
+  /** The end of the latest lease. */
+  private long untilNanos;
+
+  private volatile long openUntilNanos;
   private volatile @Nullable Cause resigned;
   private State state = State.WAITING;
   private long epoch;
+
+  /** What the latest verdict has said. */
+  private boolean isPatient;
+
+  private long latestEchoNanos;
+
+  /** How long the node has run since the end of its lease, which leaves out a freeze. */
+  private long lackedNanos;
+
+  private long tickedNanos;
 
   /** When the node's own epoch last answered. */
   private long answeredNanos;
@@ -71,18 +88,25 @@ public final class NodeAgent {
       LongSupplier memberEpoch,
       long nowNanos) {
     this.self = self;
-    this.times = times;
+    configured = times;
     this.logDecides = logDecides;
     this.cluster = cluster;
     this.memberEpoch = memberEpoch;
     untilNanos = nowNanos;
+    openUntilNanos = nowNanos;
+    latestEchoNanos = nowNanos;
+    tickedNanos = nowNanos;
     reconnectedByNanos = nowNanos;
     answeredNanos = nowNanos;
   }
 
+  private DowningTimes times() {
+    return isPatient ? configured : configured.older();
+  }
+
   /** Whether a handler may begin. */
   public boolean mayRun(long nowNanos) {
-    return nowNanos - untilNanos < 0 && resigned == null;
+    return nowNanos - openUntilNanos < 0 && resigned == null;
   }
 
   /**
@@ -161,9 +185,13 @@ public final class NodeAgent {
             .filter(one -> quarantinedBy.contains(one) && !isConnected.test(one.address()))
             .count();
     if (closed > asked.size() / 2) {
-      resign(Cause.CUT);
-      cluster.down(self);
+      end(Cause.CUT);
     }
+  }
+
+  private void end(Cause cause) {
+    resign(cause);
+    cluster.down(self);
   }
 
   /** Gives the lease up for good, so that the others need not wait for it to end. */
@@ -171,7 +199,7 @@ public final class NodeAgent {
     if (resigned == null) {
       resigned = cause;
       state = State.ENDED;
-      cluster.stopWork();
+      cluster.stopWork(times().stoppingNanos());
     }
   }
 
@@ -180,27 +208,34 @@ public final class NodeAgent {
     if (!members.contains(self) || isExpelled()) {
       return null;
     }
+    boolean hasNoWork = state == State.STOPPED || state == State.WAITING;
+    boolean lacksLease = hasNoWork || isInLongPause(nowNanos);
+    List<ClusterNode> unreachable =
+        members.stream().filter(one -> !one.equals(self) && !cluster.reaches(one)).toList();
     return new Report(
         self,
         epoch(),
         nowNanos,
-        state == State.STOPPED || state == State.WAITING || isInLongPause(nowNanos),
+        lacksLease,
         isInOutage(nowNanos) || nowNanos - reconnectedByNanos < 0,
         logDecides,
         cluster.hasFailedMember(),
-        resigned,
+        cluster.isStopping() ? null : resigned,
         members.stream().map(ClusterNode::uid).toList(),
         List.copyOf(departed),
-        members.stream().filter(one -> !one.equals(self) && !cluster.reaches(one)).toList());
+        unreachable,
+        true,
+        hasNoWork && !cluster.isStopping(),
+        lacksLease || !unreachable.isEmpty() ? cluster.groups() : List.of());
   }
 
-  /** With a high {@code stop-after}, a node has not stopped yet when a cut is decided. */
+  /** A node may not have given up yet when a cut is decided. */
   private boolean isInLongPause(long nowNanos) {
-    return state == State.PAUSED && nowNanos - untilNanos > times.healWithinNanos() / 2;
+    return state == State.PAUSED && nowNanos - untilNanos > times().healWithinNanos() / 2;
   }
 
   private boolean isInOutage(long nowNanos) {
-    return state != State.WAITING && nowNanos - untilNanos > 2 * times.windDownNanos();
+    return state != State.WAITING && nowNanos - untilNanos > 2 * times().longWaitNanos();
   }
 
   public void onVerdict(Verdict verdict, long nowNanos) {
@@ -220,12 +255,29 @@ public final class NodeAgent {
     if (resigned == null) {
       verdict.expelled().forEach(this::carryOut);
     }
-    long endNanos = verdict.echoNanos() + verdict.leaseNanos();
-    if (endNanos - nowNanos > 0 && endNanos - untilNanos > 0 && resigned == null) {
+    if (resigned != null || verdict.echoNanos() - latestEchoNanos < 0) {
+      return;
+    }
+    latestEchoNanos = verdict.echoNanos();
+    isPatient = verdict.isPatient();
+    if (verdict.isBarred()) {
+      giveUp(nowNanos);
+    } else if (verdict.leaseNanos() > 0) {
+      renew(verdict.echoNanos() + verdict.leaseNanos(), nowNanos);
+    }
+  }
+
+  /** Every arbiter waits for the time that the gate stays open beyond the lease. */
+  private void renew(long endNanos, long nowNanos) {
+    long openNanos = endNanos + times().openNanos();
+    if (openNanos - nowNanos > 0 && endNanos - untilNanos > 0) {
       if (isInOutage(nowNanos)) {
-        reconnectedByNanos = nowNanos + times.healWithinNanos();
+        reconnectedByNanos = nowNanos + times().healWithinNanos();
       }
       untilNanos = endNanos;
+      openUntilNanos = openNanos;
+      lackedNanos = Math.max(0, nowNanos - endNanos);
+      tickedNanos = nowNanos;
       state = State.RUNNING;
     }
   }
@@ -235,10 +287,10 @@ public final class NodeAgent {
    * election, nor a process with a member of the node's epoch, which that group may need.
    */
   private void onOtherEpoch(long nowNanos) {
-    boolean isAbandoned = nowNanos - answeredNanos >= times.leaseAndWindDownNanos();
+    boolean isAbandoned =
+        nowNanos - answeredNanos >= times().electionNanos() + times().shortWaitNanos();
     if (isAbandoned && memberEpoch.getAsLong() != epoch && resigned == null) {
-      resign(Cause.EPOCH);
-      cluster.down(self);
+      end(Cause.EPOCH);
     }
   }
 
@@ -260,12 +312,49 @@ public final class NodeAgent {
 
   /** To be called at every heartbeat interval. */
   public void tick(long nowNanos) {
+    // A node that has stood still could not ask for a lease, and is not expelled yet if it gets
+    // one.
+    long ranNanos = Math.min(nowNanos - tickedNanos, times().electionNanos());
+    lackedNanos += Math.max(0, Math.min(ranNanos, nowNanos - untilNanos));
+    tickedNanos = nowNanos;
     if (state == State.RUNNING && !mayRun(nowNanos)) {
       state = State.PAUSED;
     }
-    if (state == State.PAUSED && nowNanos - untilNanos >= times.pauseNanos()) {
-      state = State.STOPPED;
-      cluster.stopWork();
+    if (state == State.PAUSED && hasWaitedEnough(nowNanos)) {
+      giveUp(nowNanos);
     }
+    if (state == State.STOPPED && !cluster.isStopping() && isOnLosingSide()) {
+      end(Cause.CUT);
+    }
+  }
+
+  private boolean hasWaitedEnough(long nowNanos) {
+    long waitedNanos = isPatient ? lackedNanos : nowNanos - untilNanos;
+    return waitedNanos >= times().giveUpNanos()
+        || (waitedNanos >= DowningTimes.PAUSE_IN_SHUTDOWN_NANOS && cluster.isShuttingDown())
+        || cluster.isFull();
+  }
+
+  private void giveUp(long nowNanos) {
+    if (state == State.RUNNING || state == State.PAUSED) {
+      openUntilNanos = nowNanos;
+      state = State.STOPPED;
+      cluster.stopWork(times().stoppingNanos());
+    }
+  }
+
+  /** The resolver's default rule: the larger side stays, or else that of the lowest address. */
+  private boolean isOnLosingSide() {
+    if (!logDecides || lackedNanos < DowningTimes.RESOLVER_ENDS_NANOS) {
+      return false;
+    }
+    List<Boolean> reached =
+        members.stream()
+            .filter(one -> !departed.contains(one) && !expelled.contains(one))
+            .sorted(Comparator.comparing(ClusterNode::address))
+            .map(one -> one.equals(self) || cluster.reaches(one))
+            .toList();
+    int lead = 2 * Collections.frequency(reached, true) - reached.size();
+    return lead < 0 || (lead == 0 && reached.indexOf(false) == 0);
   }
 }

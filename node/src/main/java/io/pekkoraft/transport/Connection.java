@@ -42,6 +42,9 @@ public interface Connection {
     /** The machine of the other end has answered; what follows takes the time that it needs. */
     default void answered() {}
 
+    /** The machine of the other end says that nothing listens there. {@link #closed} follows. */
+    default void refused() {}
+
     /** It is there, and protected if connections are. */
     void opened();
 

@@ -32,6 +32,12 @@ final class PeerChannel {
   /** Whether the other process answers by {@link #current}. Read by any thread. */
   private volatile boolean answers;
 
+  /** Whether the other end has closed a connection since the process was last reached. */
+  private boolean wasClosed;
+
+  /** Kept until the process is reached again, because an address may refuse only briefly. */
+  private volatile boolean refuses;
+
   private @Nullable Attempt attempt;
   private long nextAttempt;
 
@@ -52,6 +58,17 @@ final class PeerChannel {
   /** Whether it is open, and its connection has not been silent for too long. On any thread. */
   boolean answers() {
     return answers;
+  }
+
+  /** As {@link Transport#refuses}. On any thread. */
+  boolean refuses() {
+    return refuses;
+  }
+
+  /** As {@link Transport#bootId}. On any thread. */
+  long bootId() {
+    MonitoredConnection monitored = current;
+    return monitored != null && answers ? monitored.bootId() : 0;
   }
 
   private void answers(boolean now) {
@@ -113,6 +130,8 @@ final class PeerChannel {
     removeIf(other -> other.bootId() != bootId); // of a process that is no more
     connections.add(monitored);
     current = monitored;
+    wasClosed = false;
+    refuses = false;
     answers(true);
     transport.reached(process);
     return monitored;
@@ -134,6 +153,7 @@ final class PeerChannel {
   void closed(MonitoredConnection monitored) {
     remove(monitored);
     if (connections.isEmpty() && traffic == Traffic.URGENT) {
+      wasClosed = true;
       transport.closedBy(process);
       open(); // it may only have thought this process silent
     }
@@ -219,6 +239,11 @@ final class PeerChannel {
     }
 
     @Override
+    public void refused() {
+      refuses |= wasClosed && attempt == this;
+    }
+
+    @Override
     public void opened() {
       if (connection != null) {
         String objection = connection.objection(process);
@@ -266,6 +291,8 @@ final class PeerChannel {
       if (monitored != null) {
         PeerChannel.this.closed(monitored);
       } else {
+        // The machine of a frozen process accepts connections, and closes them when it is killed.
+        wasClosed |= isThere && attempt == this;
         end(reason);
       }
     }

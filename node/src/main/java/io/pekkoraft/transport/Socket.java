@@ -6,9 +6,11 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.pekkoraft.transport.tls.Tls;
+import java.net.ConnectException;
 import java.nio.ByteBuffer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -131,6 +133,15 @@ final class Socket extends SimpleChannelInboundHandler<ByteBuf> implements Conne
     writeBatch();
     channel.flush();
     ChannelFuture unused = channel.close();
+  }
+
+  void failToConnect(Throwable cause) {
+    if (!closed
+        && cause instanceof ConnectException
+        && !(cause instanceof ConnectTimeoutException)) {
+      listener.refused();
+    }
+    fail(String.valueOf(cause.getMessage()));
   }
 
   /** Ends it, and says why. */

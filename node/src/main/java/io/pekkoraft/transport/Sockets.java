@@ -126,7 +126,7 @@ public final class Sockets implements Connections {
             .addListener(
                 done -> {
                   if (!done.isSuccess()) {
-                    socket.fail(String.valueOf(done.cause().getMessage()));
+                    socket.failToConnect(done.cause());
                   }
                 });
   }

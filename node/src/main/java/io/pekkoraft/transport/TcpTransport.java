@@ -168,6 +168,18 @@ public final class TcpTransport {
     return known != null && known.urgent.answers();
   }
 
+  /** As {@link Transport#refuses}. On any thread. */
+  boolean refuses(String process) {
+    Neighbour known = neighbours.get(process);
+    return known != null && known.urgent.refuses();
+  }
+
+  /** As {@link Transport#bootId}. On any thread. */
+  long bootId(String process) {
+    Neighbour known = neighbours.get(process);
+    return known == null ? 0 : known.urgent.bootId();
+  }
+
   /** Sees to it that there will be a connection for such messages. */
   void open(String process, Traffic traffic) {
     neighbour(process).channel(traffic).open();

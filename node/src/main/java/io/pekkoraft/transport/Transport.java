@@ -110,6 +110,18 @@ public interface Transport {
    */
   boolean answers(String process);
 
+  /**
+   * The random number of the start of the process at this Artery address, or 0 unless that process
+   * {@link #answers}.
+   */
+  long bootId(String process);
+
+  /**
+   * Whether the process at this Artery address has closed its connection, and its machine has
+   * refused a later one. That is what a crash looks like, and never a freeze or lost packets.
+   */
+  boolean refuses(String process);
+
   /** Whether there is a connection to the process at this Artery address: Artery is not needed. */
   boolean isConnected(String process);
 

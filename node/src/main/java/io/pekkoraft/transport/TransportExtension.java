@@ -339,6 +339,18 @@ final class TransportExtension implements Transport, Extension {
   }
 
   @Override
+  public long bootId(String process) {
+    TcpTransport present = tcp();
+    return present == null ? 0 : present.bootId(process);
+  }
+
+  @Override
+  public boolean refuses(String process) {
+    TcpTransport present = tcp();
+    return present != null && present.refuses(process);
+  }
+
+  @Override
   public boolean isConnected(String process) {
     TcpTransport present = tcp();
     return present != null && present.isOpen(process);

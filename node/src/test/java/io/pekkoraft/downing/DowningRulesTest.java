@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** When nodes pause, stop and are expelled, with the default settings. */
+/** When nodes pause, stop and are expelled, with the short times of {@link DowningWorld}. */
 class DowningRulesTest {
   private final DowningWorld world = new DowningWorld();
   private final List<Node> all = world.cluster("a", "b", "c", "d", "e");
@@ -24,11 +24,9 @@ class DowningRulesTest {
   private final Node e = all.get(4);
 
   @Test
-  void a_silent_node_pauses_then_stops_and_is_then_expelled() {
+  void a_silent_node_stops_and_is_then_expelled() {
     d.silent = true;
-    world.elapse(400);
-    assertThat(d.agent.state()).isEqualTo(State.PAUSED);
-    world.elapse(1150);
+    world.elapse(1550);
     assertThat(d.stops).isEqualTo(1);
     assertThat(world.expulsions()).isEmpty();
     world.elapse(150);
@@ -53,7 +51,7 @@ class DowningRulesTest {
   @Test
   void a_lease_ends_with_that_of_the_leader() {
     world.hasMajority = false;
-    world.elapse(400);
+    world.elapse(1250);
     assertThat(all).noneMatch(Node::runs);
   }
 

@@ -2,6 +2,7 @@ package io.pekkoraft.downing;
 
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.coordination.CoordinationTable;
+import io.pekkoraft.coordination.TableView;
 import io.pekkoraft.downing.DowningMessage.Report;
 import io.pekkoraft.downing.DowningMessage.Verdict;
 import io.pekkoraft.log.Configuration;
@@ -15,10 +16,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** One arbiter and its nodes with the default times, one clock, and a log that commits at once. */
-final class DowningWorld {
+/** One arbiter and its nodes, with one clock and a log that commits at once. */
+final class DowningWorld implements ArbiterPort {
   static final long MILLI_IN_NANOS = 1_000_000;
+  static final DowningTimes DEFAULTS = times(45_000, 1000, 20_000);
   private final DowningTimes times;
 
   final class Node implements ClusterPort {
@@ -29,6 +32,13 @@ final class DowningWorld {
     boolean silent;
     boolean losesVerdicts;
     boolean hasFailedMember;
+    boolean isFrozen;
+    boolean isOlder;
+    boolean isShuttingDown;
+    boolean isFull;
+    boolean isStopping;
+    Sign sign = Sign.NONE;
+    List<Majorities.Group> groups = List.of();
     int stops;
     long memberEpoch;
 
@@ -57,8 +67,28 @@ final class DowningWorld {
     }
 
     @Override
-    public void stopWork() {
+    public void stopWork(long withinNanos) {
       stops++;
+    }
+
+    @Override
+    public boolean isStopping() {
+      return isStopping;
+    }
+
+    @Override
+    public boolean isShuttingDown() {
+      return isShuttingDown;
+    }
+
+    @Override
+    public boolean isFull() {
+      return isFull;
+    }
+
+    @Override
+    public List<Majorities.Group> groups() {
+      return groups;
     }
 
     @Override
@@ -72,27 +102,73 @@ final class DowningWorld {
   Leadership leadership = new Leadership(1, now, false, 400 * MILLI_IN_NANOS, now);
   boolean hasMajority = true;
   boolean logDecides = true;
+  boolean knowsGroups = true;
 
   private final List<Node> nodes = new ArrayList<>();
   private long lastUid;
   private long index;
 
+  /** The times are short: {@code stop-after} is 1 s, and {@code heal-within} 10 s. */
   DowningWorld() {
     this(1000);
   }
 
   DowningWorld(int stopAfterMillis) {
-    times =
-        new DowningTimes(
-            500 * MILLI_IN_NANOS,
-            100 * MILLI_IN_NANOS,
-            stopAfterMillis * MILLI_IN_NANOS,
-            10_000 * MILLI_IN_NANOS,
-            0.1);
-    arbiter =
-        new Arbiter(
-            times, () -> epoch, table::view, () -> new Majorities(group("a", "b", "c"), Set.of()));
-    elapse(stopAfterMillis + 700); // A new group grants nothing at first.
+    this(times(stopAfterMillis, stopAfterMillis, 10_000));
+  }
+
+  private DowningWorld(DowningTimes times) {
+    this.times = times;
+    arbiter = new Arbiter(times, this);
+    elapse(1700); // A new group grants nothing at first.
+  }
+
+  static DowningWorld withDefaults() {
+    return new DowningWorld(DEFAULTS);
+  }
+
+  private static DowningTimes times(long stopAfterMillis, long olderMillis, long healMillis) {
+    return new DowningTimes(
+        500 * MILLI_IN_NANOS,
+        100 * MILLI_IN_NANOS,
+        stopAfterMillis * MILLI_IN_NANOS,
+        olderMillis * MILLI_IN_NANOS,
+        healMillis * MILLI_IN_NANOS,
+        0.1);
+  }
+
+  @Override
+  public long epoch() {
+    return epoch;
+  }
+
+  @Override
+  public TableView table() {
+    return table.view();
+  }
+
+  @Override
+  public @Nullable List<Majorities.Group> groups() {
+    return knowsGroups ? group("a", "b", "c") : null;
+  }
+
+  @Override
+  public boolean hasMember(String address) {
+    return Set.of("a", "b", "c").contains(address);
+  }
+
+  @Override
+  public boolean answers(String address) {
+    return false;
+  }
+
+  @Override
+  public Sign signOf(ClusterNode node) {
+    return nodes.stream()
+        .filter(one -> one.id.equals(node))
+        .map(one -> one.sign)
+        .findAny()
+        .orElse(Sign.NONE);
   }
 
   /** Starts nodes that know each other and no others. The voters are a, b and c. */
@@ -107,7 +183,7 @@ final class DowningWorld {
   static List<Majorities.Group> group(String... voters) {
     List<Member> members =
         Stream.of(voters).map(one -> new Member(NodeId.of(one), 1, one)).toList();
-    return List.of(new Majorities.Group(new Configuration(members), null));
+    return Majorities.Group.of(new Configuration(members), null);
   }
 
   void elect() {
@@ -141,12 +217,37 @@ final class DowningWorld {
   }
 
   private void renew(Node node) {
+    if (node.isFrozen) {
+      return;
+    }
     node.agent.tick(now);
     Report report = node.silent ? null : node.agent.report(now);
-    Verdict verdict = report == null ? null : arbiter.onReport(report, leadership, now);
+    Verdict verdict =
+        report == null
+            ? null
+            : arbiter.onReport(node.isOlder ? asOlder(report) : report, leadership, now);
     if (verdict != null && !node.losesVerdicts) {
       node.agent.onVerdict(verdict, now);
     }
+  }
+
+  /** The report as 0.3.0 sends it. */
+  static Report asOlder(Report one) {
+    return new Report(
+        one.node(),
+        one.epoch(),
+        one.sentNanos(),
+        one.lacksLease(),
+        one.hadOutage(),
+        one.logDecides(),
+        one.hasFailedMember(),
+        one.resigned(),
+        one.members(),
+        one.departed(),
+        one.unreachable(),
+        false,
+        false,
+        List.of());
   }
 
   /** Each has the form "a SILENT". */

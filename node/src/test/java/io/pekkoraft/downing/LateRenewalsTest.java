@@ -19,8 +19,15 @@ class LateRenewalsTest {
   private final Node d = all.get(3);
 
   @Test
+  void a_node_whose_leases_arrive_within_a_second_keeps_running() {
+    delayVerdictsForTenMinutes(1000);
+    assertThat(d.runs()).isTrue();
+    assertThat(d.stops).isZero();
+  }
+
+  @Test
   void a_node_whose_leases_arrive_after_their_end_is_expelled() {
-    delayVerdictsForTenMinutes(450);
+    delayVerdictsForTenMinutes(1250);
     assertThat(d.agent.state()).isIn(State.STOPPED, State.ENDED);
     assertThat(world.expulsions()).containsExactly("d SILENT");
   }

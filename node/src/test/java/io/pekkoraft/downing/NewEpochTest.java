@@ -28,7 +28,8 @@ class NewEpochTest {
   private void answerFromLeftover(Node node) {
     List<Expulsion> expelled = List.of(new Expulsion(e.id, Cause.SILENT));
     node.agent.onVerdict(
-        new Verdict(node.id, 99, world.now, 400 * MILLI_IN_NANOS, "", expelled), world.now);
+        new Verdict(node.id, 99, world.now, 400 * MILLI_IN_NANOS, "", expelled, true, false),
+        world.now);
   }
 
   @Test
@@ -84,6 +85,9 @@ class NewEpochTest {
             null,
             List.of(late.uid()),
             List.of(),
+            List.of(),
+            true,
+            true,
             List.of());
     assertThat(world.arbiter.onReport(first, world.leadership, world.now))
         .extracting(Verdict::leaseNanos)
@@ -114,7 +118,7 @@ class NewEpochTest {
   @Test
   void a_leftover_leader_neither_serves_nor_ends_a_node_during_an_election() {
     world.hasMajority = false;
-    world.elapse(1000);
+    world.elapse(1300);
     answerFromLeftover(d);
     assertThat(d.runs()).isFalse();
     world.elect();

@@ -47,6 +47,54 @@ class TcpTransportTest {
   }
 
   @Test
+  void a_crashed_process_refuses_until_another_one_answers_at_its_address() {
+    String address = VirtualProcess.address("b");
+    a.kept.add("b");
+    connect();
+    long first = a.transport().bootId(address);
+    b.end(false);
+    network.elapse(PATIENCE);
+    assertThat(a.transport().refuses(address)).isTrue();
+
+    network.cut("a", "b"); // as when its address vanishes
+    network.elapse(10 * PATIENCE);
+    assertThat(a.transport().refuses(address)).isTrue();
+    assertThat(a.transport().bootId(address)).isZero();
+
+    network.heal();
+    new VirtualProcess(network, "b").say("a", "back");
+    network.elapse(4 * PATIENCE);
+    assertThat(a.transport().refuses(address)).isFalse();
+    assertThat(a.transport().bootId(address)).isNotIn(0L, first);
+  }
+
+  @Test
+  void a_frozen_process_does_not_refuse_until_it_is_killed() {
+    a.kept.add("b");
+    connect();
+    b.pause();
+    network.elapse(20 * PATIENCE + PATIENCE / 2);
+    assertThat(a.transport().refuses(VirtualProcess.address("b"))).isFalse();
+    b.end(false);
+    network.elapse(2 * PATIENCE);
+    assertThat(a.transport().refuses(VirtualProcess.address("b"))).isTrue();
+  }
+
+  @Test
+  void a_refusal_after_mere_silence_does_not_count() {
+    a.kept.add("b");
+    connect();
+    network.cut("a", "b");
+    network.cut("b", "a");
+    network.elapse(10 * PATIENCE);
+    b.end(true);
+    network.heal();
+    network.elapse(10 * PATIENCE);
+    assertThat(a.obstacles).anyMatch(reason -> reason.endsWith("refused"));
+    assertThat(a.transport().refuses(VirtualProcess.address("b"))).isFalse();
+  }
+
+  @Test
   void one_connection_serves_both_directions_no_matter_which_side_opened_it() {
     connect();
     assertThat(a.say("b", "to b")).isTrue();

@@ -176,7 +176,12 @@ final class VirtualNetwork {
     }
     VirtualProcess target = listening.get(place);
     if (target == null) {
-      after(delay(), () -> near.breaks("refused"));
+      after(
+          delay(),
+          () -> {
+            near.hear(Connection.Listener::refused);
+            near.breaks("refused");
+          });
       return;
     }
     End far = new End(target, null);

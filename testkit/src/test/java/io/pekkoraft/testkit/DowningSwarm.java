@@ -4,7 +4,9 @@ import io.pekkoraft.api.Leadership;
 import io.pekkoraft.coordination.CoordinationTable;
 import io.pekkoraft.coordination.TableCommand;
 import io.pekkoraft.coordination.TableEntry;
+import io.pekkoraft.coordination.TableView;
 import io.pekkoraft.downing.Arbiter;
+import io.pekkoraft.downing.ArbiterPort;
 import io.pekkoraft.downing.ClusterNode;
 import io.pekkoraft.downing.DowningMessage.Report;
 import io.pekkoraft.downing.DowningMessage.Verdict;
@@ -27,7 +29,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +41,8 @@ import org.jspecify.annotations.Nullable;
 final class DowningSwarm {
   static final Duration INTERVAL = Duration.ofMillis(100);
   private static final long SECOND = 1_000_000_000;
-  static final DowningTimes TIMES = new DowningTimes(SECOND, SECOND / 5, SECOND, 2 * SECOND, 0.1);
+  static final DowningTimes TIMES =
+      new DowningTimes(SECOND, SECOND / 5, SECOND, SECOND, 2 * SECOND, 0.1);
 
   private static final String EXPELLED_EARLY = "no node is expelled while it may run";
   private static final NodeSettings SETTINGS =
@@ -275,17 +277,57 @@ final class DowningSwarm {
             simulation.nodes().stream()
                 .map(one -> new Member(one.id(), 1, one.id().value()))
                 .toList());
-    Arbiter arbiter =
-        new Arbiter(
-            TIMES,
-            () -> isRestoring ? 0 : epoch,
-            tableOf(member)::view,
-            () -> new Majorities(List.of(new Majorities.Group(voters, member.id())), Set.of()));
+    Arbiter arbiter = new Arbiter(TIMES, new ArbiterProcess(member, voters));
     arbiters.put(member, arbiter);
     MemberMachine machine = new MemberMachine(simulation, member);
     machine.later(0, () -> tick(machine, arbiter));
     if (!hasOutsideVoters) {
       startNode(machine);
+    }
+  }
+
+  /** The connections show a crash. */
+  private final class ArbiterProcess implements ArbiterPort {
+    private final SimulatedMember member;
+    private final Configuration voters;
+    private final CoordinationTable table;
+
+    ArbiterProcess(SimulatedMember member, Configuration voters) {
+      this.member = member;
+      this.voters = voters;
+      table = tableOf(member);
+    }
+
+    @Override
+    public long epoch() {
+      return isRestoring ? 0 : epoch;
+    }
+
+    @Override
+    public TableView table() {
+      return table.view();
+    }
+
+    @Override
+    public List<Majorities.Group> groups() {
+      return Majorities.Group.of(voters, member.id());
+    }
+
+    @Override
+    public boolean hasMember(String address) {
+      return voters.members().stream().anyMatch(one -> one.address().equals(address));
+    }
+
+    @Override
+    public boolean answers(String address) {
+      return false;
+    }
+
+    @Override
+    public Sign signOf(ClusterNode node) {
+      SimulatedClusterNode present = byAddress.get(node.address());
+      boolean runs = present != null && present.id.equals(node) && present.isAlive();
+      return runs ? Sign.NONE : Sign.REFUSES;
     }
   }
 

@@ -160,7 +160,7 @@ final class SimulatedClusterNode implements ClusterPort {
   }
 
   @Override
-  public void stopWork() {
+  public void stopWork(long withinNanos) {
     hasWork = false;
   }
 

@@ -6,6 +6,7 @@ import io.pekkoraft.downing.DowningMessage.Report;
 import io.pekkoraft.downing.DowningMessage.Verdict;
 import io.pekkoraft.downing.Expulsion;
 import io.pekkoraft.downing.Expulsion.Cause;
+import io.pekkoraft.downing.Majorities.Group;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -34,7 +35,14 @@ public final class DowningExamples {
                     null,
                     List.of(-7L, 8L),
                     List.of(),
-                    List.of(B))),
+                    List.of(B),
+                    true,
+                    true,
+                    List.of(
+                        new Group(
+                            List.of(A.address(), B.address()),
+                            List.of(B.address()),
+                            A.address())))),
         "downing resignation",
             bytes(
                 new Report(
@@ -48,9 +56,12 @@ public final class DowningExamples {
                     Cause.LEFT,
                     List.of(),
                     List.of(B),
+                    List.of(),
+                    true,
+                    false,
                     List.of())),
-        "downing lease", bytes(new Verdict(A, -9, -1, 400, "", expelled)),
-        "downing refusal", bytes(new Verdict(A, -9, 1, 0, "no", List.of())));
+        "downing lease", bytes(new Verdict(A, -9, -1, 400, "", expelled, true, false)),
+        "downing refusal", bytes(new Verdict(A, -9, 1, 0, "no", List.of(), false, true)));
   }
 
   private static byte[] bytes(DowningMessage message) {

@@ -123,8 +123,13 @@ public final class StandInClusterNode implements ClusterMembership {
   }
 
   @Override
-  public void stopWork() {
-    Gate.of(system).revokeLeases();
+  public void stopWork(long withinNanos) {
+    Gate.of(system).stopWork(withinNanos);
+  }
+
+  @Override
+  public boolean isStopping() {
+    return Gate.of(system).isStopping();
   }
 
   @Override

@@ -106,6 +106,7 @@ public final class Wires implements Connections {
     Wires there = host.wires();
     Function<Connection, Connection.Listener> takes = there == null ? null : there.acceptor;
     if (there == null || takes == null || there.port != to) {
+      near.hear(Connection.Listener::refused);
       near.breaks("refused");
       return;
     }

@@ -30,7 +30,10 @@ final class AgentActor extends AbstractBehavior<Object> {
   /** After so many reports without a direct answer, the next one goes to all members. */
   private static final int PATIENCE = 2;
 
-  /** The node is shutting down. The future completes when the log has recorded that. */
+  /**
+   * The node is shutting down. The future completes when its work has stopped, and the log has
+   * recorded that or no leader has answered for an election timeout.
+   */
   record Resign(CompletableFuture<Done> recorded) implements NoSerializationVerificationNeeded {}
 
   private enum Nudge implements DeadLetterSuppression {
@@ -46,6 +49,7 @@ final class AgentActor extends AbstractBehavior<Object> {
   private final DowningStatus status;
   private final NodeAgent agent;
   private @Nullable Resign resign;
+  private long resignedNanos;
   private String leader = "";
   private long unanswered = PATIENCE;
   private String refusal = "";
@@ -116,7 +120,9 @@ final class AgentActor extends AbstractBehavior<Object> {
       hasJoined = true;
       unanswered++;
       receivers.forEach(member -> sender.send(member, settings.arbiterName(), false, report));
-    } else if (resign != null) {
+    }
+    boolean isOver = report == null || now - resignedNanos >= settings.times().electionNanos();
+    if (resign != null && isOver && !gate.isStopping()) {
       resign.recorded().complete(Done.done());
     }
     if (now - lookedNanos >= settings.times().electionNanos()) {
@@ -139,13 +145,13 @@ final class AgentActor extends AbstractBehavior<Object> {
       answeredNanos = now;
       refusal = verdict.refusal();
       update(now);
-      gate.wakeWaiting();
     }
     return answerLeases();
   }
 
   private Behavior<Object> onResign(Resign request) {
     resign = request;
+    resignedNanos = clock.monotonicNanos();
     agent.resign(Expulsion.Cause.LEFT);
     return onTick();
   }
@@ -159,9 +165,7 @@ final class AgentActor extends AbstractBehavior<Object> {
 
   private void update(long now) {
     agent.tick(now);
-    if (agent.state() == NodeAgent.State.ENDED) {
-      gate.stopAllActors();
-    }
+    gate.update(agent.state(), now);
     status.update(agent.state(), reason(now), now);
   }
 
@@ -174,6 +178,9 @@ final class AgentActor extends AbstractBehavior<Object> {
           + settings.group()
           + "' was restored, recovered or formed again. The node ends, and has to be restarted";
     }
+    if (agent.resigned() == Expulsion.Cause.CUT && !agent.isExpelled()) {
+      return "it is cut off from most of the Cluster. The node ends, and has to be restarted";
+    }
     if (agent.state() == NodeAgent.State.ENDED) {
       return "it is no longer a member of the Cluster";
     }
@@ -183,6 +190,9 @@ final class AgentActor extends AbstractBehavior<Object> {
     if (!refusal.isEmpty() && now - answeredNanos < settings.times().electionNanos()) {
       return refusal;
     }
-    return "no leader of the group '" + settings.group() + "' has answered it in time";
+    return "no leader of the group '"
+        + settings.group()
+        + "' has answered it in time"
+        + (gate.isFull() ? ", and too many messages wait for its heap" : "");
   }
 }

@@ -11,19 +11,10 @@ import io.pekkoraft.downing.Arbiter;
 import io.pekkoraft.downing.DowningMessage;
 import io.pekkoraft.downing.DowningMessage.Report;
 import io.pekkoraft.downing.DowningMessage.Verdict;
-import io.pekkoraft.downing.Majorities;
-import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.time.TimeAndChance;
-import io.pekkoraft.transport.Transport;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Receive;
@@ -46,7 +37,7 @@ final class ArbiterActor extends AbstractBehavior<Object> {
   private final DowningSender sender;
   private final DowningStatus announcer;
   private final Arbiter arbiter;
-  private final Map<String, RaftStatus> statuses = new HashMap<>();
+  private final ArbiterProcess process;
   private @Nullable NodeId leader;
   private long term;
 
@@ -54,13 +45,13 @@ final class ArbiterActor extends AbstractBehavior<Object> {
   private long unanswered;
 
   private boolean needsLeader;
-  private boolean needsVoters;
 
   ArbiterActor(
       ActorContext<Object> context,
       DowningSettings settings,
       Coordination.Hosted hosted,
-      Downing.Groups groups) {
+      Downing.Groups groups,
+      LocalVoters voters) {
     super(context);
     this.settings = settings;
     this.group = hosted.group();
@@ -68,7 +59,8 @@ final class ArbiterActor extends AbstractBehavior<Object> {
     clock = TimeAndChance.of(context.getSystem());
     sender = new DowningSender(context.getSystem());
     announcer = DowningStatus.of(context.getSystem());
-    arbiter = new Arbiter(settings.times(), group::epoch, hosted.table()::view, this::majorities);
+    process = new ArbiterProcess(context.getSystem(), settings, hosted, groups, voters);
+    arbiter = new Arbiter(settings.times(), process);
   }
 
   @Override
@@ -77,6 +69,12 @@ final class ArbiterActor extends AbstractBehavior<Object> {
         .onMessage(DowningEnvelope.class, this::onEnvelope)
         .onMessage(Downing.Tick.class, tick -> onTick())
         .onMessage(RaftStatus.class, this::onStatus)
+        .onSignal(
+            PostStop.class,
+            stopped -> {
+              process.close();
+              return this;
+            })
         .build();
   }
 
@@ -89,8 +87,6 @@ final class ArbiterActor extends AbstractBehavior<Object> {
     } else if (leadership != null) {
       Verdict verdict = arbiter.onReport(report, leadership, clock.monotonicNanos());
       if (verdict != null) {
-        needsVoters |=
-            report.lacksLease() || !report.unreachable().isEmpty() || !verdict.refusal().isEmpty();
         String actor = envelope.relayed() ? settings.arbiterName() : settings.agentName();
         sender.send(envelope.from(), actor, envelope.relayed(), verdict);
       }
@@ -106,6 +102,7 @@ final class ArbiterActor extends AbstractBehavior<Object> {
 
   private Behavior<Object> onTick() {
     askForStatus();
+    process.tick();
     Leadership leadership = group.leadership();
     arbiter.takeExpulsions().forEach(announcer::expelled);
     if (leadership == null) {
@@ -129,31 +126,22 @@ final class ArbiterActor extends AbstractBehavior<Object> {
     }
   }
 
-  /** A healthy Cluster needs neither the leader's address nor the voters, so it asks for none. */
+  /** A healthy Cluster does not need the leader's address, so it does not ask for it. */
   private void askForStatus() {
-    ActorRef<Object> self = getContext().getSelf();
-    if (needsVoters) {
-      Map<String, ? extends RaftGroup> all = groups.members().get();
-      statuses.keySet().retainAll(all.keySet());
-      all.values().forEach(member -> member.status().thenAccept(self::tell));
-    } else if (needsLeader) {
-      group.status().thenAccept(self::tell);
+    if (needsLeader) {
+      group.status().thenAccept(getContext().getSelf()::tell);
+      unanswered++;
     }
-    unanswered += needsLeader ? 1 : 0;
-    needsVoters = false;
     needsLeader = false;
   }
 
   private Behavior<Object> onStatus(RaftStatus status) {
-    statuses.put(status.group().group(), status);
-    if (status.group().group().equals(settings.group())) {
-      if (status.term() != term || leader == null) {
-        unanswered = 0;
-      }
-      term = status.term();
-      leader = status.leader();
-      takeOverIfUnanswered(status);
+    if (status.term() != term || leader == null) {
+      unanswered = 0;
     }
+    term = status.term();
+    leader = status.leader();
+    takeOverIfUnanswered(status);
     return this;
   }
 
@@ -181,23 +169,5 @@ final class ArbiterActor extends AbstractBehavior<Object> {
 
   private @Nullable String leaderAddress() {
     return leader == null ? null : groups.addresses().get().get(leader);
-  }
-
-  private static Majorities.Group groupOf(RaftStatus status, Map<NodeId, String> addresses) {
-    Configuration members =
-        status
-            .configuration()
-            .withAddresses(one -> addresses.getOrDefault(one.id(), one.address()));
-    return new Majorities.Group(members, status.leader());
-  }
-
-  private Majorities majorities() {
-    Map<NodeId, String> addresses = groups.addresses().get();
-    List<Majorities.Group> voters =
-        statuses.values().stream().map(status -> groupOf(status, addresses)).distinct().toList();
-    ActorSystem<?> system = getContext().getSystem();
-    Set<String> running = new HashSet<>(Set.of(system.address().toString()));
-    addresses.values().stream().filter(Transport.of(system)::isConnected).forEach(running::add);
-    return new Majorities(voters, running);
   }
 }

@@ -5,7 +5,7 @@ import io.pekkoraft.client.MemberLookup;
 import io.pekkoraft.coordination.actor.Coordination;
 import io.pekkoraft.downing.DowningMessage.Report;
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.time.Deadlines;
+import io.pekkoraft.time.TimeAndChance;
 import io.pekkoraft.transport.Transport;
 import java.util.Collection;
 import java.util.Map;
@@ -61,23 +61,27 @@ public final class Downing {
       DowningSettings settings,
       Coordination.@Nullable Hosted hosted,
       Groups groups) {
+    LocalVoters voters =
+        new LocalVoters(groups, TimeAndChance.of(system), settings.times().electionNanos());
     if (hosted != null) {
       ActorRef<Object> unused =
           spawn(
               system,
               settings,
               settings.arbiterName(),
-              Behaviors.setup(context -> new ArbiterActor(context, settings, hosted, groups)),
+              Behaviors.setup(
+                  context -> new ArbiterActor(context, settings, hosted, groups, voters)),
               envelope ->
                   isOwnReport(envelope) || groups.addresses().get().containsValue(envelope.from()));
     }
     if (settings.holdsLease() && Adapter.toClassic(system).settings().HasCluster()) {
       GateCheck.require(system);
+      GateCheck.announceInclude(system);
       ActorRef<Object> unused =
           startAgent(
               system,
               settings,
-              new PekkoCluster(system, groups.hasFailedMember()),
+              new PekkoCluster(system, groups.hasFailedMember(), voters),
               () -> groups.addresses().get().values(),
               hosted == null ? () -> 0 : hosted.group()::epoch);
     }
@@ -114,9 +118,7 @@ public final class Downing {
             () -> {
               CompletableFuture<Done> recorded = new CompletableFuture<>();
               agent.tell(new AgentActor.Resign(recorded));
-              return Deadlines.fail(
-                      system, recorded, settings.electionTimeout(), "no leader answers")
-                  .exceptionally(late -> Done.done());
+              return recorded;
             });
     return agent;
   }

@@ -10,6 +10,7 @@ import io.pekkoraft.downing.DowningMessage.Report;
 import io.pekkoraft.downing.DowningMessage.Verdict;
 import io.pekkoraft.downing.Expulsion;
 import io.pekkoraft.downing.Expulsion.Cause;
+import io.pekkoraft.downing.Majorities.Group;
 import io.pekkoraft.layout.Fields;
 import io.pekkoraft.layout.MalformedBytesException;
 import java.util.ArrayList;
@@ -33,7 +34,7 @@ public final class DowningSerializer extends FrameSerializer {
     if (!(value instanceof DowningEnvelope envelope)) {
       throw notOne(value);
     }
-    Fields.writeText(output, "address", envelope.from(), MAX_ADDRESS_BYTES);
+    writeAddress(output, envelope.from());
     Fields.writeBoolean(output, envelope.relayed());
     output.writeLong(envelope.message().epoch());
     writeNode(output, envelope.message().node());
@@ -51,21 +52,24 @@ public final class DowningSerializer extends FrameSerializer {
       writeAll(output, report.members(), Output::writeLong);
       writeAll(output, report.departed(), DowningSerializer::writeNode);
       writeAll(output, report.unreachable(), DowningSerializer::writeNode);
+      Fields.writeBoolean(output, report.canWait());
+      Fields.writeBoolean(output, report.hasStopped());
+      writeAll(output, report.groups(), DowningSerializer::writeGroup);
     } else if (envelope.message() instanceof Verdict verdict) {
       output.writeByte(VERDICT);
       output.writeLong(verdict.echoNanos());
       Fields.writeCounter(output, "lease", verdict.leaseNanos());
       Fields.writeText(output, "refusal", verdict.refusal(), MAX_TEXT_BYTES);
       writeAll(output, verdict.expelled(), DowningSerializer::writeExpulsion);
+      Fields.writeBoolean(output, verdict.isPatient());
+      Fields.writeBoolean(output, verdict.isBarred());
     }
   }
 
   @Override
   protected Object read(Input input) {
     return new DowningEnvelope(
-        Fields.readText(input, "address", MAX_ADDRESS_BYTES),
-        Fields.readBoolean(input, "relayed"),
-        readMessage(input));
+        readAddress(input), Fields.readBoolean(input, "relayed"), readMessage(input));
   }
 
   private static DowningMessage readMessage(Input input) {
@@ -85,7 +89,10 @@ public final class DowningSerializer extends FrameSerializer {
               Fields.readBoolean(input, "resigned") ? readCause(input) : null,
               readAll(input, Input::readLong),
               readAll(input, DowningSerializer::readNode),
-              readAll(input, DowningSerializer::readNode));
+              readAll(input, DowningSerializer::readNode),
+              readAppended(input, "can wait"),
+              readAppended(input, "has stopped"),
+              input.end() ? List.of() : readAll(input, DowningSerializer::readGroup));
       case VERDICT ->
           new Verdict(
               node,
@@ -93,9 +100,37 @@ public final class DowningSerializer extends FrameSerializer {
               input.readLong(),
               Fields.readCounter(input, "lease"),
               Fields.readText(input, "refusal", MAX_TEXT_BYTES),
-              readAll(input, in -> new Expulsion(readNode(in), readCause(in))));
+              readAll(input, in -> new Expulsion(readNode(in), readCause(in))),
+              readAppended(input, "patient"),
+              readAppended(input, "barred"));
       default -> throw new MalformedBytesException("no downing message has the type " + type);
     };
+  }
+
+  /** The messages of 0.3.0 end before such a flag. */
+  private static boolean readAppended(Input input, String what) {
+    return !input.end() && Fields.readBoolean(input, what);
+  }
+
+  private static void writeGroup(Output output, Group group) {
+    writeAll(output, group.voters(), DowningSerializer::writeAddress);
+    writeAll(output, group.witnesses(), DowningSerializer::writeAddress);
+    writeAddress(output, group.leader());
+  }
+
+  private static Group readGroup(Input input) {
+    return new Group(
+        readAll(input, DowningSerializer::readAddress),
+        readAll(input, DowningSerializer::readAddress),
+        readAddress(input));
+  }
+
+  private static void writeAddress(Output output, String address) {
+    Fields.writeText(output, "address", address, MAX_ADDRESS_BYTES);
+  }
+
+  private static String readAddress(Input input) {
+    return Fields.readText(input, "address", MAX_ADDRESS_BYTES);
   }
 
   private static void writeExpulsion(Output output, Expulsion expulsion) {
@@ -104,12 +139,12 @@ public final class DowningSerializer extends FrameSerializer {
   }
 
   private static void writeNode(Output output, ClusterNode node) {
-    Fields.writeText(output, "address", node.address(), MAX_ADDRESS_BYTES);
+    writeAddress(output, node.address());
     output.writeLong(node.uid());
   }
 
   private static ClusterNode readNode(Input input) {
-    return new ClusterNode(Fields.readText(input, "address", MAX_ADDRESS_BYTES), input.readLong());
+    return new ClusterNode(readAddress(input), input.readLong());
   }
 
   private static void writeCause(Output output, Cause cause) {

@@ -13,10 +13,16 @@ import org.jspecify.annotations.Nullable;
  * @param group the name of the coordination group
  * @param interval how often a node reports
  * @param holdsLease false in a process that only grants leases
+ * @param trustsRefusals whether a refused connection is evidence that a process has ended
  */
 public record DowningSettings(
-    String group, Duration interval, DowningTimes times, boolean holdsLease) {
+    String group,
+    Duration interval,
+    DowningTimes times,
+    boolean holdsLease,
+    boolean trustsRefusals) {
   static final String MODE = "pekko-raft.downing.mode";
+  private static final String STOP_AFTER = "pekko-raft.downing.stop-after";
   private static final Duration LONGEST = Duration.ofHours(1);
 
   public static boolean isEnabled(Config config) {
@@ -40,14 +46,23 @@ public record DowningSettings(
     }
     CoordinationSettings group = CoordinationSettings.of(config.getConfig("pekko-raft"));
     Duration election = group.electionTimeout();
+    long stopAfterNanos = nanos(config, STOP_AFTER, election);
     DowningTimes times =
         new DowningTimes(
             election.toNanos(),
             group.handlerGrace().toNanos(),
-            nanos(config, "pekko-raft.downing.stop-after", election),
+            stopAfterNanos,
+            Origins.isDefault(config, STOP_AFTER)
+                ? Math.min(stopAfterNanos, DowningTimes.SHORT_NANOS)
+                : stopAfterNanos,
             nanos(config, "pekko-raft.downing.heal-within", election),
             group.driftBound());
-    return new DowningSettings(group.group(), group.pingInterval(), times, holdsLease(config));
+    return new DowningSettings(
+        group.group(),
+        group.pingInterval(),
+        times,
+        holdsLease(config),
+        config.getBoolean("pekko-raft.downing.trust-refusals"));
   }
 
   private static long nanos(Config config, String key, Duration election) {

@@ -1,30 +1,31 @@
 package io.pekkoraft.downing.actor;
 
+import io.pekkoraft.downing.NodeAgent.State;
 import io.pekkoraft.time.TimeAndChance;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
-import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Ties the {@link GatedMailbox}es and {@link LocalLease}s of an actor system to the node's lease.
  * It is closed until the agent has started. Safe for any thread.
  */
 final class Gate implements Extension {
+  private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
   private static final ExtensionId<Gate> ID =
       new ExtensionId<>() {
         @Override
@@ -33,6 +34,9 @@ final class Gate implements Extension {
         }
       };
 
+  /** A paused node gives up when one message waits for each so many bytes of its heap. */
+  private static final long HEAP_BYTES_PER_MESSAGE = 4096;
+
   private record Request(CompletableFuture<Boolean> answer, Runnable onLost, long deadlineNanos) {}
 
   private final ActorSystem<?> system;
@@ -40,11 +44,17 @@ final class Gate implements Extension {
   private final Set<ActorRef> waiting = ConcurrentHashMap.newKeySet();
   private final Map<String, Request> wanted = new HashMap<>();
   private final Map<String, Runnable> held = new HashMap<>();
+  private final LongAdder arrivedInPause = new LongAdder();
+  private final long mostInPause = Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_MESSAGE;
+  private final AtomicBoolean hasWarnedOfStore = new AtomicBoolean();
+  private final OrderlyStop stop;
+  private volatile State state = State.WAITING;
   private volatile BooleanSupplier isOpen = () -> false;
   private volatile Runnable onRequest = () -> {};
 
   private Gate(ActorSystem<?> system) {
     this.system = system;
+    stop = new OrderlyStop(system);
   }
 
   static Gate of(ActorSystem<?> system) {
@@ -68,6 +78,24 @@ final class Gate implements Extension {
   void remove(ActorRef actor) {
     actors.remove(actor);
     waiting.remove(actor);
+    stop.onStopped(actor);
+  }
+
+  void onArrival() {
+    if (state == State.PAUSED) {
+      arrivedInPause.increment();
+    }
+  }
+
+  /** Whether the present pause, or the one that ended in a stop, has reached its bound. */
+  boolean isFull() {
+    return arrivedInPause.sum() >= mostInPause;
+  }
+
+  /** Whether Pekko's stop messages pass although the gate is closed. */
+  boolean passesStopMessages() {
+    State present = state;
+    return present != State.RUNNING && present != State.PAUSED;
   }
 
   /** Whether the actor may take a message now. If not, it is woken when it may. */
@@ -80,27 +108,42 @@ final class Gate implements Extension {
   }
 
   /**
-   * Called at each renewal, so an actor that begins to wait during one call is woken by the next.
+   * Called at each tick and each renewal, so an actor that begins to wait during one call is woken
+   * by the next.
    */
-  void wakeWaiting() {
-    if (!waiting.isEmpty() && isOpen.getAsBoolean()) {
+  void update(State present, long nowNanos) {
+    boolean beginsToStop =
+        !passesStopMessages() && (present == State.STOPPED || present == State.ENDED);
+    if (present == State.RUNNING && state != State.RUNNING) {
+      arrivedInPause.reset();
+    }
+    state = present;
+    if (!waiting.isEmpty() && (beginsToStop || isOpen.getAsBoolean())) {
       for (ActorRef actor : List.copyOf(waiting)) {
         waiting.remove(actor);
         actor.tell(GatedMailbox.Wake.WAKE, ActorRef.noSender());
       }
     }
+    stop.tick(nowNanos);
+    if (present == State.ENDED && !stop.isUnderWay()) {
+      // The gate never opens again, so the shutdown would wait in vain for the others.
+      List<ActorRef> left = List.copyOf(actors);
+      left.forEach(actors::remove);
+      left.forEach(system.classicSystem()::stop);
+    }
   }
 
-  /**
-   * For a gate that never opens again: the shutdown would wait in vain for stop messages to pass.
-   */
-  void stopAllActors() {
-    List.copyOf(actors).forEach(this::stop);
-  }
-
-  private void stop(ActorRef actor) {
-    actors.remove(actor);
-    system.classicSystem().stop(actor);
+  /** An application that comes from Pekko's default would silently forget its entities. */
+  void warnOfRememberedEntities() {
+    String store = "pekko.cluster.sharding.remember-entities-store";
+    if (Origins.isIncluded(system.settings().config(), store)
+        && !hasWarnedOfStore.getAndSet(true)) {
+      LOG.warn(
+          "{} sets {} = eventsourced, so entities that were remembered in Pekko's default store,"
+              + " ddata, do not start. Set either value below the include to end this warning.",
+          Origins.INCLUDE,
+          store);
+    }
   }
 
   // --- leases
@@ -151,32 +194,13 @@ final class Gate implements Extension {
             });
   }
 
-  /**
-   * Tells the holders, and stops their gated children. A singleton's manager would only send a
-   * message, which cannot pass the gate, and a shard ignores the loss during a handoff. A manager
-   * has to learn of the loss first, or it would never start the singleton again.
-   */
-  synchronized void revokeLeases() {
-    Set<String> lost = new HashSet<>(held.keySet());
-    Map<ActorPath, List<ActorRef>> byParent =
-        actors.stream().collect(Collectors.groupingBy(actor -> actor.path().parent()));
-    List<Runnable> holders = List.copyOf(held.values());
+  /** Takes all leases away, and stops the actors of their holders. */
+  synchronized void stopWork(long withinNanos) {
+    stop.begin(held, actors, TimeAndChance.of(system).monotonicNanos() + withinNanos);
     held.clear();
-    holders.forEach(Runnable::run);
-    byParent.forEach(
-        (parent, children) -> {
-          if (lost.contains(singletonLeasePrefix(system.name()) + parent)) {
-            children.forEach(this::stop);
-          } else if (lost.contains(shardLease(parent))) {
-            // There can be millions, and the calling thread has to go on asking for a lease.
-            system.executionContext().execute(() -> children.forEach(this::stop));
-          }
-        });
   }
 
-  /** The name that Pekko would give to the lease of a shard at this path. */
-  private String shardLease(ActorPath shard) {
-    String typeAndId = shard.parent().name() + "-" + shard.name();
-    return system.name() + "-shard-" + URLDecoder.decode(typeAndId, StandardCharsets.UTF_8);
+  boolean isStopping() {
+    return stop.isUnderWay();
   }
 }

@@ -15,7 +15,7 @@ import scala.Option;
 
 /**
  * Refuses a configuration that overrides a part of {@code pekko-raft-cluster.conf} which downing
- * needs.
+ * needs, and names what that file changes.
  */
 final class GateCheck {
   private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
@@ -60,6 +60,19 @@ final class GateCheck {
         "failure-detector.implementation-class",
         ExpulsionDetector.class.getName(),
         "Pekko would be slow to remove an expelled node");
+  }
+
+  /** The include also overrides what stands above it, and the defaults of other libraries. */
+  static void announceInclude(ActorSystem<?> system) {
+    Config config = system.settings().config();
+    LOG.info(
+        "{} decides these settings under pekko.cluster: {}",
+        Origins.INCLUDE,
+        String.join(", ", Origins.included(config)));
+    String remember = "pekko.cluster.sharding.remember-entities";
+    if (config.hasPath(remember) && config.getBoolean(remember)) {
+      Gate.of(system).warnOfRememberedEntities();
+    }
   }
 
   private static void requireValue(Config config, String setting, String value, String otherwise) {

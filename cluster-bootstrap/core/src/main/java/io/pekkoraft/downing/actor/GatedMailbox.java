@@ -1,9 +1,7 @@
 package io.pekkoraft.downing.actor;
 
 import com.typesafe.config.Config;
-import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.ConcurrentLinkedDeque;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorRefWithCell;
@@ -11,6 +9,7 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.dispatch.DequeBasedMessageQueueSemantics;
 import org.apache.pekko.dispatch.Envelope;
 import org.apache.pekko.dispatch.MailboxType;
 import org.apache.pekko.dispatch.MessageQueue;
@@ -21,28 +20,44 @@ import org.jspecify.annotations.Nullable;
 import scala.Option;
 
 /**
- * An unbounded mailbox that hands out messages only while the node holds its lease. It is a deque,
- * because classic actors with a stash need one.
+ * Wraps the mailbox that an actor would have otherwise, and hands out its messages only while the
+ * node holds its lease. When the node gives up, Pekko's stop message overtakes the others.
  */
 public final class GatedMailbox
     implements MailboxType, ProducesMessageQueue<GatedMailbox.GatedQueue> {
+
+  private static final String STORE = "RememberEntitiesStore";
+  private static final String STOPPER = "HandOffStopper";
 
   /** Makes the dispatcher look at a mailbox again. The actor never sees it. */
   enum Wake implements DeadLetterSuppression, NoSerializationVerificationNeeded {
     WAKE
   }
 
+  private final ChosenMailbox chosen = new ChosenMailbox();
+
   /** Called by Pekko. */
   public GatedMailbox(ActorSystem.Settings settings, Config config) {}
 
   @Override
   public MessageQueue create(Option<ActorRef> owner, Option<ActorSystem> system) {
-    if (tracksOldestMember(owner.get().path()) || servesShard(owner.get())) {
-      return new UnboundedDequeBasedMailbox().create(owner, system);
-    }
+    ActorRef actor = owner.get();
     Gate gate = Gate.of(Adapter.toTyped(system.get()));
-    gate.add(owner.get());
-    return new GatedQueue(gate, owner.get());
+    MailboxType own =
+        actor instanceof ActorRefWithCell local
+            ? chosen.of(local.underlying(), system.get())
+            : this;
+    MessageQueue messages =
+        (own instanceof GatedMailbox ? new UnboundedDequeBasedMailbox() : own)
+            .create(owner, system);
+    if (servesShard(actor) && actor.path().name().equals(STORE)) {
+      gate.warnOfRememberedEntities();
+    }
+    if (tracksOldestMember(actor.path()) || servesShard(actor)) {
+      return messages;
+    }
+    gate.add(actor);
+    return new GatedQueue(gate, actor, messages);
   }
 
   /**
@@ -60,7 +75,7 @@ public final class GatedMailbox
    * unanswered by the other. An entity can have the same name, so the class decides.
    */
   private static boolean servesShard(ActorRef actor) {
-    return List.of("RememberEntitiesStore", "HandOffStopper").contains(actor.path().name())
+    return List.of(STORE, STOPPER).contains(actor.path().name())
         && actor instanceof ActorRefWithCell local
         && local
             .underlying()
@@ -70,51 +85,92 @@ public final class GatedMailbox
             .startsWith("org.apache.pekko.cluster.sharding.");
   }
 
-  /** The messages of one actor. */
+  /** The messages of one actor. It is a deque if the actor needs one, as for a classic stash. */
   public static final class GatedQueue
       implements MessageQueue, UnboundedDequeBasedMessageQueueSemantics {
-    private final Deque<Envelope> messages = new ConcurrentLinkedDeque<>();
     private final Gate gate;
     private final ActorRef owner;
+    private final MessageQueue messages;
 
-    private GatedQueue(Gate gate, ActorRef owner) {
+    /** A stop message that waits in {@link #messages}. */
+    private volatile @Nullable Envelope stop;
+
+    /** One that has overtaken the others, and is skipped in its own turn. */
+    private @Nullable Envelope passed;
+
+    private GatedQueue(Gate gate, ActorRef owner, MessageQueue messages) {
       this.gate = gate;
       this.owner = owner;
+      this.messages = messages;
     }
 
     @Override
     public void enqueue(ActorRef receiver, Envelope envelope) {
-      if (!(envelope.message() instanceof Wake)) {
-        messages.addLast(envelope);
+      if (envelope.message() instanceof Wake) {
+        return;
       }
+      if (sendsStopMessages(envelope.sender())) {
+        stop = envelope;
+      }
+      gate.onArrival();
+      messages.enqueue(receiver, envelope);
+    }
+
+    /** Shards and managers forward all other messages with their original senders. */
+    private boolean sendsStopMessages(ActorRef sender) {
+      if (!(sender instanceof ActorRefWithCell)) {
+        return false; // Asking for the path of a temporary actor would register it.
+      }
+      ActorPath from = sender.path();
+      ActorPath parent = owner.path().parent();
+      return from.equals(parent)
+          || (from.name().equals(STOPPER) && from.parent().equals(parent))
+          || (from.name().endsWith("Coordinator") && from.equals(parent.parent()));
     }
 
     @Override
     public void enqueueFirst(ActorRef receiver, Envelope envelope) {
-      messages.addFirst(envelope);
+      ((DequeBasedMessageQueueSemantics) messages).enqueueFirst(receiver, envelope);
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // Equal envelopes can be different messages.
     public @Nullable Envelope dequeue() {
-      return hasMessages() ? messages.pollFirst() : null;
+      while (mayTakeAny()) {
+        Envelope next = messages.dequeue();
+        if (next != null && next == stop) {
+          stop = null;
+        }
+        if (next == null || next != passed) {
+          return next;
+        }
+      }
+      Envelope overtaking = gate.passesStopMessages() ? stop : null;
+      if (overtaking != null) {
+        stop = null;
+        passed = overtaking;
+      }
+      return overtaking;
     }
 
     @Override
     public boolean hasMessages() {
-      return !messages.isEmpty() && gate.admits(owner);
+      return mayTakeAny() || (stop != null && gate.passesStopMessages());
+    }
+
+    private boolean mayTakeAny() {
+      return messages.hasMessages() && gate.admits(owner);
     }
 
     @Override
     public int numberOfMessages() {
-      return messages.size();
+      return messages.numberOfMessages();
     }
 
     @Override
     public void cleanUp(ActorRef actor, MessageQueue deadLetters) {
       gate.remove(owner);
-      for (Envelope left = messages.pollFirst(); left != null; left = messages.pollFirst()) {
-        deadLetters.enqueue(actor, left);
-      }
+      messages.cleanUp(actor, deadLetters);
     }
   }
 }

@@ -2,14 +2,17 @@ package io.pekkoraft.downing.actor;
 
 import io.pekkoraft.downing.ClusterNode;
 import io.pekkoraft.downing.Expulsion;
+import io.pekkoraft.downing.Majorities;
 import io.pekkoraft.downing.NodeAgent;
 import io.pekkoraft.transport.Transport;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -27,11 +30,17 @@ final class PekkoCluster implements ClusterMembership {
   private final ActorSystem<?> system;
   private final Cluster cluster;
   private final BooleanSupplier hasFailedMember;
+  private final LocalVoters voters;
+  private final Gate gate;
+  private final ProcessExit exit;
   private final Set<String> expelledAddresses;
   private final Map<Long, Member> members = new HashMap<>();
   private final Set<Long> quarantined = new HashSet<>();
 
-  PekkoCluster(ActorSystem<?> system, BooleanSupplier hasFailedMember) {
+  PekkoCluster(ActorSystem<?> system, BooleanSupplier hasFailedMember, LocalVoters voters) {
+    this.voters = voters;
+    gate = Gate.of(system);
+    exit = new ProcessExit(system);
     this.system = system;
     this.hasFailedMember = hasFailedMember;
     cluster = Cluster.get(system);
@@ -92,6 +101,7 @@ final class PekkoCluster implements ClusterMembership {
     } else if (member.status().equals(MemberStatus.down())) {
       Transport.of(system).expectQuarantine(node.uid());
       agent.onDowned(node);
+      exitIfSelf(node);
     } else {
       agent.onMember(node);
     }
@@ -110,7 +120,29 @@ final class PekkoCluster implements ClusterMembership {
   }
 
   @Override
+  public List<Majorities.Group> groups() {
+    return Objects.requireNonNullElse(voters.groups(), List.of());
+  }
+
+  @Override
+  public boolean isShuttingDown() {
+    return CoordinatedShutdown.get(system).getShutdownReason().isPresent();
+  }
+
+  @Override
+  public boolean isFull() {
+    return gate.isFull();
+  }
+
+  private void exitIfSelf(ClusterNode node) {
+    if (node.equals(self()) && !isShuttingDown()) {
+      exit.afterTermination();
+    }
+  }
+
+  @Override
   public void down(ClusterNode node) {
+    exitIfSelf(node);
     if (cluster.isTerminated() || !members.containsKey(node.uid())) {
       return;
     }
@@ -126,8 +158,13 @@ final class PekkoCluster implements ClusterMembership {
   }
 
   @Override
-  public void stopWork() {
-    Gate.of(system).revokeLeases();
+  public void stopWork(long withinNanos) {
+    gate.stopWork(withinNanos);
+  }
+
+  @Override
+  public boolean isStopping() {
+    return gate.isStopping();
   }
 
   @Override

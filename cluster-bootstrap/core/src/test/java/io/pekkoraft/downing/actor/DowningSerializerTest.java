@@ -24,8 +24,10 @@ class DowningSerializerTest {
     assertThat(
             bytes(
                 new Report(
-                    NODE, 1, 1, false, false, true, false, null, members, List.of(), List.of())))
+                    NODE, 1, 1, false, false, true, false, null, members, List.of(), List.of(),
+                    true, false, List.of())))
         .hasSizeBetween(480, 520);
-    assertThat(bytes(new Verdict(NODE, 1, 1, 400_000_000, "", List.of()))).hasSizeLessThan(120);
+    assertThat(bytes(new Verdict(NODE, 1, 1, 400_000_000, "", List.of(), true, false)))
+        .hasSizeLessThan(120);
   }
 }

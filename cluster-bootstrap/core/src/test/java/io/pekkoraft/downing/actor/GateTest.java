@@ -3,6 +3,7 @@ package io.pekkoraft.downing.actor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import io.pekkoraft.downing.NodeAgent.State;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -108,6 +109,12 @@ class GateTest {
     return child(region, "a%2Fb", parent);
   }
 
+  /** Leaves no time for stop messages. */
+  private void giveUp() {
+    gate.stopWork(0);
+    gate.update(State.STOPPED, System.nanoTime());
+  }
+
   @BeforeEach
   void attach() {
     gate.attach(
@@ -154,7 +161,7 @@ class GateTest {
     open = true;
     probe.awaitAssert(
         () -> {
-          gate.wakeWaiting();
+          gate.update(State.RUNNING, System.nanoTime());
           return probe.expectMessage(Duration.ofMillis(50), "waited");
         });
   }
@@ -172,7 +179,7 @@ class GateTest {
 
     manager.tell("paused", replyTo);
     probe.expectMessage(Duration.ofSeconds(20), "paused");
-    gate.revokeLeases();
+    giveUp();
     manager.tell("stopped", replyTo);
     probe.expectMessage(Duration.ofSeconds(20), "stopped");
   }
@@ -192,7 +199,7 @@ class GateTest {
             FiniteDuration.apply(1, TimeUnit.HOURS));
     child(shard, "HandOffStopper", stopper.withMailbox(MAILBOX));
 
-    gate.revokeLeases();
+    giveUp();
 
     assertThat(coordinator.receiveMessage(Duration.ofSeconds(20))).hasToString("ShardStopped(a/b)");
   }
@@ -200,7 +207,7 @@ class GateTest {
   @Test
   void an_entity_with_the_name_of_an_actor_of_sharding_has_the_gate() {
     ActorRef entity = child(shard(), "RememberEntitiesStore", Props.empty().withMailbox(MAILBOX));
-    gate.revokeLeases();
+    giveUp();
     kit.createTestProbe().expectTerminated(Adapter.toTyped(entity), Duration.ofSeconds(20));
   }
 
@@ -229,8 +236,8 @@ class GateTest {
     assertThat(patient).isNotDone();
     gate.answerLeases(true, System.nanoTime());
     assertThat(patient).isCompletedWithValue(true);
-    gate.revokeLeases();
-    gate.revokeLeases();
+    giveUp();
+    giveUp();
     assertThat(losses).hasValue(1);
   }
 }

@@ -2,6 +2,7 @@ package io.pekkoraft.downing.actor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.cluster.FreePorts;
@@ -29,7 +30,9 @@ import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.MailboxSelector;
 import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.MemberStatus;
@@ -39,6 +42,11 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ShardedDaemonProcess;
 import org.apache.pekko.cluster.typed.ClusterSingleton;
 import org.apache.pekko.cluster.typed.SingletonActor;
+import org.apache.pekko.dispatch.Envelope;
+import org.apache.pekko.dispatch.MailboxType;
+import org.apache.pekko.dispatch.MessageQueue;
+import org.apache.pekko.dispatch.UnboundedMailbox;
+import scala.Option;
 
 /**
  * A real Pekko Cluster in this JVM, with sharded entities, a daemon process and a singleton that
@@ -51,6 +59,8 @@ final class GatedSystems implements AutoCloseable {
   private static final List<String> ENTITIES = List.of("0", "1", "2", "3", "4", "5", "6", "7");
   private static final String DAEMON = "daemon";
   private static final String SINGLETON = "one";
+  private static final String STOP = "stop";
+  private static final Props OWN_MAILBOX = MailboxSelector.fromConfig("own-mailbox");
 
   /**
    * The times are long enough for a busy machine. All traffic uses Artery, which a test can cut.
@@ -71,7 +81,31 @@ final class GatedSystems implements AutoCloseable {
         election-timeout = 1500 ms
         downing { stop-after = 6 s, heal-within = 8 s }
       }
+      own-mailbox.mailbox-type = "io.pekkoraft.downing.actor.GatedSystems$OwnMailbox"
       """;
+
+  /** The application's choice, which marks each question that it has held. */
+  public static final class OwnMailbox implements MailboxType {
+    public OwnMailbox(org.apache.pekko.actor.ActorSystem.Settings settings, Config config) {}
+
+    @Override
+    public MessageQueue create(
+        Option<org.apache.pekko.actor.ActorRef> owner,
+        Option<org.apache.pekko.actor.ActorSystem> system) {
+      return new MarkingQueue();
+    }
+  }
+
+  @SuppressWarnings("serial")
+  private static final class MarkingQueue extends UnboundedMailbox.MessageQueue {
+    @Override
+    public void enqueue(org.apache.pekko.actor.ActorRef receiver, Envelope envelope) {
+      boolean isQuestion = envelope.message() instanceof String text && !text.equals(STOP);
+      super.enqueue(
+          receiver,
+          isQuestion ? envelope.copy("+" + envelope.message(), envelope.sender()) : envelope);
+    }
+  }
 
   private final Path directory;
   private final List<Integer> ports = FreePorts.take(5);
@@ -81,6 +115,8 @@ final class GatedSystems implements AutoCloseable {
   private final Map<Integer, Integer> nodeOfInstance = new ConcurrentHashMap<>();
   private final Map<String, Integer> newestInstance = new ConcurrentHashMap<>();
   private final Map<String, Integer> answered = new ConcurrentHashMap<>();
+  private final Set<String> withOwnMailbox = ConcurrentHashMap.newKeySet();
+  private final Set<String> withStopMessage = ConcurrentHashMap.newKeySet();
   private final Queue<String> overlaps = new ConcurrentLinkedQueue<>();
 
   GatedSystems(Path directory) {
@@ -115,12 +151,19 @@ final class GatedSystems implements AutoCloseable {
     systems.put(node, system);
     var unused =
         ClusterSharding.get(system)
-            .init(Entity.of(KEY, entity -> recording(entity.getEntityId(), node)));
-    ShardedDaemonProcess.get(system).init(String.class, DAEMON, 1, id -> recording(DAEMON, node));
+            .init(
+                Entity.of(KEY, entity -> recording(entity.getEntityId(), node))
+                    .withStopMessage(STOP)
+                    .withEntityProps(OWN_MAILBOX));
+    ShardedDaemonProcess.get(system)
+        .init(String.class, DAEMON, 1, id -> recording(DAEMON, node), STOP);
     singletons.put(
         node,
         ClusterSingleton.get(system)
-            .init(SingletonActor.of(recording(SINGLETON, node), SINGLETON)));
+            .init(
+                SingletonActor.of(recording(SINGLETON, node), SINGLETON)
+                    .withStopMessage(STOP)
+                    .withProps(OWN_MAILBOX)));
   }
 
   /** The setting that lists these nodes as the members. */
@@ -142,8 +185,17 @@ final class GatedSystems implements AutoCloseable {
           nodeOfInstance.put(instance, node);
           timers.startTimerWithFixedDelay("0", Duration.ofMillis(20));
           return Behaviors.receive(String.class)
+              .onMessageEquals(
+                  STOP,
+                  () -> {
+                    withStopMessage.add(name);
+                    return Behaviors.stopped();
+                  })
               .onAnyMessage(
                   question -> {
+                    if (question.startsWith("+")) {
+                      withOwnMailbox.add(name);
+                    }
                     if (newestInstance.merge(name, instance, Math::max) != instance) {
                       overlaps.add(name + " on node " + node);
                     }
@@ -172,6 +224,21 @@ final class GatedSystems implements AutoCloseable {
     return DowningStatus.of(get(node));
   }
 
+  /** The names of the actors that have got a stop message since the last call. */
+  Set<String> takeStopped() {
+    Set<String> taken = Set.copyOf(withStopMessage);
+    withStopMessage.removeAll(taken);
+    return taken;
+  }
+
+  void assertThatAllGotTheirStopMessages() {
+    assertThat(takeStopped()).containsAll(ENTITIES).contains(DAEMON, SINGLETON);
+  }
+
+  void assertThatAllHaveTheirOwnMailboxes() {
+    assertThat(withOwnMailbox).containsAll(ENTITIES).contains(SINGLETON).doesNotContain(DAEMON);
+  }
+
   boolean runsAnything(int node) {
     return nodeOfInstance.containsValue(node);
   }
@@ -180,9 +247,11 @@ final class GatedSystems implements AutoCloseable {
     IntStream.of(others).forEach(other -> StockSystems.link(get(node), get(other), passes));
   }
 
-  void leave(int node) {
-    var unused = CoordinatedShutdown.get(get(node)).runAll(CoordinatedShutdown.unknownReason());
-    untilEnded(node);
+  void leave(int... nodes) {
+    for (int node : nodes) {
+      var unused = CoordinatedShutdown.get(get(node)).runAll(CoordinatedShutdown.unknownReason());
+    }
+    IntStream.of(nodes).forEach(this::untilEnded);
   }
 
   /** Ends the nodes without a handover. */

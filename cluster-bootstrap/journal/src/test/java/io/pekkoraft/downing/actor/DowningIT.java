@@ -59,20 +59,57 @@ class DowningIT {
   @Test
   @Tag("slow")
   @Tag("pekko-internals")
-  void a_lost_majority_stops_all_work_and_ends_no_node() {
+  void a_lost_majority_stops_all_work_in_order_and_ends_no_node() {
     try (GatedSystems nodes = new GatedSystems(temp)) {
-      nodes.startAll(3, INCLUDE + "pekko-raft.downing.heal-within = 1m");
+      // For Pekko the nodes stay reachable, as when only their members fail.
+      nodes.startAll(
+          3,
+          INCLUDE
+              + "pekko-raft.downing { stop-after = 15 s, heal-within = 1m }\n"
+              + "pekko.cluster.failure-detector.acceptable-heartbeat-pause = 1h");
       nodes.untilIs(State.RUNNING, 0, 1, 2);
+      nodes.untilAllRun();
+      nodes.assertThatAllHaveTheirOwnMailboxes();
+      nodes.takeStopped();
 
       nodes.link(false, 0, 1, 2);
       nodes.link(false, 1, 2);
       nodes.untilIs(State.STOPPED, 0, 1, 2);
       nodes.until("nothing runs", () -> IntStream.range(0, 3).noneMatch(nodes::runsAnything));
+      nodes.assertThatAllGotTheirStopMessages();
       nodes.link(true, 0, 1, 2);
       nodes.link(true, 1, 2);
 
       nodes.untilAllAnswer(1);
       nodes.untilIs(State.RUNNING, 0, 1, 2);
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void a_node_that_stays_cut_off_ends_by_itself() {
+    try (GatedSystems nodes = new GatedSystems(temp)) {
+      nodes.startAll(3, INCLUDE);
+      nodes.untilIs(State.RUNNING, 0, 1, 2);
+      nodes.link(false, 0, 1, 2);
+      nodes.untilEnded(0);
+      assertThat(nodes.status(0).describe()).contains("cut off from most of the Cluster");
+      nodes.untilAllAnswer(1);
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void a_node_that_shuts_down_without_a_lease_gives_its_actors_their_stop_messages() {
+    try (GatedSystems nodes = new GatedSystems(temp)) {
+      nodes.startAll(3, INCLUDE + "pekko-raft.downing.stop-after = 10 m");
+      nodes.untilAllRun();
+      nodes.takeStopped();
+      nodes.link(false, 0, 1, 2);
+      nodes.link(false, 1, 2);
+      nodes.untilIs(State.PAUSED, 0, 1, 2);
+      nodes.leave(0, 1, 2);
+      nodes.assertThatAllGotTheirStopMessages();
     }
   }
 

@@ -1,0 +1,105 @@
+package io.pekkoraft.downing.actor;
+
+import io.pekkoraft.coordination.TableView;
+import io.pekkoraft.coordination.actor.Coordination;
+import io.pekkoraft.downing.ArbiterPort;
+import io.pekkoraft.downing.ClusterNode;
+import io.pekkoraft.downing.Majorities;
+import io.pekkoraft.downing.Roster;
+import io.pekkoraft.transport.Transport;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the arbiter sees of its process. It keeps connections to all admitted nodes, also while the
+ * member follows, so that a new leader has its own evidence of a crash.
+ */
+final class ArbiterProcess implements ArbiterPort {
+  private final Transport transport;
+  private final String self;
+  private final boolean trustsRefusals;
+  private final Coordination.Hosted hosted;
+  private final Downing.Groups groups;
+  private final LocalVoters voters;
+  private final Runnable unwatch;
+
+  /** The start of the process that first answered at the address of each admitted node. */
+  private final Map<ClusterNode, Long> bootIds = new HashMap<>();
+
+  private @Nullable TableView seen;
+  private List<ClusterNode> admitted = List.of();
+  private volatile List<String> watched = List.of();
+
+  ArbiterProcess(
+      ActorSystem<?> system,
+      DowningSettings settings,
+      Coordination.Hosted hosted,
+      Downing.Groups groups,
+      LocalVoters voters) {
+    this.hosted = hosted;
+    this.groups = groups;
+    this.voters = voters;
+    transport = Transport.of(system);
+    self = system.address().toString();
+    trustsRefusals = settings.trustsRefusals();
+    unwatch = transport.watch(() -> watched, closed -> {});
+  }
+
+  /** To be called at every interval. */
+  void tick() {
+    TableView present = table();
+    if (present != seen) {
+      seen = present;
+      admitted = new Roster(present).admitted();
+      watched = admitted.stream().map(ClusterNode::address).toList();
+      bootIds.keySet().retainAll(admitted);
+    }
+    for (ClusterNode node : admitted) {
+      long bootId = transport.bootId(node.address());
+      if (bootId != 0) {
+        bootIds.putIfAbsent(node, bootId);
+      }
+    }
+  }
+
+  void close() {
+    unwatch.run();
+  }
+
+  @Override
+  public Sign signOf(ClusterNode node) {
+    long present = transport.bootId(node.address());
+    if (present == 0) {
+      return trustsRefusals && transport.refuses(node.address()) ? Sign.REFUSES : Sign.NONE;
+    }
+    return bootIds.getOrDefault(node, present) == present ? Sign.ANSWERS : Sign.REPLACED;
+  }
+
+  @Override
+  public long epoch() {
+    return hosted.group().epoch();
+  }
+
+  @Override
+  public TableView table() {
+    return hosted.table().view();
+  }
+
+  @Override
+  public @Nullable List<Majorities.Group> groups() {
+    return voters.groups();
+  }
+
+  @Override
+  public boolean hasMember(String address) {
+    return groups.addresses().get().containsValue(address);
+  }
+
+  @Override
+  public boolean answers(String address) {
+    return address.equals(self) || transport.isConnected(address);
+  }
+}

@@ -1,0 +1,97 @@
+package io.pekkoraft.downing.actor;
+
+import java.lang.reflect.Field;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.pekko.actor.ActorPath;
+import org.apache.pekko.actor.ActorRefWithCell;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.Cell;
+import org.apache.pekko.actor.Deploy;
+import org.apache.pekko.actor.Props;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.dispatch.MailboxType;
+import org.jspecify.annotations.Nullable;
+import scala.Function0;
+import scala.Function1;
+import scala.jdk.javaapi.CollectionConverters;
+
+/**
+ * Finds the mailbox that an entity or singleton would have without the gate.
+ *
+ * <p>Pekko overwrites the mailbox in an actor's {@code Props} with that of the deployment. The
+ * application's {@code Props} survive only in the closure that creates the shard or the singleton's
+ * manager. Calling that closure would run the application's factory again, so its fields are read.
+ */
+final class ChosenMailbox {
+  private static final String SHARD = "org.apache.pekko.cluster.sharding.Shard";
+  private static final String MANAGER =
+      "org.apache.pekko.cluster.singleton.ClusterSingletonManager";
+
+  /** The closure that creates a shard holds the one that makes the {@code Props} of an entity. */
+  private static final int DEPTH = 3;
+
+  private final Map<ActorPath, String> byRegion = new ConcurrentHashMap<>();
+
+  MailboxType of(Cell actor, ActorSystem system) {
+    Props props = actor.props().withMailbox(idOf(actor));
+    return system
+        .mailboxes()
+        .getMailboxType(
+            props, system.dispatchers().lookup(props.dispatcher()).configurator().config());
+  }
+
+  private String idOf(Cell actor) {
+    if (!(actor.parent() instanceof ActorRefWithCell parent)) {
+      return Deploy.NoMailboxGiven();
+    }
+    Props props = parent.underlying().props();
+    return switch (props.actorClass().getName()) {
+      case SHARD -> byRegion.computeIfAbsent(parent.path().parent(), region -> idIn(props));
+      case MANAGER -> idIn(props);
+      default -> Deploy.NoMailboxGiven();
+    };
+  }
+
+  private static String idIn(Props parent) {
+    for (Object argument : CollectionConverters.asJava(parent.args())) {
+      Props found = propsIn(argument, DEPTH);
+      if (found != null) {
+        return found.mailbox();
+      }
+    }
+    return Deploy.NoMailboxGiven();
+  }
+
+  private static @Nullable Props propsIn(@Nullable Object value, int depth) {
+    if (value instanceof Props classic) {
+      return classic;
+    }
+    if (value instanceof org.apache.pekko.actor.typed.Props typed) {
+      return Adapter.props(Behaviors::empty, typed);
+    }
+    // The application's own closures may hold the Props of other actors.
+    boolean isPekkos =
+        (value instanceof Function0 || value instanceof Function1)
+            && value.getClass().getName().startsWith("org.apache.pekko.cluster.");
+    if (value == null || !isPekkos || depth == 0) {
+      return null;
+    }
+    for (Field field : value.getClass().getDeclaredFields()) {
+      Props found = propsIn(read(field, value), depth - 1);
+      if (found != null) {
+        return found;
+      }
+    }
+    return null;
+  }
+
+  private static @Nullable Object read(Field field, Object closure) {
+    try {
+      return field.trySetAccessible() ? field.get(closure) : null;
+    } catch (IllegalAccessException impossible) {
+      throw new IllegalStateException(impossible);
+    }
+  }
+}

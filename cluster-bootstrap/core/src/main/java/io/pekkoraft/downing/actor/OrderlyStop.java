@@ -1,0 +1,118 @@
+package io.pekkoraft.downing.actor;
+
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.apache.pekko.actor.ActorPath;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorRefWithCell;
+import org.apache.pekko.actor.InternalActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stops the entities and singletons of a node by their stop messages, and kills those that remain
+ * at a deadline. Only the agent's actor calls it, except for {@link #onStopped}.
+ *
+ * <p>A singleton's manager sends the stop message when it loses its lease. A shard would kill its
+ * entities instead, so it is first told to hand them off.
+ */
+final class OrderlyStop {
+  private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
+  private static final String HAND_OFF =
+      "org.apache.pekko.cluster.sharding.ShardCoordinator$Internal$HandOff";
+
+  private final ActorSystem<?> system;
+  private final Set<ActorRef> remaining = ConcurrentHashMap.newKeySet();
+
+  /** These tell the shards in a handoff that they have lost their leases. */
+  private final List<Runnable> shards = new ArrayList<>();
+
+  private long deadlineNanos;
+
+  OrderlyStop(ActorSystem<?> system) {
+    this.system = system;
+  }
+
+  /**
+   * @param leases what tells each holder of its loss, by the name of the lease
+   * @param actors all that have the gate; those that stop meanwhile leave this set
+   */
+  void begin(Map<String, Runnable> leases, Set<ActorRef> actors, long deadlineNanos) {
+    if (!isUnderWay()) {
+      this.deadlineNanos = deadlineNanos;
+    }
+    Map<String, Runnable> toldAtOnce = new HashMap<>(leases);
+    Map<ActorRef, List<ActorRef>> byParent =
+        actors.stream()
+            .collect(Collectors.groupingBy(actor -> ((InternalActorRef) actor).getParent()));
+    byParent.forEach(
+        (parent, children) -> {
+          Runnable shard = toldAtOnce.remove(shardLease(parent.path()));
+          if (shard != null
+              || leases.containsKey(Gate.singletonLeasePrefix(system.name()) + parent.path())) {
+            remaining.addAll(children);
+          }
+          if (shard != null) {
+            shards.add(shard);
+            handOff(parent);
+          }
+        });
+    remaining.retainAll(actors);
+    toldAtOnce.values().forEach(Runnable::run);
+  }
+
+  void onStopped(ActorRef actor) {
+    remaining.remove(actor);
+  }
+
+  boolean isUnderWay() {
+    return !remaining.isEmpty();
+  }
+
+  void tick(long nowNanos) {
+    if (isUnderWay() && nowNanos - deadlineNanos < 0) {
+      return;
+    }
+    shards.forEach(Runnable::run);
+    shards.clear();
+    if (isUnderWay()) {
+      List<ActorRef> late = List.copyOf(remaining);
+      remaining.clear();
+      // There can be millions, and the calling thread has to go on asking for a lease.
+      system.executionContext().execute(() -> late.forEach(system.classicSystem()::stop));
+    }
+  }
+
+  /** Sharding is not among our dependencies, so the message's class is taken from the shard's. */
+  private void handOff(ActorRef shard) {
+    try {
+      ClassLoader loader =
+          ((ActorRefWithCell) shard).underlying().props().actorClass().getClassLoader();
+      Object handOff =
+          Class.forName(HAND_OFF, true, loader)
+              .getConstructor(String.class)
+              .newInstance(decoded(shard.path().name()));
+      shard.tell(handOff, Adapter.toClassic(system.ignoreRef()));
+    } catch (ReflectiveOperationException otherPekko) {
+      LOG.warn("The entities of {} stop without their stop messages.", shard.path(), otherPekko);
+    }
+  }
+
+  /** The name that Pekko would give to the lease of a shard at this path. */
+  private String shardLease(ActorPath shard) {
+    return system.name() + "-shard-" + decoded(shard.parent().name() + "-" + shard.name());
+  }
+
+  private static String decoded(String name) {
+    return URLDecoder.decode(name, StandardCharsets.UTF_8);
+  }
+}

@@ -1,0 +1,33 @@
+package io.pekkoraft.downing.actor;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigValue;
+import java.util.List;
+
+/** Tells the application's own settings from the defaults, and from those of the include. */
+final class Origins {
+  static final String INCLUDE = "pekko-raft-cluster.conf";
+
+  private Origins() {}
+
+  static boolean isDefault(Config config, String key) {
+    return isFrom("reference.conf", config.getValue(key));
+  }
+
+  static boolean isIncluded(Config config, String key) {
+    return config.hasPath(key) && isFrom(INCLUDE, config.getValue(key));
+  }
+
+  /** The settings of Pekko Cluster whose values come from the include, as {@code key = value}. */
+  static List<String> included(Config config) {
+    return config.getConfig("pekko.cluster").entrySet().stream()
+        .filter(entry -> isFrom(INCLUDE, entry.getValue()))
+        .map(entry -> entry.getKey() + " = " + entry.getValue().unwrapped())
+        .sorted()
+        .toList();
+  }
+
+  private static boolean isFrom(String resource, ConfigValue value) {
+    return resource.equals(value.origin().resource());
+  }
+}

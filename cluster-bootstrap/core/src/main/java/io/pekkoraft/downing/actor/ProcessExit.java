@@ -1,0 +1,63 @@
+package io.pekkoraft.downing.actor;
+
+import com.typesafe.config.Config;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Ends the process of a downed node with a failure, so that its supervisor restarts it. By default
+ * Pekko ends only the actor system, after which the JVM lives on or exits with 0.
+ *
+ * <p>Pekko's {@code exit-jvm} cannot be set for this, because it also ends a JVM that runs tests.
+ */
+final class ProcessExit {
+  private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
+  private static final String SHUTDOWN = "pekko.coordinated-shutdown.";
+  private static final String WHEN_DOWNED =
+      SHUTDOWN
+          + "reason-overrides.\"org.apache.pekko.actor.CoordinatedShutdown$ClusterDowningReason$\".";
+  private static final AtomicInteger NODES_OF_THIS_JVM = new AtomicInteger();
+
+  private final ActorSystem<?> system;
+  private boolean isArmed;
+
+  ProcessExit(ActorSystem<?> system) {
+    this.system = system;
+    NODES_OF_THIS_JVM.incrementAndGet();
+  }
+
+  /**
+   * Whether the actor system stands for the process, and the application has not decided itself.
+   */
+  static boolean isWanted(Config config) {
+    return Origins.isDefault(config, SHUTDOWN + "exit-jvm")
+        && !config.hasPath(WHEN_DOWNED + "exit-jvm")
+        && config.getBoolean(SHUTDOWN + "run-by-jvm-shutdown-hook")
+        && config.getBoolean("pekko.jvm-shutdown-hooks");
+  }
+
+  void afterTermination() {
+    Config config = system.settings().config();
+    if (isArmed || NODES_OF_THIS_JVM.get() > 1 || !isWanted(config)) {
+      return;
+    }
+    isArmed = true;
+    int code = config.getInt(WHEN_DOWNED + "exit-code");
+    LOG.warn(
+        "This node is down, so the process exits with a failure when the actor system has ended."
+            + " {}exit-jvm = off prevents that.",
+        SHUTDOWN);
+    // A thread that is no daemon keeps the JVM from exiting with 0 first.
+    Thread exit =
+        new Thread(
+            () -> {
+              system.getWhenTerminated().toCompletableFuture().join();
+              System.exit(code);
+            },
+            "pekko-raft-exit");
+    exit.setDaemon(false);
+    exit.start();
+  }
+}

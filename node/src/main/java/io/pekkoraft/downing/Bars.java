@@ -1,0 +1,133 @@
+package io.pekkoraft.downing;
+
+import io.pekkoraft.api.Leadership;
+import io.pekkoraft.downing.DowningMessage.Report;
+import io.pekkoraft.downing.Expulsion.Cause;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * The nodes that get no more leases, and how long their expulsions have to wait.
+ *
+ * <p>The short wait always applies, so gated handlers are safe by the clocks alone. A node that may
+ * still run without knowing of its bar gets the long wait, for its streams and other work.
+ */
+final class Bars {
+  /**
+   * @param atNanos on the arbiter's clock
+   * @param echoNanos on the node's clock
+   */
+  private record Grant(long atNanos, long echoNanos) {}
+
+  private final DowningTimes times;
+  private final Map<ClusterNode, Cause> causes = new LinkedHashMap<>();
+  private final Set<ClusterNode> withShortWait = new HashSet<>();
+  private final Set<ClusterNode> proposed = new HashSet<>();
+  private final Map<ClusterNode, Long> resignedNanos = new HashMap<>();
+
+  /**
+   * Kept across terms, because voters elect the same leader again without waiting for its lease.
+   */
+  private final Map<ClusterNode, Grant> grants = new HashMap<>();
+
+  Bars(DowningTimes times) {
+    this.times = times;
+  }
+
+  boolean has(ClusterNode node) {
+    return causes.containsKey(node);
+  }
+
+  boolean hasResigned(ClusterNode node) {
+    return resignedNanos.containsKey(node);
+  }
+
+  void add(ClusterNode node, Cause cause) {
+    causes.putIfAbsent(node, cause);
+    if (cause != Cause.SILENT && cause != Cause.CUT) {
+      shortenWait(node);
+    }
+  }
+
+  void shortenWait(ClusterNode node) {
+    if (has(node)) {
+      withShortWait.add(node);
+    }
+  }
+
+  /** A new term begins without bars. */
+  void clear() {
+    causes.clear();
+    withShortWait.clear();
+    proposed.clear();
+  }
+
+  /** Lifts the bars of those nodes whose expulsion has not been proposed yet. */
+  void liftIf(Predicate<ClusterNode> isNeeded) {
+    for (ClusterNode node : List.copyOf(causes.keySet())) {
+      if (!proposed.contains(node) && isNeeded.test(node)) {
+        causes.remove(node);
+        withShortWait.remove(node);
+      }
+    }
+  }
+
+  void forgetExpelled(Roster roster) {
+    causes.keySet().removeIf(roster::isExpelled);
+    withShortWait.retainAll(causes.keySet());
+    proposed.retainAll(causes.keySet());
+    resignedNanos.keySet().retainAll(causes.keySet());
+    grants.keySet().removeIf(node -> !roster.isAdmitted(node));
+  }
+
+  void onGrant(Report report, long nowNanos) {
+    Grant before = grants.get(report.node());
+    boolean isOvertaken = before != null && before.echoNanos() - report.sentNanos() > 0;
+    grants.put(
+        report.node(), new Grant(nowNanos, isOvertaken ? before.echoNanos() : report.sentNanos()));
+  }
+
+  void onResigned(ClusterNode node, long nowNanos) {
+    resignedNanos.putIfAbsent(node, nowNanos);
+  }
+
+  /** A node that says that it has stopped stays so, unless a lease can still reach it in time. */
+  void onRefusal(Report report) {
+    Grant last = grants.get(report.node());
+    long lastsNanos = times.electionNanos() + times.openNanos();
+    if (report.hasStopped()
+        && (last == null || report.sentNanos() - last.echoNanos() >= lastsNanos)) {
+      shortenWait(report.node());
+    }
+  }
+
+  /** Returns the expulsions whose wait is over. Their bars are never lifted. */
+  List<Expulsion> due(Leadership present, long nowNanos) {
+    List<Expulsion> due =
+        causes.entrySet().stream()
+            .filter(bar -> hasStopped(bar.getKey(), present, nowNanos))
+            .map(bar -> new Expulsion(bar.getKey(), bar.getValue()))
+            .toList();
+    due.forEach(one -> proposed.add(one.node()));
+    return due;
+  }
+
+  private boolean hasStopped(ClusterNode node, Leadership present, long nowNanos) {
+    Long resigned = resignedNanos.get(node);
+    if (resigned != null) {
+      return nowNanos - resigned >= times.graceNanos();
+    }
+    long waitNanos = withShortWait.contains(node) ? times.shortWaitNanos() : times.longWaitNanos();
+    // The leases of other leaders ended before this election, unless it came by a transfer.
+    long earlierNanos =
+        present.byTransfer() ? Math.max(times.electionNanos(), present.earlierLeasesNanos()) : 0;
+    Grant last = grants.get(node);
+    return nowNanos - present.electedNanos() >= earlierNanos + waitNanos
+        && (last == null || nowNanos - last.atNanos() >= times.electionNanos() + waitNanos);
+  }
+}

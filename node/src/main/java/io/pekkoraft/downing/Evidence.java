@@ -1,0 +1,72 @@
+package io.pekkoraft.downing;
+
+import io.pekkoraft.downing.ArbiterPort.Sign;
+import io.pekkoraft.downing.DowningMessage.Report;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Finds the admitted nodes whose processes have evidently ended, and which therefore need no time
+ * to stop. Evidence can be false, so it never replaces the short wait.
+ */
+final class Evidence {
+  private final DowningTimes times;
+  private final ArbiterPort port;
+  private final Attendance attendance;
+  private boolean isDeserted;
+  private long desertedNanos;
+
+  Evidence(DowningTimes times, ArbiterPort port, Attendance attendance) {
+    this.times = times;
+    this.port = port;
+    this.attendance = attendance;
+  }
+
+  void clear() {
+    isDeserted = false;
+  }
+
+  List<ClusterNode> dead(Roster roster, Map<ClusterNode, Report> recent, long nowNanos) {
+    List<ClusterNode> admitted = roster.admitted();
+    long reporting = admitted.stream().filter(recent::containsKey).count();
+    boolean allHaveRestarted = allHaveRestarted(reporting, roster, recent, nowNanos);
+    // A firewall refuses connections too, and must not cost most nodes at once.
+    boolean believesRefusals = 2 * reporting >= admitted.size();
+    return admitted.stream()
+        .filter(node -> attendance.hasMissedRenewals(node, nowNanos))
+        .filter(
+            node ->
+                allHaveRestarted
+                    || isReplaced(node, roster, recent)
+                    || (believesRefusals && port.signOf(node) == Sign.REFUSES))
+        .toList();
+  }
+
+  /** Whether the process of this very node is known to run. */
+  boolean runs(ClusterNode node, Roster roster, Map<ClusterNode, Report> recent) {
+    return recent.containsKey(node)
+        || (port.signOf(node) == Sign.ANSWERS && !isReplaced(node, roster, recent));
+  }
+
+  private boolean isReplaced(ClusterNode node, Roster roster, Map<ClusterNode, Report> recent) {
+    return port.signOf(node) == Sign.REPLACED
+        || recent.keySet().stream()
+            .anyMatch(other -> other.address().equals(node.address()) && !roster.isExpelled(other));
+  }
+
+  /** After a restart at new addresses, the only evidence is a Cluster that waits in vain. */
+  private boolean allHaveRestarted(
+      long reporting, Roster roster, Map<ClusterNode, Report> recent, long nowNanos) {
+    boolean wasDeserted = isDeserted;
+    isDeserted =
+        reporting == 0
+            && recent.values().stream()
+                .anyMatch(
+                    one -> !roster.isExpelled(one.node()) && !roster.admitsAny(one.members()));
+    if (!wasDeserted) {
+      desertedNanos = nowNanos;
+    }
+    return isDeserted
+        && nowNanos - desertedNanos >= times.healWithinNanos() / 2 + times.shortWaitNanos();
+  }
+}

@@ -1,0 +1,108 @@
+package io.pekkoraft.downing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.downing.DowningRun.Change;
+import io.pekkoraft.downing.DowningRun.Fault;
+import io.pekkoraft.downing.DowningRun.Kind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tries every combination of one fault, its victim, up to two changes of the leader, both limits of
+ * the clock drift, and orderly or disorderly delivery. {@link DowningRun} has the invariants.
+ */
+@Tag("sweep")
+class DowningSearchTest {
+  /** The first leader, the next one, and the node without a member. */
+  private static final List<Integer> VICTIMS = List.of(0, 1, 3);
+
+  private static final List<Boolean> BOTH = List.of(false, true);
+
+  /** Just before the gate closes, a node gives up or is expelled, and after each of these. */
+  private static final int[] MILLIS = {1000, 1900, 22_000, 30_000, 40_000, 60_000};
+
+  /** A change comes with the fault, or just before the end of the short wait or of the pause. */
+  private static List<List<Change>> changes() {
+    List<List<Change>> all = new ArrayList<>(List.of(List.of()));
+    for (boolean first : BOTH) {
+      IntStream.of(0, 1400, 22_000).forEach(at -> all.add(List.of(new Change(at, first))));
+      BOTH.forEach(second -> all.add(List.of(new Change(0, first), new Change(1400, second))));
+    }
+    return all;
+  }
+
+  private static void search(Set<Integer> older, Kind kind, List<Boolean> evidence, int... millis) {
+    for (int lasts : millis) {
+      for (boolean refuses : evidence) {
+        for (int victim : VICTIMS) {
+          for (List<Change> changes : changes()) {
+            for (boolean isSlow : BOTH) {
+              for (boolean isDisorderly : older.isEmpty() ? BOTH : List.of(true)) {
+                DowningRun run =
+                    new DowningRun(
+                        older,
+                        new Fault(kind, victim, lasts, refuses),
+                        changes,
+                        isSlow,
+                        isDisorderly);
+                assertThat(run.violation()).as("%s", run).isNull();
+              }
+            }
+          }
+        }
+      }
+    }
+  }
+
+  private static void searchNew(Kind kind, int... millis) {
+    search(Set.of(), kind, List.of(false), millis);
+  }
+
+  @Test
+  void a_freeze() {
+    searchNew(Kind.FREEZE, MILLIS);
+  }
+
+  @Test
+  void a_cut_from_all_others() {
+    searchNew(Kind.CUT, MILLIS);
+  }
+
+  @Test
+  void a_cut_in_one_direction() {
+    searchNew(Kind.DEAF, 1900, 22_000, 60_000);
+  }
+
+  @Test
+  void a_cut_between_two_nodes() {
+    searchNew(Kind.LINK, 22_000, 60_000);
+  }
+
+  @Test
+  void a_crash_and_a_restart() {
+    search(Set.of(), Kind.CRASH, List.of(true), 6000);
+    searchNew(Kind.CRASH, 1000, 80_000);
+  }
+
+  @Test
+  void false_evidence_of_a_crash() {
+    search(Set.of(), Kind.FREEZE, List.of(true), 1000, 1900, 6000);
+    search(Set.of(), Kind.CUT, List.of(true), 1000, 1900, 6000);
+  }
+
+  @Test
+  void each_process_is_old_or_new() {
+    for (int bits = 1; bits < 16; bits++) {
+      int chosen = bits;
+      Set<Integer> older =
+          Set.copyOf(IntStream.range(0, 4).filter(i -> (chosen >> i & 1) != 0).boxed().toList());
+      search(older, Kind.CUT, List.of(false), 4000);
+      search(older, Kind.FREEZE, List.of(false), 4000);
+    }
+  }
+}

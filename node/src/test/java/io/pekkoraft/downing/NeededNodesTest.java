@@ -1,0 +1,87 @@
+package io.pekkoraft.downing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.downing.ArbiterPort.Sign;
+import io.pekkoraft.downing.DowningWorld.Node;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** No node is expelled while a group needs its running member. The voters are a, b and c. */
+class NeededNodesTest {
+  private final DowningWorld world = DowningWorld.withDefaults();
+  private final List<Node> all = world.cluster("a", "b", "c", "d", "e");
+  private final Node a = all.get(0);
+  private final Node b = all.get(1);
+  private final Node c = all.get(2);
+  private final Node d = all.get(3);
+  private final Node e = all.get(4);
+
+  private void leave(Node node) {
+    node.agent.resign(Expulsion.Cause.LEFT);
+    world.elapse(300);
+  }
+
+  @Test
+  void a_silent_node_stays_for_as_long_as_its_process_answers() {
+    leave(c);
+    b.silent = true;
+    b.sign = Sign.ANSWERS;
+    world.elapse(120_000);
+    assertThat(world.expulsions()).containsExactly("c LEFT");
+    b.sign = Sign.NONE;
+    world.elapse(100);
+    assertThat(world.expulsions()).containsExactly("c LEFT", "b SILENT");
+  }
+
+  @Test
+  void a_downed_node_stays_until_the_third_voter_is_back() {
+    leave(c);
+    a.agent.onDowned(b.id);
+    world.elapse(10_000);
+    assertThat(b.runs()).isTrue();
+    assertThat(a.agent.mayStart(world.now)).isFalse();
+    world.cluster("c");
+    world.elapse(2000);
+    assertThat(world.expulsions()).containsExactly("c LEFT", "b DOWNED");
+  }
+
+  @Test
+  void a_bar_is_lifted_if_the_node_becomes_needed_before_its_expulsion() {
+    a.cutFrom.add(b.id);
+    b.isStopping = true;
+    world.elapse(21_000);
+    assertThat(b.runs()).isFalse();
+    leave(c);
+    b.isStopping = false;
+    world.elapse(60_000);
+    assertThat(world.expulsions()).containsExactly("c LEFT");
+    assertThat(b.runs()).isTrue();
+  }
+
+  @Test
+  void a_group_that_the_leader_has_no_member_of_is_protected_too() {
+    d.groups = DowningWorld.group("d", "e", "gone");
+    d.cutFrom.add(e.id);
+    world.elapse(60_000);
+    assertThat(all).allMatch(Node::runs);
+    assertThat(world.arbiter.isStuckAtCut()).isTrue();
+  }
+
+  @Test
+  void only_running_nodes_wait_until_the_groups_are_known() {
+    world.knowsGroups = false;
+    a.agent.onDowned(d.id);
+    e.silent = true;
+    e.sign = Sign.REFUSES;
+    world.elapse(5000);
+    assertThat(world.expulsions()).containsExactly("e SILENT");
+  }
+
+  @Test
+  void a_node_that_leaves_is_not_kept() {
+    leave(c);
+    leave(b);
+    assertThat(world.expulsions()).containsExactly("c LEFT", "b LEFT");
+  }
+}
