@@ -1,20 +1,23 @@
 package io.pekkoraft.singleton;
 
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
 import java.util.List;
+import java.util.function.Consumer;
 import javax.sql.DataSource;
 
 /**
- * The database row with the greatest token of a singleton.
+ * The database row with the greatest token of a name.
  *
- * <p>A transaction locks the row just before it commits. So a successor's update of the row either
- * waits for that commit, or makes it fail. A lock from the start of the transaction would let a
- * frozen instance hold up its successor, and a rollback to a savepoint could release it.
+ * <p>A transaction that has written locks the row just before it commits. So a successor's update
+ * of the row either waits for that commit, or makes it fail. A lock from the start of the
+ * transaction would let a frozen instance hold up its successor, and a rollback to a savepoint
+ * could release it.
  */
 final class FenceRow {
   private static final int MAX_NAME_LENGTH = 255;
@@ -22,7 +25,8 @@ final class FenceRow {
   private static final String CREATE =
       "CREATE TABLE IF NOT EXISTS pekko_raft_fence (name VARCHAR(255) PRIMARY KEY, token BIGINT NOT"
           + " NULL)";
-  private static final String SELECT = "SELECT token FROM pekko_raft_fence WHERE name = ?";
+  private static final String FROM = " FROM pekko_raft_fence WHERE name = ?";
+  private static final String SELECT = "SELECT token" + FROM;
   private static final String INSERT = "INSERT INTO pekko_raft_fence (token, name) VALUES (?, ?)";
 
   /** A needless update would make the present instance's repeatable-read transactions fail. */
@@ -34,38 +38,74 @@ final class FenceRow {
 
   private static final List<String> EXISTS = List.of("23505", "42P07", "42710", "42S01");
 
-  private final String name;
-  private final long token;
-  private final boolean postgresql;
+  /** Only the database knows whether a query or a procedure has written. */
+  private enum Dialect {
+    POSTGRESQL("txid_current_if_assigned() IS NOT NULL", " FOR SHARE"),
+    H2(
+        "(SELECT contains_uncommitted FROM information_schema.sessions"
+            + " WHERE session_id = SESSION_ID())",
+        " FOR UPDATE"), // H2 has no shared locks
+    H2_BEFORE_VERSION_2("TRUE", " FOR UPDATE");
 
-  private FenceRow(String name, long token, boolean postgresql) {
-    this.name = name;
-    this.token = token;
-    this.postgresql = postgresql;
+    final String hasWritten;
+    final String lock;
+
+    Dialect(String hasWritten, String lock) {
+      this.hasWritten = hasWritten;
+      this.lock = lock;
+    }
+
+    static Dialect of(DatabaseMetaData database) throws SQLException {
+      String product = database.getDatabaseProductName();
+      return switch (product) {
+        case "PostgreSQL" -> POSTGRESQL;
+        case "H2" -> database.getDatabaseMajorVersion() < 2 ? H2_BEFORE_VERSION_2 : H2;
+        default ->
+            throw new SQLFeatureNotSupportedException(
+                "Fenced supports PostgreSQL and H2. With "
+                    + product
+                    + ", compare the token in your own statements (docs/singleton.md).");
+      };
+    }
   }
 
-  /** Stores the token, unless the row has a greater one. */
-  static FenceRow claim(DataSource source, String name, long token) throws SQLException {
+  private final String name;
+  private final long token;
+  private final Dialect dialect;
+  private final Consumer<SQLException> onRefusal;
+
+  private FenceRow(String name, long token, Dialect dialect, Consumer<SQLException> onRefusal) {
+    this.name = name;
+    this.token = token;
+    this.dialect = dialect;
+    this.onRefusal = onRefusal;
+  }
+
+  static void checkName(String name) {
     if (name.isEmpty() || name.length() > MAX_NAME_LENGTH) {
       throw new IllegalArgumentException(
           "The name must have 1 to " + MAX_NAME_LENGTH + " characters, but has " + name.length());
     }
+  }
+
+  /**
+   * Stores the token, unless the row has a greater one.
+   *
+   * @param onRefusal is told whenever the row turns out not to have this token, now or later
+   */
+  static FenceRow claim(
+      DataSource source, String name, long token, Consumer<SQLException> onRefusal)
+      throws SQLException {
+    checkName(name);
     try (Connection connection = source.getConnection()) {
-      String product = connection.getMetaData().getDatabaseProductName();
-      if (!product.equals("PostgreSQL") && !product.equals("H2")) {
-        throw new SQLFeatureNotSupportedException(
-            "Fenced supports PostgreSQL and H2. With "
-                + product
-                + ", compare the token in your own statements (docs/singleton.md).");
-      }
-      FenceRow row = new FenceRow(name, token, product.equals("PostgreSQL"));
+      FenceRow row = new FenceRow(name, token, Dialect.of(connection.getMetaData()), onRefusal);
       boolean autoCommit = connection.getAutoCommit();
       int isolation = connection.getTransactionIsolation();
       connection.setAutoCommit(true);
       connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
       try {
         row.store(connection);
-        row.compare(connection, SELECT);
+        row.compare(connection, "");
       } finally {
         if (!connection.isClosed()) {
           connection.setTransactionIsolation(isolation);
@@ -115,7 +155,8 @@ final class FenceRow {
 
   private void write(Connection connection, String sql) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(sql)) {
-      if (postgresql) { // H2 has a lock timeout, and would keep this one for the whole session
+      // H2 has a lock timeout, and would keep this one for the whole session.
+      if (dialect == Dialect.POSTGRESQL) {
         statement.setQueryTimeout(CLAIM_TIMEOUT_SECONDS);
       }
       statement.setLong(1, token);
@@ -128,46 +169,54 @@ final class FenceRow {
   }
 
   /**
-   * Throws unless the row has this token, and keeps it from changing until the transaction ends.
+   * Throws unless the row has this token. If the transaction has written, the row cannot change
+   * until it ends. In PostgreSQL that lock is itself a write, so readers do without it.
+   *
+   * @param hasUpdated whether the application has run an update, which saves asking the database
    */
-  void check(Connection connection) throws SQLException {
-    if (!postgresql) {
-      compare(connection, SELECT + " FOR UPDATE"); // H2 has no shared locks
-    } else if (connection.isReadOnly() && !hasWritten(connection)) {
-      compare(connection, SELECT); // a read-only transaction may not lock rows
-    } else {
-      compare(connection, SELECT + " FOR SHARE");
+  void check(Connection connection, boolean hasUpdated) throws SQLException {
+    // A read-only transaction may not lock rows, but a driver can be set to ignore setReadOnly.
+    if ((hasUpdated && !connection.isReadOnly()) || compare(connection, "")) {
+      compare(connection, dialect.lock);
     }
   }
 
   /** Whether the transaction may have written through a large object, which H2 does not allow. */
   boolean mayHaveWrittenLargeObject(Connection connection) throws SQLException {
-    return postgresql && hasWritten(connection);
-  }
-
-  /** Asks PostgreSQL itself, because its driver can be set to ignore {@code setReadOnly}. */
-  private static boolean hasWritten(Connection connection) throws SQLException {
+    if (dialect != Dialect.POSTGRESQL) {
+      return false;
+    }
     try (Statement statement = connection.createStatement();
-        ResultSet id = statement.executeQuery("SELECT txid_current_if_assigned()")) {
-      return id.next() && id.getObject(1) != null;
+        ResultSet answer = statement.executeQuery("SELECT " + dialect.hasWritten)) {
+      return answer.next() && answer.getBoolean(1);
     }
   }
 
-  private void compare(Connection connection, String sql) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(sql)) {
+  /** Throws unless the row has this token, and returns whether the transaction has written. */
+  private boolean compare(Connection connection, String lock) throws SQLException {
+    String hasWritten = lock.isEmpty() ? dialect.hasWritten : "TRUE";
+    try (PreparedStatement statement =
+        connection.prepareStatement("SELECT token, " + hasWritten + FROM + lock)) {
       statement.setString(1, name);
       try (ResultSet row = statement.executeQuery()) {
         if (!row.next() || row.getLong(1) < token) {
-          throw new SQLException(
-              "The table pekko_raft_fence has lost the token of '"
-                  + name
-                  + "', for example by a restore. Restart the instance, so that it calls"
-                  + " Fenced.dataSource again.");
+          throw refusal(
+              new SQLException(
+                  "The table pekko_raft_fence has lost the token of '"
+                      + name
+                      + "', for example by a restore. Restart the instance, so that it records its"
+                      + " token again."));
         }
         if (row.getLong(1) > token) {
-          throw new StaleTokenException(name, token, row.getLong(1));
+          throw refusal(new StaleTokenException(name, token, row.getLong(1)));
         }
+        return row.getBoolean(2);
       }
     }
+  }
+
+  private SQLException refusal(SQLException cause) {
+    onRefusal.accept(cause);
+    return cause;
   }
 }

@@ -2,11 +2,13 @@ package io.pekkoraft.singleton;
 
 import java.sql.SQLException;
 import javax.sql.DataSource;
+import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.annotation.ApiMayChange;
+import org.apache.pekko.japi.function.Function;
 
 /**
- * Lets a PostgreSQL or H2 database refuse the transactions of a singleton instance that has been
- * replaced. {@code docs/fenced-database.md} has an example and the limits.
+ * Lets a PostgreSQL or H2 database refuse the transactions of a singleton, a sharded entity or a
+ * projection that has been replaced. {@code docs/fenced-database.md} has an example and the limits.
  */
 @ApiMayChange
 public final class Fenced {
@@ -32,6 +34,40 @@ public final class Fenced {
    */
   public static DataSource dataSource(DataSource source, String name, FencingToken token)
       throws SQLException {
-    return new FencedDataSource(source, FenceRow.claim(source, name, token.value()));
+    FencedDataSource fenced = new FencedDataSource(source, name, token, refusal -> {});
+    fenced.claim();
+    return fenced;
+  }
+
+  /**
+   * Fences the database of an actor that Pekko places, such as a projection in a {@code
+   * ShardedDaemonProcess}. At each start the actor gets a token as in {@link #withToken}, and a
+   * data source as from {@link #dataSource(DataSource, String, FencingToken)}.
+   *
+   * <p>The data source records the token before it hands out its first connection, so the actor's
+   * start never waits for the database. When the database refuses the token, the actor fails with
+   * an {@link IllegalStateException}. Put a supervisor around the returned behavior, not into the
+   * factory, so that a restart gets a new token.
+   *
+   * @param name the same for all instances that replace each other, and for no other actor; of 1 to
+   *     255 characters
+   * @param factory creates the actor's behavior from the fenced data source
+   */
+  public static <T> Behavior<T> withDataSource(
+      DataSource source, String name, Function<DataSource, Behavior<T>> factory) {
+    FenceRow.checkName(name);
+    return FencedActor.create(
+        (token, onRefusal) -> factory.apply(new FencedDataSource(source, name, token, onRefusal)));
+  }
+
+  /**
+   * Gives an actor a new token from the coordination group at each start. Its messages wait until
+   * then. With {@code pekko-raft-cluster.conf}, a sharded entity, a daemon process or a singleton
+   * has a greater token than every instance that it replaces, however long that one was frozen.
+   *
+   * @param factory creates the actor's behavior from the token
+   */
+  public static <T> Behavior<T> withToken(Function<FencingToken, Behavior<T>> factory) {
+    return FencedActor.create((token, onRefusal) -> factory.apply(token));
   }
 }

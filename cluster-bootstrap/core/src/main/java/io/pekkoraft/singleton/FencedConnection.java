@@ -32,6 +32,8 @@ final class FencedConnection {
           DatabaseMetaData.class,
           Array.class);
   private static final List<String> ROW_CHANGES = List.of("insertRow", "updateRow", "deleteRow");
+  private static final List<String> UPDATES =
+      List.of("executeUpdate", "executeLargeUpdate", "executeBatch", "executeLargeBatch");
 
   private final Connection connection;
   private final FenceRow row;
@@ -40,6 +42,7 @@ final class FencedConnection {
   private final Object lock = new Object();
 
   private boolean inTransaction;
+  private boolean hasUpdated;
 
   /** A large object can begin a transaction and write in it, without a call that is seen here. */
   private volatile boolean gaveLargeObject;
@@ -72,7 +75,7 @@ final class FencedConnection {
   private @Nullable Object commitAfter(Call call) throws Throwable {
     try {
       Object result = call.run();
-      row.check(connection);
+      row.check(connection, hasUpdated);
       connection.commit();
       return result;
     } catch (Throwable failure) {
@@ -85,11 +88,13 @@ final class FencedConnection {
       throw failure;
     } finally {
       inTransaction = false;
+      hasUpdated = false;
     }
   }
 
-  private @Nullable Object execute(Object target, Call call) throws Throwable {
+  private @Nullable Object execute(Object target, String method, Call call) throws Throwable {
     synchronized (lock) {
+      hasUpdated |= UPDATES.contains(method);
       if (!connection.getAutoCommit()) {
         inTransaction = true;
         return call.run();
@@ -128,6 +133,7 @@ final class FencedConnection {
         case "rollback" -> {
           call.run();
           inTransaction &= arguments.length > 0; // a savepoint leaves the transaction open
+          hasUpdated &= inTransaction;
           return null;
         }
         case "close" -> {
@@ -173,7 +179,7 @@ final class FencedConnection {
         default ->
             wrap(
                 name.startsWith("execute") || ROW_CHANGES.contains(name)
-                    ? execute(target, call)
+                    ? execute(target, name, call)
                     : call.run());
       };
     }

@@ -4,6 +4,7 @@ import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
+import java.util.function.Consumer;
 import java.util.logging.Logger;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -11,21 +12,39 @@ import org.jspecify.annotations.Nullable;
 /** Hands out the connections of another data source as {@link FencedConnection}s. */
 final class FencedDataSource implements DataSource {
   private final DataSource source;
-  private final FenceRow row;
+  private final String name;
+  private final FencingToken token;
+  private final Consumer<SQLException> onRefusal;
+  private volatile @Nullable FenceRow row;
 
-  FencedDataSource(DataSource source, FenceRow row) {
+  FencedDataSource(
+      DataSource source, String name, FencingToken token, Consumer<SQLException> onRefusal) {
     this.source = source;
-    this.row = row;
+    this.name = name;
+    this.token = token;
+    this.onRefusal = onRefusal;
+  }
+
+  /** Records the token unless that is done. Several threads may do so, since a token may repeat. */
+  FenceRow claim() throws SQLException {
+    FenceRow claimed = row;
+    if (claimed == null) {
+      claimed = FenceRow.claim(source, name, token.value(), onRefusal);
+      row = claimed;
+    }
+    return claimed;
   }
 
   @Override
   public Connection getConnection() throws SQLException {
-    return FencedConnection.around(source.getConnection(), row);
+    FenceRow claimed = claim();
+    return FencedConnection.around(source.getConnection(), claimed);
   }
 
   @Override
   public Connection getConnection(String user, String password) throws SQLException {
-    return FencedConnection.around(source.getConnection(user, password), row);
+    FenceRow claimed = claim();
+    return FencedConnection.around(source.getConnection(user, password), claimed);
   }
 
   @Override

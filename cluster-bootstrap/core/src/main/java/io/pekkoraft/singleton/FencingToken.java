@@ -3,8 +3,9 @@ package io.pekkoraft.singleton;
 import org.apache.pekko.annotation.ApiMayChange;
 
 /**
- * A number that identifies one instance of a singleton. A later instance has a greater token, in
- * whichever process it runs, and even after a restart of all processes.
+ * A number that identifies one instance of a singleton, or of an actor that uses {@link Fenced}. A
+ * later instance has a greater token, in whichever process it runs, and even after a restart of all
+ * processes.
  *
  * <p>Send the token with each write to an external resource. If the resource remembers the greatest
  * token and refuses smaller ones, an instance that was replaced without noticing it cannot change

@@ -3,10 +3,7 @@ package io.pekkoraft.singleton;
 import java.sql.SQLNonTransientException;
 import org.apache.pekko.annotation.ApiMayChange;
 
-/**
- * A later instance of the singleton has begun, so the transaction was rolled back. See {@link
- * Fenced}.
- */
+/** A later instance has begun, so the transaction was rolled back. See {@link Fenced}. */
 @ApiMayChange
 public final class StaleTokenException extends SQLNonTransientException {
   private static final long serialVersionUID = 1;
@@ -14,8 +11,8 @@ public final class StaleTokenException extends SQLNonTransientException {
   StaleTokenException(String name, long token, long stored) {
     super(
         ("The database refuses the token %d for '%s', because an instance with the token %d has"
-             + " begun. This instance has to stop. If these are different singletons, give each its"
-             + " own name in Fenced.dataSource.")
+                + " begun. This instance has to stop. If these are different actors, give each its"
+                + " own name in Fenced.")
             .formatted(token, name, stored));
   }
 }

@@ -2,6 +2,7 @@ package io.pekkoraft.singleton;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -13,6 +14,8 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -28,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Runs with H2. For PostgreSQL, pass {@code -Draft.fenced.url=jdbc:postgresql://...} with a
  * database whose tables may be dropped.
  */
-class FencedTest {
+public class FencedTest {
   private static final String INSERT = "INSERT INTO invoice VALUES (1)";
   private final HikariDataSource pool = new HikariDataSource();
 
@@ -219,7 +222,7 @@ class FencedTest {
   @ValueSource(booleans = {false, true})
   void the_token_is_locked_between_the_check_and_the_commit(boolean readOnlyHint)
       throws SQLException {
-    FenceRow row = FenceRow.claim(pool, "name", 1);
+    FenceRow row = FenceRow.claim(pool, "name", 1, refusal -> {});
     String lock = "SELECT * FROM pekko_raft_fence FOR UPDATE NOWAIT";
     try (Connection frozen = begin(pool, Connection.TRANSACTION_READ_COMMITTED, 1)) {
       run(pool, lock);
@@ -228,12 +231,101 @@ class FencedTest {
               method.getName().equals("isReadOnly")
                   ? readOnlyHint
                   : method.invoke(frozen, arguments);
-      row.check(
-          (Connection)
-              Proxy.newProxyInstance(
-                  getClass().getClassLoader(), new Class<?>[] {Connection.class}, driver));
+      row.check(proxy(Connection.class, driver), true);
       assertThatThrownBy(() -> run(pool, lock)).hasMessageContaining("lock");
     }
+  }
+
+  /** Passes each call on, and tells just before each commit whether the token's row is locked. */
+  private DataSource reportingLocks(List<Boolean> locked) {
+    return proxy(
+        DataSource.class,
+        (source, getConnection, none) -> {
+          Connection connection = pool.getConnection();
+          return proxy(
+              Connection.class,
+              (self, method, arguments) -> {
+                if (method.getName().equals("commit")) {
+                  String lock = "SELECT * FROM pekko_raft_fence FOR UPDATE NOWAIT";
+                  locked.add(catchThrowable(() -> run(pool, lock)) != null);
+                }
+                return method.invoke(connection, arguments);
+              });
+        });
+  }
+
+  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+    return type.cast(
+        Proxy.newProxyInstance(FencedTest.class.getClassLoader(), new Class<?>[] {type}, handler));
+  }
+
+  /** The body of an H2 function. */
+  public static int insert(Connection connection) throws SQLException {
+    return connection.createStatement().executeUpdate(INSERT);
+  }
+
+  private static boolean isH2(Connection connection) throws SQLException {
+    return connection.getMetaData().getDatabaseProductName().equals("H2");
+  }
+
+  static Stream<Named<Work>> waysToWrite() {
+    return Stream.of(
+        way("update", c -> c.createStatement().executeUpdate(INSERT)),
+        way("execute", c -> c.createStatement().execute(INSERT)),
+        way(
+            "query that inserts",
+            c ->
+                c.createStatement()
+                    .executeQuery(
+                        isH2(c)
+                            ? "SELECT id FROM FINAL TABLE (" + INSERT + ")"
+                            : INSERT + " RETURNING id")),
+        way("function", c -> c.createStatement().executeQuery("SELECT add_invoice()")),
+        way("procedure", c -> c.prepareCall("{call add_invoice()}").execute()),
+        way(
+            "updatable result set",
+            c -> {
+              ResultSet rows =
+                  c.createStatement(ResultSet.TYPE_FORWARD_ONLY, ResultSet.CONCUR_UPDATABLE)
+                      .executeQuery("SELECT id FROM invoice");
+              rows.moveToInsertRow();
+              rows.updateInt(1, 1);
+              rows.insertRow();
+            }));
+  }
+
+  @ParameterizedTest
+  @MethodSource("waysToWrite")
+  void only_a_transaction_that_has_written_locks_the_token(Work write) throws SQLException {
+    List<Boolean> locked = new ArrayList<>();
+    instance(1); // creates the table
+    DataSource source = Fenced.dataSource(reportingLocks(locked), new FencingToken(1));
+    try (Connection connection = source.getConnection()) {
+      run(
+          pool,
+          isH2(connection)
+              ? "CREATE ALIAS IF NOT EXISTS add_invoice FOR '" + getClass().getName() + ".insert'"
+              : "CREATE OR REPLACE FUNCTION add_invoice() RETURNS INT LANGUAGE SQL AS '"
+                  + INSERT
+                  + " RETURNING id'");
+      Work read = c -> c.createStatement().execute("SELECT id FROM invoice");
+      connection.setAutoCommit(false);
+      write.on(connection);
+      connection.rollback();
+      for (Work work : List.of(read, write, read)) {
+        work.on(connection);
+        connection.commit();
+      }
+    }
+    assertThat(locked).containsExactly(false, true, false);
+    assertThat(invoices(pool)).isOne();
+  }
+
+  @Test
+  void a_replaced_instance_learns_of_it_when_it_only_reads() throws SQLException {
+    DataSource old = instance(1);
+    instance(2);
+    assertThatThrownBy(() -> invoices(old)).isInstanceOf(StaleTokenException.class);
   }
 
   @Test

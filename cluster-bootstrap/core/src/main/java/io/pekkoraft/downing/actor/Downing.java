@@ -87,6 +87,15 @@ public final class Downing {
     }
   }
 
+  /**
+   * Whether a gated handler could begin now, so that the node is certainly not expelled. Always
+   * true in a process that needs no node lease. Any thread may ask, once the coordination has
+   * started.
+   */
+  public static boolean mayRun(ActorSystem<?> system) {
+    return Gate.of(system).isOpenOrUnused();
+  }
+
   private static boolean isOwnReport(DowningEnvelope envelope) {
     return envelope.message() instanceof Report report
         && report.node().address().equals(envelope.from());
@@ -102,6 +111,7 @@ public final class Downing {
       ClusterMembership cluster,
       Supplier<Collection<String>> addresses,
       LongSupplier epoch) {
+    Gate.of(system).expectAgent();
     MemberLookup members = new MemberLookup(system, settings.group(), addresses);
     ActorRef<Object> agent =
         spawn(

@@ -51,6 +51,7 @@ final class Gate implements Extension {
   private volatile State state = State.WAITING;
   private volatile BooleanSupplier isOpen = () -> false;
   private volatile Runnable onRequest = () -> {};
+  private volatile boolean hasAgent;
 
   private Gate(ActorSystem<?> system) {
     this.system = system;
@@ -67,6 +68,15 @@ final class Gate implements Extension {
   void attach(BooleanSupplier isOpen, Runnable onRequest) {
     this.isOpen = isOpen;
     this.onRequest = onRequest;
+  }
+
+  /** Called before the agent's actor starts. */
+  void expectAgent() {
+    hasAgent = true;
+  }
+
+  boolean isOpenOrUnused() {
+    return !hasAgent || isOpen.getAsBoolean();
   }
 
   // --- mailboxes

@@ -1,0 +1,130 @@
+package io.pekkoraft.singleton;
+
+import io.pekkoraft.downing.actor.Downing;
+import io.pekkoraft.session.Session.Acquired;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.DeadLetterSuppression;
+import org.apache.pekko.actor.NoSerializationVerificationNeeded;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.BehaviorInterceptor;
+import org.apache.pekko.actor.typed.PreRestart;
+import org.apache.pekko.actor.typed.Signal;
+import org.apache.pekko.actor.typed.TypedActorContext;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.StashBuffer;
+import org.apache.pekko.japi.function.Function2;
+
+/**
+ * One start of an actor that needs a fencing token. Why an instance that Pekko has replaced never
+ * has a greater token than its successor:
+ *
+ * <ul>
+ *   <li>An instance asks once it has started, and gets a token above all that existed by then.
+ *   <li>It accepts the token only while it is alive and its node may run handlers.
+ *   <li>Pekko starts a successor only when the instance has stopped or its node is expelled, and an
+ *       expelled node may run no handler. So the successor asks after the token was drawn.
+ * </ul>
+ *
+ * <p>Without node leases, or with a clock that is behind after a restore, the database can still
+ * refuse the rightful instance. That one then fails, and its next start draws a greater token. It
+ * never changes its token while it runs, because what it has read may be out of date.
+ */
+final class FencedActor<T> extends BehaviorInterceptor<Object, Object> {
+  private static final Duration PAUSE = Duration.ofMillis(200);
+
+  /** Creates the application's behavior from a token, and from a receiver of refusals. */
+  interface Factory<T> extends Function2<FencingToken, Consumer<SQLException>, Behavior<T>> {}
+
+  /** It names its instance, because the mailbox outlives a restart. */
+  private interface Notice extends NoSerializationVerificationNeeded, DeadLetterSuppression {
+    FencedActor<?> instance();
+  }
+
+  private record Ask(FencedActor<?> instance) implements Notice {}
+
+  private record Drawn(FencedActor<?> instance, Acquired answer) implements Notice {}
+
+  private record Refused(FencedActor<?> instance, SQLException cause) implements Notice {}
+
+  private final ActorContext<Object> context;
+  private final ActorRef<Object> self;
+  private final StashBuffer<Object> stash;
+  private final Factory<T> factory;
+  private boolean isOver;
+
+  private FencedActor(ActorContext<Object> context, StashBuffer<Object> stash, Factory<T> factory) {
+    super(Object.class);
+    this.context = context;
+    this.self = context.getSelf();
+    this.stash = stash;
+    this.factory = factory;
+  }
+
+  static <T> Behavior<T> create(Factory<T> factory) {
+    Behavior<Object> behavior =
+        Behaviors.withStash(
+            Integer.MAX_VALUE,
+            stash ->
+                Behaviors.setup(context -> new FencedActor<>(context, stash, factory).start()));
+    return behavior.narrow();
+  }
+
+  private Behavior<Object> start() {
+    ask();
+    return Behaviors.intercept(() -> this, Behaviors.receiveMessage(this::awaitToken));
+  }
+
+  private void ask() {
+    TokenSource.of(context.getSystem()).ask(answer -> self.tell(new Drawn(this, answer)));
+  }
+
+  private Behavior<Object> awaitToken(Object message) throws Exception {
+    if (message instanceof Drawn drawn) {
+      return onDrawn(drawn);
+    }
+    if (message instanceof Ask) {
+      ask();
+    } else {
+      stash.stash(message);
+    }
+    return Behaviors.same();
+  }
+
+  private Behavior<Object> onDrawn(Drawn drawn) throws Exception {
+    if (!(drawn.answer() instanceof Acquired.Granted granted)) {
+      context.getLog().warn("{} still waits for a fencing token: {}", self.path(), drawn.answer());
+      var unused = context.scheduleOnce(PAUSE, self, new Ask(this));
+      return Behaviors.same();
+    }
+    if (!Downing.mayRun(context.getSystem())) { // not every actor has a gated mailbox
+      var unused = context.scheduleOnce(PAUSE, self, drawn);
+      return Behaviors.same();
+    }
+    FencingToken token = new FencingToken(granted.token());
+    Behavior<T> behavior = factory.apply(token, cause -> self.tell(new Refused(this, cause)));
+    return stash.unstashAll(behavior.unsafeCast());
+  }
+
+  @Override
+  public Behavior<Object> aroundReceive(
+      TypedActorContext<Object> ignored, Object message, ReceiveTarget<Object> target) {
+    if (message instanceof Notice notice && notice.instance().isOver) {
+      return Behaviors.same();
+    }
+    if (message instanceof Refused refused) {
+      throw new IllegalStateException(refused.cause().getMessage(), refused.cause());
+    }
+    return target.apply(context, message);
+  }
+
+  @Override
+  public Behavior<Object> aroundSignal(
+      TypedActorContext<Object> ignored, Signal signal, SignalTarget<Object> target) {
+    isOver |= signal instanceof PreRestart;
+    return target.apply(context, signal);
+  }
+}

@@ -1,0 +1,124 @@
+package io.pekkoraft.singleton;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import io.pekkoraft.cluster.FreePorts;
+import io.pekkoraft.singleton.SalesDatabase.Session;
+import io.pekkoraft.testing.Waiting;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import javax.sql.DataSource;
+import org.apache.pekko.actor.Kill;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.projection.jdbc.javadsl.JdbcProjection;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The documented example, in a real Pekko Cluster of one node. */
+@Tag("slow")
+class FencedDaemonProcessTest {
+  private final CompletableFuture<Void> frozen = new CompletableFuture<>();
+  private final CompletableFuture<Void> successorWrites = new CompletableFuture<>();
+
+  @TempDir Path directory;
+
+  @Test
+  void a_transaction_that_goes_on_after_its_successor_has_read_the_offset_does_not_commit() {
+    try (SalesDatabase database = new SalesDatabase()) {
+      ActorSystem<Void> system = startNode();
+      try {
+        JdbcProjection.createTablesIfNotExists(() -> new Session(database.pool), system)
+            .toCompletableFuture()
+            .join();
+        SalesProjections.start(system, freezingTheFirstSale(database.pool));
+        ActorRef<String> order = system.systemActorOf(new Order(), "order", Props.empty());
+        order.tell("tea");
+        Waiting.await("the first transaction").until(frozen::isDone);
+
+        system
+            .classicSystem()
+            .actorSelection("/system/sharding/sharded-daemon-process-sales/*/*")
+            .tell(Kill.getInstance(), org.apache.pekko.actor.ActorRef.noSender());
+        order.tell("milk");
+
+        Waiting.await("the milk").until(() -> database.sales().contains("milk"));
+        assertThat(database.sales()).isEqualTo(List.of("tea", "milk"));
+      } finally {
+        successorWrites.complete(null);
+        system.terminate();
+        system.getWhenTerminated().toCompletableFuture().join();
+      }
+    }
+  }
+
+  private ActorSystem<Void> startNode() {
+    String settings =
+        """
+        include classpath("pekko-raft-cluster.conf")
+        include classpath("pekko-raft-journal.conf")
+        pekko {
+          loglevel = OFF
+          actor.provider = cluster
+          remote.artery.canonical { hostname = "127.0.0.1", port = %1$d }
+          cluster { seed-nodes = ["pekko://shop@127.0.0.1:%1$d"], jmx.enabled = off }
+          coordinated-shutdown { run-by-jvm-shutdown-hook = off, exit-jvm = off }
+        }
+        pekko-raft.node {
+          id = a
+          data-dir = "%2$s"
+          members = [{ id = a, host = "127.0.0.1", port = %1$d }]
+        }
+        """
+            .formatted(FreePorts.take(1).get(0), directory);
+    return ActorSystem.create(
+        Behaviors.empty(),
+        "shop",
+        ConfigFactory.load(ConfigFactory.parseString(settings + SalesDatabase.SETTINGS)));
+  }
+
+  /** The first sale has stored its offset, and goes on when another transaction stores one. */
+  private DataSource freezingTheFirstSale(DataSource pool) {
+    return proxy(
+        DataSource.class,
+        (source, getConnection, none) -> {
+          Connection connection = pool.getConnection();
+          return proxy(
+              Connection.class,
+              (self, method, arguments) -> {
+                if (method.getName().equals("prepareStatement")) {
+                  beforeStatement(arguments[0].toString().toLowerCase(Locale.ROOT));
+                }
+                try {
+                  return method.invoke(connection, arguments);
+                } catch (InvocationTargetException failure) {
+                  throw failure.getTargetException();
+                }
+              });
+        });
+  }
+
+  private void beforeStatement(String sql) {
+    if (sql.startsWith("insert into sale") && frozen.complete(null)) {
+      successorWrites.join();
+    } else if (frozen.isDone() && sql.contains("offset_store") && !sql.startsWith("select")) {
+      successorWrites.complete(null);
+    }
+  }
+
+  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            FencedDaemonProcessTest.class.getClassLoader(), new Class<?>[] {type}, handler));
+  }
+}
