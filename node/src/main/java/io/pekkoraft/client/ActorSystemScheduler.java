@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
+import scala.concurrent.ExecutionContext;
 
 /** The clock, the scheduler and the dispatchers of an actor system, as a client needs them. */
 final class ActorSystemScheduler implements ClientScheduler {
@@ -15,10 +16,14 @@ final class ActorSystemScheduler implements ClientScheduler {
   private final TimeAndChance time;
   private final Completions completions;
 
+  /** Sessions and their locks live on retries and keep-alives, so these wait for no busy thread. */
+  private final ExecutionContext timers;
+
   ActorSystemScheduler(ActorSystem<?> system) {
     this.system = system;
     this.time = TimeAndChance.of(system);
     this.completions = Completions.of(system);
+    this.timers = ExecutionContext.fromExecutor(completions.executor());
   }
 
   @Override
@@ -29,7 +34,7 @@ final class ActorSystemScheduler implements ClientScheduler {
   @Override
   public boolean schedule(Duration delay, Runnable task) {
     try {
-      system.scheduler().scheduleOnce(delay, task, system.executionContext());
+      system.scheduler().scheduleOnce(delay, task, timers);
       return true;
     } catch (IllegalStateException schedulerIsShutDown) {
       return false;

@@ -3,6 +3,7 @@ package io.pekkoraft.structures;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.rules.ClockDrift;
+import io.pekkoraft.time.Deadlines;
 import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -12,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.ObjLongConsumer;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 
 /**
  * A session, and the locks and keys that it holds. Each committed command proves that the group
@@ -217,7 +219,12 @@ final class SessionLease {
 
   private void schedule(Duration after, Runnable what) {
     try {
-      system.scheduler().scheduleOnce(after, what, system.executionContext());
+      system
+          .scheduler()
+          .scheduleOnce(
+              after,
+              what,
+              system.dispatchers().lookup(DispatcherSelector.fromConfig(Deadlines.DISPATCHER)));
     } catch (IllegalStateException schedulerIsShutDown) {
       end();
     }

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
  * Where that has ended, so has the waiting.
  */
 public final class Deadlines {
-  /** Ends requests in time even while the members' thread is blocked. */
+  /**
+   * Renews leases and ends requests in time, even while the members' thread or the application's
+   * threads are blocked.
+   */
   public static final String DISPATCHER = "pekko-raft.dispatcher";
 
   /** Far below what Pekko's scheduler can hold. */

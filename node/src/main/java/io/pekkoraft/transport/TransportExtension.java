@@ -144,7 +144,10 @@ final class TransportExtension implements Transport, Extension {
       Config config, @Nullable Storage directory, @Nullable SSLEngineProvider engines) {
     TcpSettings settings =
         new TcpSettings(config.getDuration("election-timeout").toNanos(), 64 << 20, MOST_KNOWN);
-    Executor blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+    Executor blocking =
+        system
+            .dispatchers()
+            .lookup(DispatcherSelector.fromConfig("pekko-raft.blocking-dispatcher"));
     ConnectionsSetup given = system.settings().setup().get(ConnectionsSetup.class).orElse(null);
     return given == null
         ? openSockets(

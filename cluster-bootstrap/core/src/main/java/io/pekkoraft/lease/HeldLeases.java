@@ -1,5 +1,6 @@
 package io.pekkoraft.lease;
 
+import io.pekkoraft.time.Deadlines;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,7 +30,7 @@ final class HeldLeases implements Extension {
             INTERVAL,
             INTERVAL,
             () -> held.forEach(RaftLease::checkLapse),
-            system.dispatchers().internalDispatcher());
+            system.dispatchers().lookup(Deadlines.DISPATCHER));
   }
 
   static HeldLeases of(ExtendedActorSystem system) {

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /** Where leases find the session of their actor system. */
 final class LeaseSession {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseSession.class);
-  private static final String DISPATCHER = "pekko.actor.default-blocking-io-dispatcher";
+  private static final String DISPATCHER = "pekko-raft.blocking-dispatcher";
 
   private LeaseSession() {}
 

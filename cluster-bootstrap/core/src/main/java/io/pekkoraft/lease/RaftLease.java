@@ -96,7 +96,7 @@ public final class RaftLease extends Lease {
     this.failures = new LeaseFailures(settings);
     this.system = system;
     heldLeases = HeldLeases.of(system);
-    executor = system.dispatchers().internalDispatcher();
+    executor = system.dispatchers().lookup(Deadlines.DISPATCHER);
     callbacks = Completions.of(Adapter.toTyped(system)).executor();
     clock = TimeAndChance.of(Adapter.toTyped(system));
     name = LeaseNames.inGroup(settings.leaseName());

@@ -254,6 +254,7 @@ public final class Machine {
     return dispatcher.startsWith("pekko-raft.persistence.")
         || dispatcher.equals("pekko-raft.state-machine-dispatcher")
         || dispatcher.equals("pekko-raft.snapshot-dispatcher")
+        || dispatcher.equals("pekko-raft.blocking-dispatcher")
         || dispatcher.equals("pekko.actor.default-blocking-io-dispatcher");
   }
 
@@ -264,6 +265,12 @@ public final class Machine {
    * @param which selects by name among the dispatchers that wait for the disk
    */
   public void hang(Predicate<String> which) {
+    hangAny(dispatcher -> isDiskThread(dispatcher) && which.test(dispatcher));
+  }
+
+  /** As {@link #hang}, but selects among all dispatchers. */
+  @InternalApi
+  public void hangAny(Predicate<String> which) {
     hanging = which;
     List<Runnable> waited = List.copyOf(waiting);
     waiting.clear();

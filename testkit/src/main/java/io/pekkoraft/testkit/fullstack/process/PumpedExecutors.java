@@ -32,15 +32,17 @@ public final class PumpedExecutors extends ExecutorServiceConfigurator {
   }
 
   private ExecutorService create(String id) {
-    return boot.machine().isDiskThread(id) ? new DiskThread(boot, id) : new Pumped(boot);
+    return boot.machine().isDiskThread(id) ? new DiskThread(boot, id) : new Pumped(boot, id);
   }
 
   private static class Pumped extends AbstractExecutorService {
     final MachineBoot boot;
+    private final String dispatcher;
     private boolean shutdown;
 
-    Pumped(MachineBoot boot) {
+    Pumped(MachineBoot boot, String dispatcher) {
       this.boot = boot;
+      this.dispatcher = dispatcher;
     }
 
     @Override
@@ -48,7 +50,13 @@ public final class PumpedExecutors extends ExecutorServiceConfigurator {
       if (shutdown) {
         throw new RejectedExecutionException("this executor is shut down");
       }
-      start(task);
+      startUnlessHanging(task);
+    }
+
+    private void startUnlessHanging(Runnable task) {
+      if (!boot.machine().defers(dispatcher, () -> startUnlessHanging(task))) {
+        start(task);
+      }
     }
 
     void start(Runnable task) {
@@ -84,19 +92,14 @@ public final class PumpedExecutors extends ExecutorServiceConfigurator {
 
   /** One task after another, each as late as the machine's disk is slow. */
   private static final class DiskThread extends Pumped {
-    private final String dispatcher;
     private long freeNanos;
 
     DiskThread(MachineBoot boot, String dispatcher) {
-      super(boot);
-      this.dispatcher = dispatcher;
+      super(boot, dispatcher);
     }
 
     @Override
     void start(Runnable task) {
-      if (boot.machine().defers(dispatcher, () -> start(task))) {
-        return;
-      }
       long latency = boot.machine().disk().latencyNanos();
       long now = boot.time().nowNanos();
       if (latency == 0 && freeNanos <= now) {
