@@ -449,6 +449,29 @@
             </executions>
           </plugin>
           <plugin>
+            <!-- The assembly can join files too, but cuts the result off at the length of the first one. -->
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>all-defaults</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <concat destfile="${project.build.directory}/reference.conf" binary="true">
+                      <file file="${project.basedir}/core/src/main/resources/reference.conf"/>
+                      <file file="${project.basedir}/journal/src/main/resources/reference.conf"/>
+                      <file file="${project.basedir}/server/src/main/resources/reference.conf"/>
+                    </concat>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-assembly-plugin</artifactId>
             <version>3.7.1</version>

@@ -51,12 +51,7 @@
       <fileMode>0644</fileMode>
     </file>
     <file>
-      <sources>
-        <source>core/src/main/resources/reference.conf</source>
-        <source>journal/src/main/resources/reference.conf</source>
-        <source>server/src/main/resources/reference.conf</source>
-      </sources>
-      <destName>reference.conf</destName>
+      <source>${project.build.directory}/reference.conf</source>
       <outputDirectory>conf</outputDirectory>
       <fileMode>0644</fileMode>
     </file>

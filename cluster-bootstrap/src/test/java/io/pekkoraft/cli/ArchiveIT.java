@@ -139,6 +139,16 @@ class ArchiveIT {
   }
 
   @Test
+  void the_reference_has_the_defaults_of_the_core_the_journal_and_the_server() throws IOException {
+    StringBuilder defaults = new StringBuilder();
+    for (String module : List.of("core", "journal", "server")) {
+      defaults.append(Files.readString(Path.of(module, "src/main/resources/reference.conf")));
+    }
+    assertThat(Files.readString(home().resolve("conf/reference.conf")))
+        .isEqualTo(defaults.toString());
+  }
+
+  @Test
   void bash_completes_a_command() throws Exception {
     String complete =
         """
