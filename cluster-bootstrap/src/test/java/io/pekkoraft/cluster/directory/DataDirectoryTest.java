@@ -52,6 +52,15 @@ class DataDirectoryTest {
     }
   }
 
+  @Test
+  void the_part_of_a_group_is_new_only_once_even_if_the_mark_of_its_start_is_missing()
+      throws IOException {
+    try (DataDirectory data = open(temporary.resolve("data"), "a", 1)) {
+      assertThat(data.group("counter").isNew()).isTrue();
+      assertThat(data.group("counter").isNew()).isFalse();
+    }
+  }
+
   /** Another provider may ignore case: the new group would find those files, and lose its own. */
   @Test
   void the_files_of_a_deleted_group_go_before_one_is_opened_whose_name_differs_only_in_case()

@@ -184,9 +184,7 @@ public final class WalStores implements Extension {
    */
   @SuppressWarnings("NullAway") // a Void can only be null
   public CompletionStage<Void> neverUsed(String journal, String persistenceId) {
-    WalSettings settings = settings(journal);
-    WalHandle found = settings == null ? null : opened.get(settings.directory());
-    WalStore store = found == null ? null : found.storeOrNull();
+    WalStore store = storeOrNull(journal);
     CompletableFuture<Void> done = new CompletableFuture<>();
     if (store == null || !store.lost().contains("")) {
       done.complete(null);
@@ -202,6 +200,18 @@ public final class WalStores implements Extension {
           }
         });
     return done;
+  }
+
+  /** See {@link WalStore#isOnlySuspected}. False if the journal is not one of these. */
+  public boolean isOnlySuspected(String journal, String persistenceId) {
+    WalStore store = storeOrNull(journal);
+    return store != null && store.isOnlySuspected(persistenceId);
+  }
+
+  private @Nullable WalStore storeOrNull(String journal) {
+    WalSettings settings = settings(journal);
+    WalHandle found = settings == null ? null : opened.get(settings.directory());
+    return found == null ? null : found.storeOrNull();
   }
 
   private WalStore store(Path directory) {

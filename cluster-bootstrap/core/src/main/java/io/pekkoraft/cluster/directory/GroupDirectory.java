@@ -17,6 +17,7 @@ public final class GroupDirectory {
   private final Path path;
   private final Identity identity;
   private final History history;
+  private final boolean isNew;
   private volatile boolean started;
   private volatile boolean returned;
 
@@ -34,12 +35,14 @@ public final class GroupDirectory {
       Path path,
       Identity identity,
       History history,
+      boolean isNew,
       boolean started,
       boolean returned) {
     this.provider = provider;
     this.path = path;
     this.identity = identity;
     this.history = history;
+    this.isNew = isNew;
     this.started = started;
     this.returned = returned;
   }
@@ -51,22 +54,30 @@ public final class GroupDirectory {
    */
   static GroupDirectory open(
       StorageProvider provider, Path path, Identity identity, History history) throws IOException {
-    try (Storage files = provider.open(path);
-        Storage snapshots = provider.open(path.resolve(SNAPSHOTS))) {
+    try (Storage files = provider.open(path)) {
+      boolean isNew = !provider.directories(path).contains(SNAPSHOTS);
       boolean marked = files.list().contains(STARTED);
       if (marked) {
         // The process that created the mark may have been killed before it was durable.
         files.syncDirectory();
       }
       // Only a member has snapshots: they say so too, should the mark be lost with the journal.
-      boolean started = marked || !snapshots.list().isEmpty();
-      return new GroupDirectory(
-          provider, path, identity, history, started, files.list().contains(RETURNED));
+      boolean started;
+      try (Storage snapshots = provider.open(path.resolve(SNAPSHOTS))) {
+        started = marked || !snapshots.list().isEmpty();
+      }
+      boolean returned = files.list().contains(RETURNED);
+      return new GroupDirectory(provider, path, identity, history, isNew, started, returned);
     }
   }
 
   public Identity identity() {
     return identity;
+  }
+
+  /** True if it was opened for the first time, and its member has not founded a log since. */
+  public boolean isNew() {
+    return isNew && !started;
   }
 
   /** True if the member came back to the group as a new one. */

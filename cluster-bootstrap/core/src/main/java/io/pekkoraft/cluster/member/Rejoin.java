@@ -2,12 +2,17 @@ package io.pekkoraft.cluster.member;
 
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.cluster.directory.DataDirectory;
+import io.pekkoraft.cluster.directory.GroupDirectory;
+import io.pekkoraft.cluster.member.MemberState.Forming;
 import io.pekkoraft.cluster.member.MemberState.Rejoining;
+import io.pekkoraft.persistence.wal.WalStores;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.slf4j.event.Level;
 
 /**
@@ -25,7 +30,7 @@ final class Rejoin {
       " No other member votes, so keep this data directory. Put back what is missing, or stop this"
           + " process and run bin/raft recover; if too little is left for that, restore a backup.";
 
-  /** A log that has lost events of unknown groups cannot tell a new group from one of those. */
+  /** The first start of a group may have been cut short, or struck by the damage. */
   private static final String DELETE_IF_NEW =
       " If this group is new and has never had any data, stop it, call PekkoRaft.delete"
           + " for it, and then start it again.";
@@ -69,6 +74,9 @@ final class Rejoin {
 
   /** The formation has found the loss. The run ends even if the member does not come back. */
   void afterLoss(String reason) {
+    if (formsNewGroupAfterAll(reason)) {
+      return;
+    }
     String ifNew = membership.directory().wasStarted() ? "" : DELETE_IF_NEW;
     String whatHelps = membership.isAlone() ? RECOVER_OR_RESTORE + ifNew : REMOVE_AND_JOIN;
     Rejoining ending = new Rejoining(reason);
@@ -78,6 +86,41 @@ final class Rejoin {
         ending,
         Runnable::run,
         () -> begin(MemberLifecycle.is(ending), reason, whatHelps));
+  }
+
+  /**
+   * A log that has lost events of unknown groups refuses every group that it does not know. A group
+   * that had no directory either has lost nothing. With other members it comes back as a new member
+   * all the same, which is safe in any case, but a sole founder has nobody to readmit it.
+   */
+  private boolean formsNewGroupAfterAll(String reason) {
+    GroupDirectory directory = membership.directory();
+    String journal = here.configuration().journalPlugin();
+    WalStores stores = WalStores.get(Adapter.toClassic(here.system()));
+    List<String> ids =
+        RejoinPreparation.persistenceIds(directory.identity(), directory.followsDeleted());
+    if (!membership.isAlone()
+        || !directory.isNew()
+        || !ids.stream().allMatch(id -> stores.isOnlySuspected(journal, id))) {
+      return false;
+    }
+    Rejoining again = new Rejoining("the group is new, so the damage to the log has not hurt it");
+    Runnable form =
+        () -> {
+          var unused =
+              RejoinPreparation.declareUnused(here.system(), journal, ids)
+                  .whenComplete(
+                      (done, failure) -> {
+                        if (failure == null) {
+                          lifecycle.log(
+                              Level.INFO, directory.identity().group() + ": " + again.reason());
+                          lifecycle.formAgain(again, membership.formationSettings());
+                        } else {
+                          lifecycle.fail(reason + "; and the log cannot be used: " + failure);
+                        }
+                      });
+        };
+    return lifecycle.endRun(state -> state instanceof Forming, again, Runnable::run, form);
   }
 
   /**

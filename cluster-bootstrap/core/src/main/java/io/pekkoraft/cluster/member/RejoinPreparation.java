@@ -9,7 +9,9 @@ import io.pekkoraft.persistence.JournalSettings;
 import io.pekkoraft.persistence.wal.WalStores;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.slf4j.Logger;
@@ -50,13 +52,28 @@ final class RejoinPreparation {
 
   /** Tells a log that has lost events of unknown ids that a new member's ids are not among them. */
   static CompletionStage<?> declareUnused(ActorSystem<?> system, String journal, Identity now) {
+    return declareUnused(system, journal, persistenceIds(now, true));
+  }
+
+  static CompletionStage<?> declareUnused(ActorSystem<?> system, String journal, List<String> ids) {
     WalStores stores = WalStores.get(Adapter.toClassic(system));
-    GroupIdentity ofGroup = new GroupIdentity(now.cluster(), now.group(), 0);
-    String log =
-        JournalSettings.persistenceId(ofGroup, now.node())
-            + JournalSettings.suffix(now.incarnation());
-    return stores
-        .neverUsed(journal, FormationActor.persistenceId(now, true))
-        .thenCompose(done -> stores.neverUsed(journal, log));
+    CompletionStage<?> declared = CompletableFuture.completedFuture(Done.done());
+    for (String id : ids) {
+      declared = declared.thenCompose(done -> stores.neverUsed(journal, id));
+    }
+    return declared;
+  }
+
+  /**
+   * The ids of a member's formation and of its log.
+   *
+   * @param hasOwnIds true if an earlier member of this name has used the journal
+   */
+  static List<String> persistenceIds(Identity member, boolean hasOwnIds) {
+    GroupIdentity group = new GroupIdentity(member.cluster(), member.group(), 0);
+    return List.of(
+        FormationActor.persistenceId(member, hasOwnIds),
+        JournalSettings.persistenceId(group, member.node())
+            + (hasOwnIds ? JournalSettings.suffix(member.incarnation()) : ""));
   }
 }

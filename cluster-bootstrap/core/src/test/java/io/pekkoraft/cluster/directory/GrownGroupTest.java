@@ -58,12 +58,28 @@ class GrownGroupTest {
   }
 
   @Test
-  void a_new_group_on_a_log_that_was_damaged_is_refused_with_advice_that_works() {
+  void the_founder_forms_a_new_group_on_a_log_that_was_damaged() {
     GroupIdentity established = grow();
     group.restartWithoutLog("a");
     awaitReturnOfFounder(established);
 
-    assertThat(startNewGroup().toString()).contains("FAILED", "PekkoRaft.delete");
+    RaftStatus formed = startNewGroup();
+    assertThat(formed.role()).isEqualTo(RaftStatus.Role.LEADER);
+
+    group.restart("a");
+    RaftStatus restarted = startNewGroup();
+    assertThat(restarted.role()).isEqualTo(RaftStatus.Role.LEADER);
+    assertThat(restarted.group()).isEqualTo(formed.group());
+  }
+
+  @Test
+  void a_further_group_that_has_lost_its_only_log_is_not_formed_again_until_it_is_deleted() {
+    GroupIdentity established = grow();
+    startNewGroup();
+    group.restartWithoutLog("a");
+    awaitReturnOfFounder(established);
+
+    assertThat(startNewGroup().toString()).contains("FAILED", "NEEDS_READMISSION");
 
     ask(raft -> raft.group("new").orElseThrow().stop(Duration.ofSeconds(20)));
     ask(raft -> raft.delete("new", Duration.ofSeconds(20)));

@@ -150,6 +150,13 @@ public final class WalStore implements AutoCloseable {
     writer.submit(new Operations.Findings(Set.of(), outcome));
   }
 
+  /**
+   * Whether the log has no trace of an id, and refuses it because it cannot name all it has lost.
+   */
+  public boolean isOnlySuspected(String persistenceId) {
+    return index.isLost(persistenceId) && !index.lost().contains(persistenceId);
+  }
+
   /** Takes note that an id was never used, so that it can be written whatever was lost. */
   public void neverUsed(String persistenceId, WalCallback outcome) {
     writer.submit(new Operations.NeverUsed(persistenceId, persistenceId.getBytes(UTF_8), outcome));

@@ -74,6 +74,18 @@ class WalLostTest {
     return bytes != null && BatchHeader.isIntact(bytes, SegmentFormat.HEADER_BYTES);
   }
 
+  @Test
+  void only_an_id_of_which_the_log_has_no_trace_is_only_suspected() {
+    LogFixture log = new LogFixture(MemoryStorage.of(damaged()));
+    log.run();
+    neverUsed(log, "d");
+
+    assertThat(log.store.lost()).contains("", "a");
+    assertThat(log.store.isOnlySuspected("a")).isFalse();
+    assertThat(log.store.isOnlySuspected("d")).isFalse();
+    assertThat(log.store.isOnlySuspected("new")).isTrue();
+  }
+
   /** The segment that says so may go before the one that says who has lost something. */
   @Test
   void an_id_that_was_never_used_stays_usable_when_the_segment_that_says_so_is_dropped() {
