@@ -24,7 +24,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  */
 final class DowningWorkload implements Workload {
   static final Kind KIND = new Kind("node leases", 0.5, Group.COORDINATION, DowningWorkload::new);
-  static final String CONFIG = "downing { mode = grant-only, heal-within = 3 s }\n";
+  static final String CONFIG =
+      "downing { mode = grant-only, stop-after = 3 s, heal-within = 3 s }\n";
 
   private final Run run;
 

@@ -5,6 +5,7 @@ import io.pekkoraft.coordination.TableCommand;
 import io.pekkoraft.downing.DowningMessage.Report;
 import io.pekkoraft.downing.DowningMessage.Verdict;
 import io.pekkoraft.downing.Expulsion.Cause;
+import io.pekkoraft.log.Member;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -376,7 +377,11 @@ public final class Arbiter {
     Set<Majorities.Group> groups = new LinkedHashSet<>(here);
     recent.values().forEach(report -> groups.addAll(report.groups()));
     Set<String> running = new HashSet<>();
-    groups.forEach(group -> group.voters().stream().filter(port::answers).forEach(running::add));
+    groups.stream()
+        .flatMap(group -> group.configuration().members().stream())
+        .map(Member::address)
+        .filter(port::answers)
+        .forEach(running::add);
     roster.admitted().forEach(node -> running.remove(node.address()));
     roster.expulsions().forEach(one -> running.remove(one.node().address()));
     recent.keySet().stream()

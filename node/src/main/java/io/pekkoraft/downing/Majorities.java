@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,58 +18,62 @@ import org.jspecify.annotations.Nullable;
 public record Majorities(List<Group> groups, Set<String> running) {
 
   /**
-   * Processes of which a majority has to run. Groups with the same voters have equal values.
+   * What a process knows of one group.
    *
-   * @param leader empty if it is unknown, or if there are no witnesses
+   * @param configuration the members, with their present addresses
+   * @param leader null if it is unknown
    */
-  public record Group(List<String> voters, List<String> witnesses, String leader) {
+  public record Group(Configuration configuration, @Nullable NodeId leader) {
 
-    /**
-     * Returns two values for a joint configuration.
-     *
-     * @param configuration the members, with their present addresses
-     */
-    public static List<Group> of(Configuration configuration, @Nullable NodeId leader) {
-      Member leading = leader == null ? null : configuration.member(leader);
-      return Stream.of(configuration.voters(), configuration.outgoing())
-          .filter(voters -> !voters.isEmpty())
-          .map(voters -> of(voters, leading))
-          .toList();
+    /** Keeps only what decides a majority, so that a thousand groups give few different values. */
+    public static Group of(Configuration configuration, @Nullable NodeId leader) {
+      List<Member> voters =
+          configuration.members().stream()
+              .filter(one -> configuration.isStayingVoter(one.id()))
+              .toList();
+      return new Group(
+          new Configuration(plain(voters), plain(configuration.outgoing()), List.of()),
+          configuration.members().stream().anyMatch(Member::witness) ? leader : null);
     }
 
-    private static Group of(List<Member> voters, @Nullable Member leader) {
-      List<String> witnesses =
-          voters.stream().filter(Member::witness).map(Member::address).toList();
-      return new Group(
-          voters.stream().map(Member::address).toList(),
-          witnesses,
-          leader == null || witnesses.isEmpty() ? "" : leader.address());
+    private static List<Member> plain(List<Member> members) {
+      return members.stream()
+          .map(one -> new Member(one.id(), 1, one.address(), one.witness()))
+          .toList();
     }
 
     /**
      * A witness votes for no member that lacks one of its entries, and only the leader is sure to
      * have them all. So witnesses count only if the leader stays.
      */
-    private boolean worksWith(Predicate<String> stays) {
-      boolean keepsLeader = !leader.isEmpty() && stays.test(leader);
-      long votes =
-          voters.stream()
-              .filter(stays)
-              .filter(one -> keepsLeader || !witnesses.contains(one))
-              .count();
-      return votes > voters.size() / 2;
+    private boolean worksWith(List<NodeId> voters) {
+      boolean keepsLeader = leader != null && voters.contains(leader);
+      return configuration.isMajority(
+          id -> voters.contains(id) && (keepsLeader || !configuration.isWitness(id)));
+    }
+
+    private List<NodeId> votersAt(Predicate<String> address) {
+      return configuration.members().stream()
+          .filter(one -> address.test(one.address()))
+          .map(one -> one.id())
+          .filter(configuration::isVoter)
+          .toList();
     }
   }
 
   boolean isVoter(ClusterNode node) {
-    return groups.stream().anyMatch(group -> group.voters().contains(node.address()));
+    return groups.stream().anyMatch(group -> !group.votersAt(node.address()::equals).isEmpty());
   }
 
   /** Whether each group that has a voter among these nodes can have a leader without them. */
   boolean canSpare(Collection<ClusterNode> nodes) {
     Set<String> lost = nodes.stream().map(ClusterNode::address).collect(Collectors.toSet());
-    return groups.stream()
-        .filter(group -> group.voters().stream().anyMatch(lost::contains))
-        .allMatch(group -> group.worksWith(one -> running.contains(one) && !lost.contains(one)));
+    for (Group group : groups) {
+      List<NodeId> left = group.votersAt(one -> running.contains(one) && !lost.contains(one));
+      if (!group.votersAt(lost::contains).isEmpty() && !group.worksWith(left)) {
+        return false;
+      }
+    }
+    return true;
   }
 }

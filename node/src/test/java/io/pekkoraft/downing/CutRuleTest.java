@@ -88,9 +88,9 @@ class CutRuleTest {
         IntStream.of(1, 2, 3)
             .mapToObj(i -> new Member(NodeId.of("n" + i), 1, "n" + i, i == 3))
             .toList();
-    List<Majorities.Group> group = Majorities.Group.of(new Configuration(members), leader);
+    Majorities.Group group = Majorities.Group.of(new Configuration(members), leader);
     return CutRule.fewest(
-        NODES, Set.of(), List.of(broken), new Majorities(group, VOTERS.running()));
+        NODES, Set.of(), List.of(broken), new Majorities(List.of(group), VOTERS.running()));
   }
 
   private static boolean isSolution(List<ClusterNode> gone, List<Link> broken) {

@@ -197,23 +197,6 @@ class DowningRulesTest {
   }
 
   @Test
-  void quarantines_end_no_node_that_can_still_get_a_lease() {
-    Set<String> voters = Set.of("a", "b", "c");
-    List.of(a, b).forEach(by -> d.agent.onQuarantinedBy(by.id));
-    List.of(a, d).forEach(by -> e.agent.onQuarantinedBy(by.id));
-    world.hasMajority = false;
-    world.elapse(600);
-    d.agent.endIfShutOut(voters, address -> false); // It has only paused.
-    world.elapse(60_000);
-    d.agent.endIfShutOut(voters, "b"::equals);
-    e.agent.endIfShutOut(voters, address -> false);
-
-    world.elect();
-    world.elapse(200);
-    assertThat(all).allMatch(Node::runs);
-  }
-
-  @Test
   void a_member_that_died_before_its_first_report_is_expelled() {
     ClusterNode dead = new ClusterNode("x", 99);
     a.agent.onMember(dead);

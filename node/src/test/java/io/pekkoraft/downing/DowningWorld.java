@@ -183,7 +183,7 @@ final class DowningWorld implements ArbiterPort {
   static List<Majorities.Group> group(String... voters) {
     List<Member> members =
         Stream.of(voters).map(one -> new Member(NodeId.of(one), 1, one)).toList();
-    return Majorities.Group.of(new Configuration(members), null);
+    return List.of(Majorities.Group.of(new Configuration(members), null));
   }
 
   void elect() {

@@ -8,6 +8,7 @@ import io.pekkoraft.downing.DowningWorld.Node;
 import io.pekkoraft.downing.NodeAgent.State;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** When nodes pause, stop, end and are expelled, with the default settings. */
@@ -165,6 +166,24 @@ class PatienceTest {
     e.isStopping = false;
     world.elapse(250);
     assertThat(world.expulsions()).containsExactly("e LEFT");
+  }
+
+  @Test
+  void quarantines_end_no_node_that_can_still_get_a_lease() {
+    Node b = all.get(1);
+    Set<String> voters = Set.of("a", "b", "c");
+    List.of(a, b).forEach(by -> d.agent.onQuarantinedBy(by.id));
+    List.of(a, d).forEach(by -> e.agent.onQuarantinedBy(by.id));
+    world.hasMajority = false;
+    world.elapse(2000);
+    d.agent.endIfShutOut(voters, address -> false); // It has only paused.
+    world.elapse(60_000);
+    d.agent.endIfShutOut(voters, "b"::equals);
+    e.agent.endIfShutOut(voters, address -> false);
+
+    world.elect();
+    world.elapse(200);
+    assertThat(all).allMatch(Node::runs);
   }
 
   @Test

@@ -310,7 +310,7 @@ final class DowningSwarm {
 
     @Override
     public List<Majorities.Group> groups() {
-      return Majorities.Group.of(voters, member.id());
+      return List.of(Majorities.Group.of(voters, member.id()));
     }
 
     @Override

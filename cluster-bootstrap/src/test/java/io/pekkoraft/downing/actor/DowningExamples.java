@@ -7,6 +7,9 @@ import io.pekkoraft.downing.DowningMessage.Verdict;
 import io.pekkoraft.downing.Expulsion;
 import io.pekkoraft.downing.Expulsion.Cause;
 import io.pekkoraft.downing.Majorities.Group;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -15,6 +18,8 @@ import java.util.stream.Stream;
 public final class DowningExamples {
   private static final ClusterNode A = new ClusterNode("pekko://s@h:1", -7);
   private static final ClusterNode B = new ClusterNode("pekko://s@h:2", 8);
+  private static final Configuration VOTERS =
+      new Configuration(List.of(new Member(NodeId.of("a"), 1, A.address())));
 
   private DowningExamples() {}
 
@@ -38,11 +43,7 @@ public final class DowningExamples {
                     List.of(B),
                     true,
                     true,
-                    List.of(
-                        new Group(
-                            List.of(A.address(), B.address()),
-                            List.of(B.address()),
-                            A.address())))),
+                    List.of(new Group(VOTERS, null), new Group(VOTERS, NodeId.of("a"))))),
         "downing resignation",
             bytes(
                 new Report(

@@ -12,6 +12,7 @@ import io.pekkoraft.downing.Expulsion;
 import io.pekkoraft.downing.Expulsion.Cause;
 import io.pekkoraft.downing.Majorities.Group;
 import io.pekkoraft.layout.Fields;
+import io.pekkoraft.layout.LogValues;
 import io.pekkoraft.layout.MalformedBytesException;
 import java.util.ArrayList;
 import java.util.List;
@@ -113,16 +114,17 @@ public final class DowningSerializer extends FrameSerializer {
   }
 
   private static void writeGroup(Output output, Group group) {
-    writeAll(output, group.voters(), DowningSerializer::writeAddress);
-    writeAll(output, group.witnesses(), DowningSerializer::writeAddress);
-    writeAddress(output, group.leader());
+    LogValues.writeConfiguration(output, group.configuration());
+    Fields.writeBoolean(output, group.leader() != null);
+    if (group.leader() != null) {
+      Fields.writeName(output, group.leader().value());
+    }
   }
 
   private static Group readGroup(Input input) {
     return new Group(
-        readAll(input, DowningSerializer::readAddress),
-        readAll(input, DowningSerializer::readAddress),
-        readAddress(input));
+        LogValues.readConfiguration(input),
+        Fields.readBoolean(input, "leader") ? LogValues.readNode(input) : null);
   }
 
   private static void writeAddress(Output output, String address) {

@@ -8,7 +8,6 @@ import io.pekkoraft.time.TimeAndChance;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +48,7 @@ final class LocalVoters {
       known =
           statuses.values().stream()
               .filter(status -> !status.removed())
-              .flatMap(status -> groupsOf(status, addresses))
+              .map(status -> groupOf(status, addresses))
               .distinct()
               .toList();
     }
@@ -61,12 +60,11 @@ final class LocalVoters {
     known = null;
   }
 
-  private static Stream<Group> groupsOf(RaftStatus status, Map<NodeId, String> addresses) {
+  private static Group groupOf(RaftStatus status, Map<NodeId, String> addresses) {
     return Group.of(
         status
             .configuration()
             .withAddresses(one -> addresses.getOrDefault(one.id(), one.address())),
-        status.leader())
-        .stream();
+        status.leader());
   }
 }

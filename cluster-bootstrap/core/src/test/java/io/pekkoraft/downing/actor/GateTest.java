@@ -149,6 +149,49 @@ class GateTest {
     assertThat(queue.dequeue().message()).isEqualTo("second");
   }
 
+  /** A mailbox for a child of the parent, which no dispatcher reads. */
+  private MessageQueue queueBelow(ActorRef parent) {
+    var classic = kit.system().classicSystem();
+    ActorRef owner = child(parent, "entity", Props.empty());
+    return classic.mailboxes().lookup(MAILBOX).create(Option.apply(owner), Option.apply(classic));
+  }
+
+  @Test
+  void only_a_stop_message_passes_when_the_node_has_given_up_and_it_passes_once() {
+    var classic = kit.system().classicSystem();
+    ActorRef shard = shard();
+    MessageQueue queue = queueBelow(shard);
+    gate.update(State.PAUSED, System.nanoTime());
+    queue.enqueue(shard, Envelope.apply("command", classic.deadLetters(), classic));
+    queue.enqueue(shard, Envelope.apply("stop", shard, classic));
+    assertThat(queue.dequeue()).isNull();
+
+    gate.update(State.STOPPED, System.nanoTime());
+    assertThat(queue.hasMessages()).isTrue();
+    assertThat(queue.dequeue().message()).isEqualTo("stop");
+    assertThat(queue.dequeue()).isNull();
+
+    open = true;
+    assertThat(queue.dequeue().message()).isEqualTo("command");
+    assertThat(queue.dequeue()).isNull();
+  }
+
+  @Test
+  void a_pause_is_full_with_one_message_for_each_four_kibibytes_of_the_heap() {
+    var classic = kit.system().classicSystem();
+    MessageQueue queue = queueBelow(shard());
+    Envelope command = Envelope.apply("command", classic.deadLetters(), classic);
+    gate.update(State.PAUSED, System.nanoTime());
+    for (long i = 1; i < Runtime.getRuntime().maxMemory() / 4096; i++) {
+      queue.enqueue(classic.deadLetters(), command);
+    }
+    assertThat(gate.isFull()).isFalse();
+    queue.enqueue(classic.deadLetters(), command);
+    assertThat(gate.isFull()).isTrue();
+    gate.update(State.RUNNING, System.nanoTime());
+    assertThat(gate.isFull()).isFalse();
+  }
+
   @Test
   void a_renewal_wakes_a_classic_actor_with_a_stash() throws InterruptedException {
     var probe = kit.createTestProbe();

@@ -13,6 +13,7 @@ import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -31,6 +32,33 @@ class ClusterIncludeTest {
   @Test
   void the_order_of_the_two_includes_does_not_matter() {
     assertThat(load(INCLUDE + JOURNAL)).isEqualTo(load(JOURNAL + INCLUDE));
+  }
+
+  @Test
+  void only_the_settings_that_the_application_has_left_to_the_include_are_named() {
+    String store = "sharding.remember-entities-store = ";
+    assertThat(Origins.included(load(INCLUDE))).contains(store + "eventsourced");
+    assertThat(Origins.included(load(INCLUDE + "pekko.cluster." + store + "eventsourced")))
+        .isNotEmpty()
+        .noneMatch(setting -> setting.startsWith(store));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', true",
+    "pekko.coordinated-shutdown.exit-jvm = off, false",
+    "pekko.coordinated-shutdown.run-by-jvm-shutdown-hook = off, false",
+    "pekko.jvm-shutdown-hooks = off, false"
+  })
+  void a_downed_process_exits_unless_the_application_has_decided(String setting, boolean exits) {
+    assertThat(ProcessExit.isWanted(load(INCLUDE + setting))).isEqualTo(exits);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', 1", "pekko-raft.downing.stop-after = 45 s, 45"})
+  void a_member_of_0_3_0_is_taken_to_have_the_same_settings(String setting, long seconds) {
+    DowningSettings settings = Objects.requireNonNull(DowningSettings.of(load(INCLUDE + setting)));
+    assertThat(settings.times().olderStopAfterNanos()).isEqualTo(seconds * 1_000_000_000);
   }
 
   @Test
