@@ -27,8 +27,8 @@ class ManyGroupsIT {
   private static final int GROUPS = Integer.getInteger("raft.groups", 1000);
   private static final int BUSY_GROUPS = 64;
 
-  /** Shorter than a sleep cycle, in which all groups would wake without noticing the kill. */
-  private static final Duration FAILOVER = Duration.ofSeconds(20);
+  /** About three times what the benchmark measures on two slow cores. */
+  private static final Duration FAILOVER = Duration.ofSeconds(10);
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path directory;
@@ -60,12 +60,12 @@ class ManyGroupsIT {
 
   @Test
   void a_burst_of_writes_to_all_sleeping_groups_after_a_kill_is_confirmed() throws Exception {
-    writeToAllAfterKill(Kind.SLEEPING);
+    writeToAllAfterKill(Kind.SLEEPING, GroupProcesses.PATIENCE);
   }
 
   @Test
   void groups_that_stay_awake_are_all_led_again_after_a_kill_and_confirm_writes() throws Exception {
-    writeToAllAfterKill(Kind.AWAKE);
+    writeToAllAfterKill(Kind.AWAKE, FAILOVER);
   }
 
   @Test
@@ -83,10 +83,10 @@ class ManyGroupsIT {
     }
   }
 
-  private void writeToAllAfterKill(Kind kind) throws Exception {
+  private void writeToAllAfterKill(Kind kind, Duration failover) throws Exception {
     try (GroupProcesses processes = new GroupProcesses(directory, kind)) {
       killLeaderOfMost(processes);
-      processes.awaitLeaders(GROUPS, FAILOVER);
+      processes.awaitLeaders(GROUPS, failover);
       assertThat(processes.sum("write", GROUPS)).isEqualTo(GROUPS);
     }
   }

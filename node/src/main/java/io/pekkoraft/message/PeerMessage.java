@@ -594,7 +594,7 @@ public sealed interface PeerMessage extends Carried {
   /**
    * The reply to a {@link ReadIndexRequest}.
    *
-   * @param round the value from the request
+   * @param round the value from the request; 0 if a leader tells a follower unasked that it resigns
    * @param index a committed index that covers every write that was confirmed when the request
    *     arrived. It is 0 if the sender is no longer the leader or cannot reach a majority
    */

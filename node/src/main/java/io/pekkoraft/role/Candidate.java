@@ -29,11 +29,18 @@ public final class Candidate extends Role {
   private final Set<NodeId> granted = new HashSet<>();
   private final Map<NodeId, VoteVerdict> refused = new TreeMap<>();
 
+  /** The members whose votes are to be expected. */
+  private final Set<NodeId> awaited = new HashSet<>();
+
   private final long transferId;
   private final long earlierLeasesNanos;
 
-  Candidate(Subsystems subsystems) {
+  /**
+   * @param preVoters the members that would vote for this one, itself included
+   */
+  Candidate(Subsystems subsystems, Set<NodeId> preVoters) {
     this(subsystems, PeerMessage.NO_TRANSFER, 0);
+    awaited.addAll(preVoters);
   }
 
   /**
@@ -56,10 +63,12 @@ public final class Candidate extends Role {
     long term = state().term() + 1;
     if (isByTransfer()) {
       subsystems.held.begin();
+      subsystems.rounds.attemptBegins();
     }
     subsystems.advanceTerm(term);
     node.record(new RaftEvent.VoteCast(term, node.self()));
-    node.arm(Timeout.ELECTION, randomElectionNanos());
+    subsystems.rounds.electionBegins();
+    beginRound();
     node.sendToOthers(new VoteRequest(term, state().log().last(), transferId));
     return this;
   }
@@ -70,11 +79,14 @@ public final class Candidate extends Role {
 
   @Override
   Role onTimeout(Timeout timeout) {
-    return timeout == Timeout.ELECTION && node.takeElectionTurn()
-        ? become(
-            new PreCandidate(subsystems),
-            "the election of term " + state().term() + " was not won in time")
-        : this;
+    if (timeout != Timeout.ELECTION || !node.takeElectionTurn()) {
+      return this;
+    }
+    if (awaited.stream().anyMatch(id -> !granted.contains(id) && !refused.containsKey(id))) {
+      subsystems.rounds.votesOverdue();
+    }
+    String reason = "the election of term " + state().term() + " was not won in time";
+    return become(new PreCandidate(subsystems), reason);
   }
 
   Role onVoteReply(NodeId from, VoteReply reply) {

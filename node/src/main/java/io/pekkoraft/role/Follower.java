@@ -22,6 +22,7 @@ import io.pekkoraft.role.apply.Applying;
 import io.pekkoraft.role.identity.PeerCheck;
 import io.pekkoraft.role.leadership.ElectionTimer;
 import io.pekkoraft.role.leadership.LeaderStickiness;
+import io.pekkoraft.role.leadership.ProcessWatch;
 import io.pekkoraft.role.read.FollowerReads;
 import io.pekkoraft.role.request.Forwarding;
 import io.pekkoraft.rules.AppendRule;
@@ -52,7 +53,7 @@ public final class Follower extends Role {
     super(subsystems);
     this.applying = subsystems.applying;
     this.stickiness = subsystems.stickiness;
-    this.timer = new ElectionTimer(node, stickiness, this::randomElectionNanos);
+    this.timer = new ElectionTimer(node, stickiness, subsystems.rounds, this::randomElectionNanos);
     this.replies = new FollowerReplies(subsystems);
     this.reads = new FollowerReads(node, subsystems.reads);
   }
@@ -207,6 +208,8 @@ public final class Follower extends Role {
     stickiness.heard(from, electionTimeoutNanos);
     node.contact()
         .heard(from, term, node.monotonicNanos(), sentNanos, transferId, stickiness.nanos());
+    subsystems.rounds.leaderKnown();
+    timer.leaderHeard();
     if (known == null || !hears) {
       hears = true;
       node.observer().leaderKnown(from, term);
@@ -237,6 +240,12 @@ public final class Follower extends Role {
     long leftNanos = timer.leftNanos();
     if (leftNanos > 0) {
       node.arm(Timeout.ELECTION, leftNanos);
+      return this;
+    }
+    long extraNanos = timer.extraNanos();
+    if (extraNanos > 0) {
+      wakeSilentLeader();
+      node.arm(Timeout.ELECTION, extraNanos);
       return this;
     }
     if (!subsystems.ownMembership.mayStand()) {
@@ -270,7 +279,7 @@ public final class Follower extends Role {
     return this;
   }
 
-  /** The order to sleep may have been lost. A member that may stand does this by its pre-vote. */
+  /** The order to sleep may have been lost. A member that stands does this by its pre-vote. */
   private void wakeSilentLeader() {
     NodeId last = node.contact().leaderOf(state().term());
     if (node.sleepAfterNanos() > 0
@@ -401,6 +410,10 @@ public final class Follower extends Role {
 
   /** The index that the leader names is committed, so the read need not wait for a heartbeat. */
   void onReadIndexReply(NodeId from, ReadIndexReply reply) {
+    if (ProcessWatch.isResignation(reply)) {
+      timer.leaderResigned();
+      return;
+    }
     if (reply.index() <= node.contact().matchedIndex()) {
       applying.commitTo(reply.index());
     }

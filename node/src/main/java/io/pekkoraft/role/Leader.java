@@ -18,6 +18,7 @@ import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
 import io.pekkoraft.message.PeerMessage.ReadIndexRequest;
 import io.pekkoraft.message.PeerMessage.VoteRequest;
 import io.pekkoraft.message.ReadRequest;
+import io.pekkoraft.role.leadership.ProcessWatch;
 import io.pekkoraft.role.leadership.PublishedLeadership;
 import io.pekkoraft.role.leadership.QuorumWatch;
 import io.pekkoraft.role.replication.CommitNotices;
@@ -93,6 +94,7 @@ public final class Leader extends Role {
     RaftLog log = state().log();
     uncommittedBytes = log.payloadBytes(state().commitIndex(), log.lastIndex());
     node.cancel(Timeout.ELECTION);
+    subsystems.rounds.leaderKnown();
     subsystems.stickiness.leads();
     subsystems.duplicates.leads(true);
     subsystems.applying.beforeStateGoesBack(leadership::stateGoesBack);
@@ -277,9 +279,8 @@ public final class Leader extends Role {
     }
     quorum.beat();
     proveFreshness();
-    long quietNanos = quorum.quietNanos();
-    if (quietNanos >= node.settings().electionTimeoutNanos()) {
-      return stepDown("no majority has answered for " + quietNanos / 1_000_000 + " ms");
+    if (quorum.isLost()) {
+      return stepDown("no majority has answered for " + quorum.quietNanos() / 1_000_000 + " ms");
     }
     if (parts.transfer.mustStepDown()) {
       return stepDown(subsystems.stalls.trouble());
@@ -310,6 +311,7 @@ public final class Leader extends Role {
   @Override
   void leave() {
     leadership.end();
+    ProcessWatch.resign(node);
     subsystems.duplicates.leads(false);
     subsystems.applying.beforeStateGoesBack(null);
     node.cancel(Timeout.HEARTBEAT);

@@ -37,7 +37,7 @@ final class LeaderDuties {
     forgetExpiredRequests();
     parts.replication.lookWhoCatchesUp();
     subsystems.compaction.takeIfFull();
-    parts.replication.sendHeartbeats();
+    parts.replication.sendDueHeartbeats();
     parts.transfer.beat();
     fetchStateFromLearners();
     parts.liveness.beat();
@@ -86,8 +86,9 @@ final class LeaderDuties {
 
   /** Only after this leader has had the time to hear what an earlier one has decided. */
   private void stopDuplicateProcesses() {
+    long timeoutNanos = node.settings().electionTimeoutNanos();
     long ledNanos = node.monotonicNanos() - parts.quorum.electedNanos();
-    if (ledNanos >= 2 * node.settings().electionTimeoutNanos()) {
+    if (ledNanos >= 2 * timeoutNanos && parts.quorum.quietNanos() < timeoutNanos) {
       subsystems.duplicates.decide();
     }
   }

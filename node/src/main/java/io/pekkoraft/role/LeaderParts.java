@@ -68,7 +68,7 @@ final class LeaderParts {
     Applying applying = subsystems.applying;
     long firstIndex = node.state().log().lastIndex() + 1;
 
-    quorum = new QuorumWatch(node);
+    quorum = new QuorumWatch(node, subsystems.rounds.firstAnswersNanos());
     clock = new LeaderClock(node);
     replication =
         new Replication(

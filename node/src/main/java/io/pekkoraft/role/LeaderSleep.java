@@ -5,7 +5,6 @@ import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.Sleep;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.replication.Progress;
-import io.pekkoraft.rules.AutopilotSettings;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -45,8 +44,7 @@ final class LeaderSleep {
    * @return for how long the leader sleeps; 0 if it stays awake
    */
   long tryToSleep() {
-    long afterNanos = node.sleepAfterNanos();
-    if (afterNanos == 0) {
+    if (!node.maySleep()) {
       return 0;
     }
     long now = node.monotonicNanos();
@@ -54,7 +52,9 @@ final class LeaderSleep {
       idleSinceNanos = now;
       hasSentLastHeartbeat = false;
     }
-    if (now - idleSinceNanos < afterNanos || !hasNothingToDo() || !areFollowersReady()) {
+    if (now - idleSinceNanos < node.sleepAfterNanos()
+        || !hasNothingToDo()
+        || !areFollowersReady()) {
       return 0;
     }
     if (!hasSentLastHeartbeat) {
@@ -94,7 +94,6 @@ final class LeaderSleep {
     sleepers.clear();
   }
 
-  /** The autopilot counts how long members answer or are silent, so it needs heartbeats. */
   private boolean hasNothingToDo() {
     return subsystems.applying.appliedIndex() == node.state().log().lastIndex()
         && node.durableIndex() == node.state().log().lastIndex()
@@ -102,8 +101,7 @@ final class LeaderSleep {
         && !parts.transfer.isUnderWay()
         && !parts.membership.isUnderWay()
         && !duties.hasEffects()
-        && parts.logTime.nanosUntilDue() > node.settings().electionTimeoutNanos()
-        && node.settings().autopilot().equals(AutopilotSettings.OFF);
+        && parts.logTime.nanosUntilDue() > node.settings().electionTimeoutNanos();
   }
 
   /** A majority must have confirmed this leader since it woke, and since its last work. */

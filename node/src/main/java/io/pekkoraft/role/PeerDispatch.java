@@ -66,6 +66,9 @@ record PeerDispatch(Role role, Header header) implements PeerMessage.Visitor<Rol
 
   @Override
   public Role onPreVoteReply(PreVoteReply reply) {
+    if (reply.verdict().granted()) {
+      role.subsystems.rounds.preVoteGranted(reply.round());
+    }
     return role instanceof PreCandidate asker ? asker.onPreVoteReply(from(), reply) : role;
   }
 

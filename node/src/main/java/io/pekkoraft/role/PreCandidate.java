@@ -9,6 +9,7 @@ import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage.PreVoteReply;
 import io.pekkoraft.message.PeerMessage.PreVoteRequest;
 import io.pekkoraft.message.VoteVerdict;
+import io.pekkoraft.role.leadership.ElectionRounds;
 import io.pekkoraft.rules.VoteRule;
 import java.util.HashSet;
 import java.util.List;
@@ -22,7 +23,7 @@ import org.apache.pekko.annotation.InternalApi;
  *
  * <p>A round has a number. It ends when a leader is heard, when the term changes, and when its time
  * is over; whatever answers it afterwards is nothing. So a grant given before a leader spoke can
- * never become a vote after it.
+ * never become a vote after it. {@link ElectionRounds} says how long a round lasts.
  *
  * <p>From {@link Follower} when no leader is heard, from {@link Candidate} when an election was not
  * won. Next: {@link Candidate} when a majority would vote for us, {@link Follower} when a leader
@@ -33,6 +34,7 @@ public final class PreCandidate extends Role {
   private final Set<NodeId> granted = new HashSet<>();
   private final Map<NodeId, VoteVerdict> refused = new TreeMap<>();
   private long round;
+  private boolean hasAsked;
   private boolean hasGivenWay;
 
   PreCandidate(Subsystems subsystems) {
@@ -57,8 +59,10 @@ public final class PreCandidate extends Role {
     round = node.nextRound();
     granted.clear();
     refused.clear();
-    node.arm(Timeout.ELECTION, randomElectionNanos());
-    if (!subsystems.stalls.canVoteInTime()) {
+    subsystems.rounds.attemptBegins();
+    beginRound();
+    hasAsked = subsystems.stalls.canVoteInTime();
+    if (!hasAsked) {
       return this;
     }
     if (VoteRule.permitsOwn(state())) {
@@ -73,6 +77,9 @@ public final class PreCandidate extends Role {
   Role onTimeout(Timeout timeout) {
     if (timeout != Timeout.ELECTION || !node.takeElectionTurn()) {
       return this;
+    }
+    if (hasAsked) {
+      subsystems.rounds.preVoteExpired(round);
     }
     subsystems.requests.forwards().forgetDone();
     return ask();
@@ -101,7 +108,8 @@ public final class PreCandidate extends Role {
     if (!won || !permitsVoteFor(node.self(), node.monotonicNanos())) {
       return this;
     }
-    return become(new Candidate(subsystems), "a majority would vote for this node: " + granted);
+    String reason = "a majority would vote for this node: " + granted;
+    return become(new Candidate(subsystems, granted), reason);
   }
 
   /**

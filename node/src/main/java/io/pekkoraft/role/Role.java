@@ -302,6 +302,11 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
     return base + node.random().nextLong(base);
   }
 
+  /** Starts the timer of a round of pre-votes or votes. */
+  final void beginRound() {
+    node.arm(Timeout.ELECTION, subsystems.rounds.lengthened(randomElectionNanos()));
+  }
+
   // --- clients (Raft 8)
 
   /** Commands and reads of this node's clients. */

@@ -11,6 +11,7 @@ import io.pekkoraft.role.identity.DuplicateProcesses;
 import io.pekkoraft.role.identity.OwnMembership;
 import io.pekkoraft.role.identity.PeerCheck;
 import io.pekkoraft.role.identity.StaleDiskCheck;
+import io.pekkoraft.role.leadership.ElectionRounds;
 import io.pekkoraft.role.leadership.LeaderStickiness;
 import io.pekkoraft.role.membership.Autopilot;
 import io.pekkoraft.role.read.Reads;
@@ -58,6 +59,7 @@ public final class Subsystems {
   final ServedSnapshots served;
 
   final LeaderStickiness stickiness;
+  final ElectionRounds rounds;
   final Reads reads;
   final Autopilot autopilot;
   final Sleeping sleeping;
@@ -89,6 +91,7 @@ public final class Subsystems {
     served = new ServedSnapshots(node, compaction, stalls);
 
     stickiness = new LeaderStickiness(node, settings.electionTimeoutNanos());
+    rounds = new ElectionRounds(node);
     reads = new Reads(node, ports, applying);
     autopilot = new Autopilot(node);
     sleeping = new Sleeping(node, reads);
@@ -104,6 +107,10 @@ public final class Subsystems {
 
   public LeaderStickiness stickiness() {
     return stickiness;
+  }
+
+  public ElectionRounds rounds() {
+    return rounds;
   }
 
   public StallDetector stalls() {

@@ -12,10 +12,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * A group that takes turns gets a leader if a majority answers within the election timeout. With
- * slower answers, rounds of pre-votes expire and new leaders step down, whatever the queues hold.
- */
+/** A group that takes turns gets a leader although its majority answers late. */
 @ExtendWith(QuietLog.class)
 class LateAnswersTest {
   private static final int OTHER_GROUPS = 300;
@@ -44,26 +41,23 @@ class LateAnswersTest {
 
   /** The deaf member a keeps asking for pre-votes, and the others give way to it. */
   @ParameterizedTest
-  @CsvSource({"500, 400", "1500, 1100"})
+  @CsvSource({"400, 5", "1100, 15"})
   void two_voters_elect_a_leader_beside_a_deaf_one_and_full_queues(
-      int timeoutMillis, int lateMillis) {
-    String config = "pekko-raft.election-timeout = " + timeoutMillis + " ms";
+      int lateMillis, int limitSeconds) {
     try (ManyGroups groups =
-        new ManyGroups(1, config, system -> fillQueue(Host.of(system).pacers().elections()))) {
+        new ManyGroups(1, "", system -> fillQueue(Host.of(system).pacers().elections()))) {
       ApplicationCluster cluster = groups.cluster;
       cluster.names().forEach(cluster::isolate);
       cluster.await(
           "nobody leads", ManyGroups.LIMIT, () -> groups.counts().equals(List.of(0, 0, 0)));
-      cluster.elapse(Duration.ofMillis(4L * timeoutMillis));
+      cluster.elapse(Duration.ofSeconds(2));
 
       cluster.heal();
       cluster.others("a").forEach(other -> cluster.cutOneWay(other, "a"));
       cluster.delay(PreVoteReply.class, Duration.ofMillis(lateMillis));
 
       cluster.await(
-          "the group is led",
-          Duration.ofMillis(10L * timeoutMillis),
-          () -> groups.counts().contains(1));
+          "the group is led", Duration.ofSeconds(limitSeconds), () -> groups.counts().contains(1));
     }
   }
 }

@@ -13,6 +13,7 @@ import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import io.pekkoraft.time.TimeAndChance;
+import io.pekkoraft.transport.MemberActors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -23,6 +24,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -32,6 +34,10 @@ abstract class SleepFixture {
   static final String GROUP = "counts";
   static final Duration LIMIT = Duration.ofSeconds(20);
   static final Duration FAILOVER = Duration.ofSeconds(3);
+
+  /** How long members wait for each other while their processes answer. */
+  static final Duration PATIENCE = Duration.ofSeconds(5);
+
   static final byte[] ADD = {0};
 
   /** The processes whose member sleeps. */
@@ -173,6 +179,18 @@ abstract class SleepFixture {
   void write(String name, byte[] command, Duration timeout) {
     Outcome outcome = call(name, member -> member.propose(command, timeout));
     assertThat(outcome).isInstanceOf(Outcome.Committed.class);
+  }
+
+  /** The member hands nothing over, and its process keeps running. */
+  void stopActorOfMember(String name) {
+    var system = cluster().system(name).classicSystem();
+    cluster()
+        .machine(name)
+        .run(
+            () ->
+                system
+                    .actorSelection("/system/" + MemberActors.name(GROUP))
+                    .tell(PoisonPill.getInstance(), system.deadLetters()));
   }
 
   void awaitSuccessorOf(String leader, Duration limit) {

@@ -19,13 +19,10 @@ import io.pekkoraft.message.WakeUp;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.Flight;
 import io.pekkoraft.testkit.fullstack.QuietLog;
-import io.pekkoraft.transport.MemberActors;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.actor.PoisonPill;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -324,8 +321,16 @@ class SleepTest extends SleepFixture {
   void a_leader_that_is_stopped_without_a_handover_wakes_its_followers() {
     ApplicationCluster cluster = startAsleep();
     String leader = leader();
-    cluster.machine(leader).run(() -> stopActorOfMember(cluster.system(leader)));
+    stopActorOfMember(leader);
     awaitSuccessorOf(leader, FAILOVER);
+  }
+
+  @Test
+  void a_follower_that_stops_wakes_its_leader() {
+    ApplicationCluster cluster = startAsleep();
+    String leader = leader();
+    stopActorOfMember(follower());
+    cluster.await("the leader wakes", FAILOVER, () -> !asleep.contains(leader));
   }
 
   @Test
@@ -336,29 +341,25 @@ class SleepTest extends SleepFixture {
     awaitSleepOf(List.of(leader));
 
     for (String follower : cluster.others(leader)) {
-      cluster.machine(follower).run(() -> stopActorOfMember(cluster.system(follower)));
+      stopActorOfMember(follower);
     }
 
-    cluster.await("it steps down", FAILOVER, () -> member(leader).leadership() == null);
-  }
-
-  private static void stopActorOfMember(ActorSystem<?> system) {
-    system
-        .classicSystem()
-        .actorSelection("/system/" + MemberActors.name(GROUP))
-        .tell(PoisonPill.getInstance(), system.classicSystem().deadLetters());
+    cluster.await(
+        "it steps down", PATIENCE.plus(FAILOVER), () -> member(leader).leadership() == null);
   }
 
   @Test
   void a_lost_wake_up_heals_by_the_followers_own_timer() {
     ApplicationCluster cluster = startAsleep();
     String leader = leader();
-    cluster.hold(WakeUp.class);
-    cluster.machine(leader).run(() -> stopActorOfMember(cluster.system(leader)));
+    cluster
+        .network()
+        .hold(flight -> flight.peerMessage() != null && flight.from().name().equals(leader));
+    stopActorOfMember(leader);
     cluster.elapse(Duration.ofSeconds(30));
     assertThat(leaderAmong(cluster.others(leader))).isNull();
 
-    awaitSuccessorOf(leader, Duration.ofSeconds(5).plus(FAILOVER));
+    awaitSuccessorOf(leader, Duration.ofSeconds(5).plus(PATIENCE).plus(FAILOVER));
   }
 
   @Test
@@ -391,7 +392,7 @@ class SleepTest extends SleepFixture {
     var unused =
         cluster.on(follower, system -> member(follower).read(ADD, ReadConsistency.local(), LIMIT));
 
-    cluster.elapse(FAILOVER);
+    cluster.elapse(PATIENCE.plus(FAILOVER));
 
     assertThat(leadership().term()).isEqualTo(term);
   }

@@ -13,6 +13,7 @@ import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.RequestTracer;
 import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.role.NodeSettings;
+import io.pekkoraft.rules.AutopilotSettings;
 import io.pekkoraft.state.NodeState;
 import io.pekkoraft.state.RaftEvent;
 import java.util.random.RandomGenerator;
@@ -264,6 +265,11 @@ public final class NodeContext {
   /** {@link NodePorts#sleepAfterNanos}. */
   public long sleepAfterNanos() {
     return ports.sleepAfterNanos();
+  }
+
+  /** The autopilot counts how long members answer or are silent, so it needs heartbeats. */
+  public boolean maySleep() {
+    return sleepAfterNanos() > 0 && settings.autopilot().equals(AutopilotSettings.OFF);
   }
 
   public void arm(Timeout timer, long afterNanos) {

@@ -8,11 +8,13 @@ import java.util.function.LongSupplier;
 
 /**
  * How long a follower waits for its leader (Raft 5.2). A message of the leader only notes the time;
- * when the timer fires, the follower asks for {@link #leftNanos} and waits for the rest.
+ * when the timer fires, the follower asks for {@link #leftNanos} and waits for the rest, and then
+ * for {@link #extraNanos}.
  */
 public final class ElectionTimer {
   private final NodeContext node;
   private final LeaderStickiness stickiness;
+  private final ElectionRounds rounds;
   private final LongSupplier randomTimeout;
 
   /** Time before {@link #start} that counts as waited. */
@@ -21,9 +23,17 @@ public final class ElectionTimer {
   private long timeoutNanos;
   private long waitingSinceNanos;
 
-  public ElectionTimer(NodeContext node, LeaderStickiness stickiness, LongSupplier randomTimeout) {
+  /** Whether this follower has heard a leader, and that one has not resigned since. */
+  private boolean hasLeader;
+
+  public ElectionTimer(
+      NodeContext node,
+      LeaderStickiness stickiness,
+      ElectionRounds rounds,
+      LongSupplier randomTimeout) {
     this.node = node;
     this.stickiness = stickiness;
+    this.rounds = rounds;
     this.randomTimeout = randomTimeout;
   }
 
@@ -70,6 +80,14 @@ public final class ElectionTimer {
     node.arm(Timeout.ELECTION, timeoutNanos - (node.monotonicNanos() - waitingSinceNanos));
   }
 
+  public void leaderHeard() {
+    hasLeader = true;
+  }
+
+  public void leaderResigned() {
+    hasLeader = false;
+  }
+
   /** The whole length of the present wait. */
   public long timeoutNanos() {
     return timeoutNanos;
@@ -83,9 +101,29 @@ public final class ElectionTimer {
         patienceNanos() - (now - node.contact().atNanos()));
   }
 
+  /**
+   * How much longer to wait after the usual time; 0 or less for not at all. A slow election needs
+   * more time, and so does a leader whose process still answers. Both reasons can end at any
+   * moment, so this is at most one more timeout.
+   */
+  public long extraNanos() {
+    if (isLeaderExcused()) {
+      return timeoutNanos;
+    }
+    long sinceNanos = node.monotonicNanos() - waitingSinceNanos;
+    return Math.min(timeoutNanos, rounds.lengthened(timeoutNanos) - sinceNanos);
+  }
+
+  private boolean isLeaderExcused() {
+    NodeId leader = node.contact().leaderOf(node.state().term());
+    return hasLeader
+        && leader != null
+        && ProcessWatch.excuses(node, leader, node.monotonicNanos() - node.contact().atNanos());
+  }
+
   /** Whether the last leader was heard within the time that this member waits for it. */
   public boolean isLeaderRecent() {
-    return node.monotonicNanos() - node.contact().atNanos() < patienceNanos();
+    return node.monotonicNanos() - node.contact().atNanos() < patienceNanos() || isLeaderExcused();
   }
 
   /**

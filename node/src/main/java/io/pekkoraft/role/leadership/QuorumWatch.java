@@ -17,12 +17,17 @@ public final class QuorumWatch {
   private final NodeContext node;
   private final long electedNanos;
   private final long longestBeatNanos;
+  private final long firstAnswersNanos;
   private final Map<NodeId, Long> heardNanos = new HashMap<>();
   private long beatAtNanos;
   private long ranNanos;
 
-  public QuorumWatch(NodeContext node) {
+  /**
+   * @param firstAnswersNanos {@link ElectionRounds#firstAnswersNanos}
+   */
+  public QuorumWatch(NodeContext node, long firstAnswersNanos) {
     this.node = node;
+    this.firstAnswersNanos = firstAnswersNanos;
     this.longestBeatNanos = 2 * node.settings().heartbeatInterval().toNanos();
     this.electedNanos = node.monotonicNanos();
     this.beatAtNanos = electedNanos;
@@ -60,9 +65,26 @@ public final class QuorumWatch {
     return heard != null && ranNanos - heard < node.settings().electionTimeoutNanos();
   }
 
-  /** Whether a majority has answered so recently that this leader takes requests. */
+  /** Whether this leader takes requests: a majority has answered recently, or is excused. */
   public boolean isHeard() {
-    return quietNanos() < node.settings().leaseNanos();
+    return quietNanos() < node.settings().leaseNanos() || isMajorityExcused();
+  }
+
+  /** Whether this leader has waited long enough for a majority, and has to step down. */
+  public boolean isLost() {
+    return quietNanos() >= node.settings().electionTimeoutNanos()
+        && ranNanos >= firstAnswersNanos
+        && !isMajorityExcused();
+  }
+
+  private boolean isMajorityExcused() {
+    return node.state()
+        .configuration()
+        .isMajority(
+            voter ->
+                voter.equals(node.self())
+                    || ProcessWatch.excuses(
+                        node, voter, ranNanos - heardNanos.getOrDefault(voter, 0L)));
   }
 
   /** Why it takes none, for people to read. */

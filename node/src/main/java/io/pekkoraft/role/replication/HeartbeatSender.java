@@ -6,10 +6,12 @@ import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.message.PeerMessage.HeartbeatReply;
 import io.pekkoraft.message.PeerMessage.OtherLife;
+import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.identity.PeerCheck;
 import io.pekkoraft.state.NodeState;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Builds and sends a leader's heartbeats. Besides keeping the followers from standing for election
@@ -40,9 +42,12 @@ final class HeartbeatSender {
    * A heartbeat says how far the log is committed also to those that lack a part of it: they vote
    * for nobody who lacks it. So that they know the entry's term, it is one of this leader's.
    */
-  void sendToAll() {
+  void sendTo(Predicate<Progress> chosen) {
     long now = clock.stamp();
     for (Progress progress : replication.followers()) {
+      if (!chosen.test(progress)) {
+        continue;
+      }
       if (peers.doubts(progress.follower)) {
         progress.forget(node.state().log().lastIndex() + 1);
       }
@@ -57,6 +62,19 @@ final class HeartbeatSender {
         delivery.repeatLost();
       }
     }
+  }
+
+  /**
+   * Groups that sleep can wake in great numbers, and must not answer a delay with more messages. So
+   * while a heartbeat is unanswered, the next one follows after up to half an election timeout.
+   * That is still in time for a follower that waits only for the usual timeout.
+   */
+  boolean isDue(Progress progress) {
+    NodeSettings settings = node.settings();
+    long nextBeatNanos = node.monotonicNanos() + settings.heartbeatInterval().toNanos();
+    return !node.maySleep()
+        || progress.ackedSentNanos() - progress.beatNanos() >= 0
+        || nextBeatNanos - progress.beatNanos() > settings.electionTimeoutNanos() / 2;
   }
 
   private Heartbeat heartbeat(Progress progress, long nowNanos) {

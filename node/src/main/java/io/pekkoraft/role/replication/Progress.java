@@ -167,6 +167,11 @@ public final class Progress {
     }
   }
 
+  /** Send time of the newest of those heartbeats. */
+  long beatNanos() {
+    return beatNanos;
+  }
+
   void sent(long lastIndex, long nowNanos) {
     appendSentNanos = nowNanos;
     lookNanos = beatNanos;

@@ -309,9 +309,14 @@ public final class Replication {
 
   // --- heartbeats
 
-  /** {@link HeartbeatSender#sendToAll}. */
+  /** Sends every follower a heartbeat. */
   public void sendHeartbeats() {
-    heartbeats.sendToAll();
+    heartbeats.sendTo(follower -> true);
+  }
+
+  /** Called when the heartbeat timer fires. */
+  public void sendDueHeartbeats() {
+    heartbeats.sendTo(heartbeats::isDue);
   }
 
   void announceCommit() {

@@ -406,6 +406,12 @@ public final class SimulatedMember {
     return present == null ? StallDetector.Trouble.NONE : present.stalls().reported();
   }
 
+  /** By how much the process has lengthened the rounds of its elections; usually 1. */
+  public long roundFactor() {
+    Subsystems present = runtime;
+    return present == null ? 1 : present.rounds().lengthened(1);
+  }
+
   /** The election timeouts of leaders about which the process has raised an alarm. */
   public Map<NodeId, Long> reportedTimeouts() {
     Subsystems present = runtime;

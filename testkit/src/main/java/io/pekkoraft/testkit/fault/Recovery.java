@@ -19,13 +19,11 @@ public final class Recovery {
   private static final long PROBE_GAP_NANOS = 200_000_000;
 
   private final Simulator simulation;
-  private final Duration longestElection;
   private final CatchingUp catchingUp;
   private long nextProbeNanos;
 
   public Recovery(Simulator simulation) {
     this.simulation = simulation;
-    this.longestElection = Duration.ofNanos(2 * simulation.electionTimeoutNanos());
     this.catchingUp = new CatchingUp(simulation);
   }
 
@@ -36,9 +34,12 @@ public final class Recovery {
     long healed = simulation.nowNanos();
     simulation.runUntil(healed); // what waited for a paused member may bring a forged term
     long termBefore = Math.max(highestTerm(), Invariants.of(simulation).elections().highestTerm());
-    must("L1 a leader is elected", longestElection.multipliedBy(4), this::hasLeader);
+    long rounds = 4 * roundFactor();
+    Duration longestElection = Duration.ofNanos(2 * simulation.electionTimeoutNanos());
+    must("L1 a leader is elected", longestElection.multipliedBy(rounds), this::hasLeader);
     List<Operation> probes = new ArrayList<>();
-    Duration rest = longestElection.multipliedBy(5).minusNanos(simulation.nowNanos() - healed);
+    Duration rest =
+        longestElection.multipliedBy(rounds + 1).minusNanos(simulation.nowNanos() - healed);
     must("L2 a command is committed", rest, () -> isCommitted(probes));
     stopClients.run();
     must(
@@ -61,6 +62,11 @@ public final class Recovery {
     if (!simulation.await(condition, within)) {
       throw simulation.invariants().violation(what, "not within " + within);
     }
+  }
+
+  /** Slow answers may have lengthened the rounds, and they stay so until there is a leader. */
+  private long roundFactor() {
+    return simulation.nodes().stream().mapToLong(SimulatedMember::roundFactor).max().orElse(1);
   }
 
   private long highestTerm() {

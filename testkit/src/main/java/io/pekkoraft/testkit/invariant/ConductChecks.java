@@ -186,7 +186,7 @@ public final class ConductChecks {
         && !simulation.network().copies().isCopied(node)) {
       long quiet = node.localNanos() - watched[node.index()].waitsSinceNanos;
       invariants.check(
-          quiet < 2 * simulation.electionTimeoutNanos(),
+          quiet < 2 * node.roundFactor() * simulation.electionTimeoutNanos(),
           "conduct: a follower that hears no leader asks for an election",
           node,
           () -> "it waits for " + quiet / 1_000_000 + " ms");
@@ -200,7 +200,7 @@ public final class ConductChecks {
   /** A leader waits an election timeout for its peers, in which it could hear them. */
   private void heartbeat(SimulatedMember node) {
     long quiet = elections.quietNanosAtBeat(node);
-    boolean lost = quiet >= node.electionTimeoutNanos();
+    boolean lost = quiet >= node.electionTimeoutNanos() && !elections.isNewlyElected(node);
     invariants.check(
         !(lost && node.isLeader()),
         "conduct: a leader without a majority gives up",

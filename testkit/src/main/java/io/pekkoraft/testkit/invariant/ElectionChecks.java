@@ -41,6 +41,10 @@ public final class ElectionChecks {
     long roundTerm;
     long preVotes;
     long votes;
+    long stoodNanos;
+
+    /** How long it took to win its last election, with the pre-vote. */
+    long electionNanos;
 
     /** As a leader: for how long it could hear others, in this term, up to its last heartbeat. */
     long ranNanos;
@@ -215,6 +219,12 @@ public final class ElectionChecks {
     return watched[leader.index()].ranNanos;
   }
 
+  /** Whether it has led for less than twice the time of its election, and than eight timeouts. */
+  boolean isNewlyElected(SimulatedMember leader) {
+    Watched w = watched[leader.index()];
+    return w.ranNanos < Math.min(2 * w.electionNanos, 8 * leader.electionTimeoutNanos());
+  }
+
   void handled(SimulatedMember node, Envelope envelope, boolean dropped) {
     Watched w = watched[node.index()];
     NodeState state = node.state();
@@ -289,6 +299,7 @@ public final class ElectionChecks {
       w.round = request.round();
       w.roundTerm = request.term();
       w.preVotes = 0;
+      w.stoodNanos = node.localNanos();
       simulation.counters().add(Counters.Kind.PRE_VOTE_ROUND);
     } else if (envelope.message() instanceof VoteReply reply && reply.verdict().granted()) {
       safety.granted(node, reply.term(), to, node.disk().hardState());
@@ -355,6 +366,7 @@ public final class ElectionChecks {
         checkStickiness(node, node.id(), "its own vote");
       }
       w.votes = 0;
+      w.stoodNanos = from == RaftStatus.Role.FOLLOWER ? node.localNanos() : w.stoodNanos;
       simulation.counters().add(Counters.Kind.ELECTION);
     } else if (to == RaftStatus.Role.LEADER) {
       elected(node, w, term);
@@ -376,6 +388,7 @@ public final class ElectionChecks {
         "I1 a leader has a majority of votes",
         node,
         () -> Long.bitCount(w.votes) + " of others");
+    w.electionNanos = node.localNanos() - w.stoodNanos;
     w.ranNanos = 0;
     w.beatAtNanos = node.localNanos();
     Arrays.fill(w.heardNanos, 0);

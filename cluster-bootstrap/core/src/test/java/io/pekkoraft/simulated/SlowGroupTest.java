@@ -1,0 +1,149 @@
+package io.pekkoraft.simulated;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.message.PeerMessage;
+import io.pekkoraft.message.PeerMessage.HeartbeatReply;
+import io.pekkoraft.message.PeerMessage.PreVoteReply;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Answers and flushes that take longer than the election timeout, which is 500 ms. */
+@ExtendWith(QuietLog.class)
+class SlowGroupTest extends SleepFixture {
+  private static final String AWAKE = "pekko-raft.sleep.after = off";
+  private static final Duration TEN_SECONDS = Duration.ofSeconds(10);
+
+  // --- elections
+
+  @Test
+  void a_leader_is_elected_although_pre_votes_are_answered_after_1100_ms() {
+    ApplicationCluster cluster = start(kit(AWAKE));
+    cluster.delay(PreVoteReply.class, Duration.ofMillis(1100));
+
+    replaceLeader(TEN_SECONDS);
+  }
+
+  /** A single slow voter never answers, because each new term cancels the vote that it writes. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void a_leader_is_elected_although_flushes_take_1500_ms(int slowFollowers) {
+    ApplicationCluster cluster = start(kit(AWAKE));
+    cluster.elapse(Duration.ofSeconds(1));
+    Duration step = Duration.ofMillis(500); // a write takes three steps
+    for (String name : cluster.others(leader()).subList(0, slowFollowers)) {
+      cluster.machine(name).disk().setLatency(step, step);
+    }
+    Duration began = cluster.now();
+    write(leader(), ADD, LIMIT);
+    assertThat(cluster.now().minus(began).toMillis() / 100).isEqualTo(slowFollowers == 2 ? 15 : 0);
+
+    replaceLeader(LIMIT);
+  }
+
+  private void replaceLeader(Duration limit) {
+    String leader = leader();
+    List<String> others = cluster().others(leader);
+    cluster().crash(leader);
+    awaitSuccessorOf(leader, limit);
+    write(others.get(0), ADD, LIMIT);
+  }
+
+  // --- a sleeping group whose messages wait in a queue
+
+  @ParameterizedTest
+  @ValueSource(ints = {150, 300, 1000, 2000})
+  void a_write_needs_no_election_and_few_messages_when_they_are_late(int lateMillis) {
+    ApplicationCluster cluster = startAsleep();
+    long term = leadership().term();
+    long inTime = messagesOfOneWrite();
+
+    cluster.delay(PeerMessage.class, Duration.ofMillis(lateMillis));
+    long late = messagesOfOneWrite();
+
+    assertThat(leadership().term()).isEqualTo(term);
+    // Falling asleep takes three round trips, with 16 heartbeats and answers in each second.
+    assertThat(late).isLessThanOrEqualTo(Math.max(inTime, 30 + 16 * 6L * lateMillis / 1000));
+  }
+
+  private long messagesOfOneWrite() {
+    long before = messages;
+    write(leader(), ADD, LIMIT);
+    cluster().elapse(LIMIT);
+    assertThat(asleep).containsExactlyInAnyOrderElementsOf(cluster().names());
+    return messages - before;
+  }
+
+  /** A follower of an older version waits for only one election timeout. */
+  @Test
+  void a_late_answer_holds_back_the_next_heartbeats() {
+    ApplicationCluster cluster = startAsleep();
+    write(leader(), ADD, LIMIT);
+    cluster.hold(HeartbeatReply.class);
+    cluster.elapse(Duration.ofMillis(200));
+    long before = messages;
+
+    cluster.elapse(Duration.ofSeconds(2));
+
+    long toEachFollower = (messages - before) / 4;
+    assertThat(toEachFollower).as("one in 200 to 250 ms").isBetween(8L, 10L);
+  }
+
+  @Test
+  void all_members_take_writes_while_the_queue_stands_still() {
+    ApplicationCluster cluster = startAsleep();
+    write(leader(), ADD, LIMIT);
+    cluster.hold(PeerMessage.class);
+    cluster.elapse(Duration.ofSeconds(3));
+
+    List<CompletionStage<Outcome>> writes =
+        cluster.names().stream()
+            .map(name -> cluster.on(name, system -> member(name).propose(ADD, LIMIT)))
+            .toList();
+    cluster.elapse(Duration.ofSeconds(1));
+    cluster.network().holdNothing();
+    cluster.network().releaseAll();
+
+    for (CompletionStage<Outcome> write : writes) {
+      assertThat(cluster.await("an answer", LIMIT, write)).isInstanceOf(Outcome.Committed.class);
+    }
+  }
+
+  @Test
+  void members_that_hear_only_each_others_processes_give_up_after_ten_timeouts() {
+    ApplicationCluster cluster = startAsleep();
+    write(leader(), ADD, LIMIT);
+    cluster.hold(PeerMessage.class);
+
+    cluster.elapse(PATIENCE.plusMillis(200));
+
+    for (String name : cluster.names()) {
+      Outcome outcome = call(name, member -> member.propose(ADD, LIMIT));
+      assertThat(outcome).isInstanceOf(Outcome.NoLeader.class);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"kill", "pause", "cut", "stop"})
+  void a_group_that_is_awake_replaces_a_lost_leader_without_that_wait(String how) {
+    ApplicationCluster cluster = startAsleep();
+    String leader = leader();
+    write(leader, ADD, LIMIT);
+    switch (how) {
+      case "kill" -> cluster.crash(leader);
+      case "pause" -> cluster.pause(leader);
+      case "cut" -> cluster.isolate(leader);
+      default -> stopActorOfMember(leader);
+    }
+
+    awaitSuccessorOf(leader, Duration.ofMillis(1500));
+  }
+}
