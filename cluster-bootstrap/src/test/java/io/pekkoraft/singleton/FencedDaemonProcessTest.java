@@ -11,9 +11,9 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.apache.pekko.actor.Kill;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The documented example, in a real Pekko Cluster of one node. */
 @Tag("slow")
 class FencedDaemonProcessTest {
+  private final AtomicInteger sales = new AtomicInteger();
   private final CompletableFuture<Void> frozen = new CompletableFuture<>();
   private final CompletableFuture<Void> successorWrites = new CompletableFuture<>();
 
@@ -41,19 +42,20 @@ class FencedDaemonProcessTest {
         JdbcProjection.createTablesIfNotExists(() -> new Session(database.pool), system)
             .toCompletableFuture()
             .join();
-        SalesProjections.start(system, freezingTheFirstSale(database.pool));
+        SalesProjections.start(system, freezingTheSecondSale(database.pool));
         ActorRef<String> order = system.systemActorOf(new Order(), "order", Props.empty());
         order.tell("tea");
-        Waiting.await("the first transaction").until(frozen::isDone);
+        order.tell("milk");
+        Waiting.await("the milk's transaction").until(frozen::isDone);
 
         system
             .classicSystem()
             .actorSelection("/system/sharding/sharded-daemon-process-sales/*/*")
             .tell(Kill.getInstance(), org.apache.pekko.actor.ActorRef.noSender());
-        order.tell("milk");
+        order.tell("rice");
 
-        Waiting.await("the milk").until(() -> database.sales().contains("milk"));
-        assertThat(database.sales()).isEqualTo(List.of("tea", "milk"));
+        Waiting.await("the rice").until(() -> database.sales().contains("rice"));
+        assertThat(database.sales()).containsExactly("tea", "milk", "rice");
       } finally {
         successorWrites.complete(null);
         system.terminate();
@@ -87,8 +89,11 @@ class FencedDaemonProcessTest {
         ConfigFactory.load(ConfigFactory.parseString(settings + SalesDatabase.SETTINGS)));
   }
 
-  /** The first sale has stored its offset, and goes on when another transaction stores one. */
-  private DataSource freezingTheFirstSale(DataSource pool) {
+  /**
+   * The second sale has stored its offset, and goes on when another transaction stores one. At the
+   * first sale, the two new offset rows would conflict even without a fence.
+   */
+  private DataSource freezingTheSecondSale(DataSource pool) {
     return proxy(
         DataSource.class,
         (source, getConnection, none) -> {
@@ -109,7 +114,8 @@ class FencedDaemonProcessTest {
   }
 
   private void beforeStatement(String sql) {
-    if (sql.startsWith("insert into sale") && frozen.complete(null)) {
+    if (sql.startsWith("insert into sale") && sales.incrementAndGet() == 2) {
+      frozen.complete(null);
       successorWrites.join();
     } else if (frozen.isDone() && sql.contains("offset_store") && !sql.startsWith("select")) {
       successorWrites.complete(null);
