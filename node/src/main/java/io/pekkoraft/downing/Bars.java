@@ -98,6 +98,9 @@ final class Bars {
 
   /** A node that says that it has stopped stays so, unless a lease can still reach it in time. */
   void onRefusal(Report report) {
+    if (!report.canWait() && times.olderStopAfterNanos() <= DowningTimes.SHORT_NANOS) {
+      shortenWait(report.node()); // It keeps the times of 0.3.0.
+    }
     Grant last = grants.get(report.node());
     long lastsNanos = times.electionNanos() + times.openNanos();
     if (report.hasStopped()

@@ -19,7 +19,11 @@ final class BrokenLinks {
   private static final int MAX_NAMED = 10;
 
   private final long healWithinNanos;
-  private final Map<Link, Long> brokenSince = new LinkedHashMap<>();
+
+  /** How long each link has been broken while both of its nodes reported. */
+  private final Map<Link, Long> agesNanos = new LinkedHashMap<>();
+
+  private long decidedNanos;
   private boolean stuck;
   private String description = "";
 
@@ -28,7 +32,7 @@ final class BrokenLinks {
   }
 
   void clear() {
-    brokenSince.clear();
+    agesNanos.clear();
     stuck = false;
     description = "";
   }
@@ -65,27 +69,26 @@ final class BrokenLinks {
         Link link = new Link(report.node(), other);
         if (holderSet.contains(other) || isStranger.test(other)) {
           broken.add(link);
-          brokenSince.putIfAbsent(link, nowNanos);
+          agesNanos.merge(link, 0L, (age, zero) -> age + nowNanos - decidedNanos);
         } else if (isAbsent.test(other)) {
           suspended.add(link);
         }
       }
     }
+    decidedNanos = nowNanos;
     // A gap in a node's reports does not restart the time of a link, because a bad one has gaps.
-    brokenSince.keySet().stream()
-        .filter(link -> isAbsent.test(link.from()))
-        .forEach(suspended::add);
-    brokenSince.keySet().removeIf(link -> !broken.contains(link) && !suspended.contains(link));
+    agesNanos.keySet().stream().filter(link -> isAbsent.test(link.from())).forEach(suspended::add);
+    agesNanos.keySet().removeIf(link -> !broken.contains(link) && !suspended.contains(link));
     if (broken.isEmpty()) {
       stuck = false;
       description = "";
     }
     Majorities known = broken.isEmpty() ? null : majorities.get();
-    if (known == null || brokenFor(broken, healWithinNanos, nowNanos).isEmpty()) {
+    if (known == null || brokenFor(broken, healWithinNanos).isEmpty()) {
       return List.of();
     }
     // The nodes notice one cut at different times, so somewhat younger links belong to it too.
-    List<Link> lasting = brokenFor(broken, healWithinNanos / 2, nowNanos);
+    List<Link> lasting = brokenFor(broken, healWithinNanos / 2);
     List<ClusterNode> strangers = lasting.stream().map(Link::to).filter(isStranger).toList();
     Set<ClusterNode> withoutLease =
         reports.stream().filter(Report::lacksLease).map(Report::node).collect(Collectors.toSet());
@@ -94,7 +97,7 @@ final class BrokenLinks {
     stuck = chosen.isEmpty();
     description = named(lasting);
     if (stuck) {
-      brokenSince.clear(); // The next attempt comes after another wait.
+      agesNanos.clear(); // The next attempt comes after another wait.
     }
     return chosen;
   }
@@ -110,9 +113,9 @@ final class BrokenLinks {
     return more > 0 ? first + ", and " + more + " more links are broken" : first;
   }
 
-  private List<Link> brokenFor(Set<Link> broken, long nanos, long nowNanos) {
-    return brokenSince.entrySet().stream()
-        .filter(link -> broken.contains(link.getKey()) && nowNanos - link.getValue() >= nanos)
+  private List<Link> brokenFor(Set<Link> broken, long nanos) {
+    return agesNanos.entrySet().stream()
+        .filter(link -> broken.contains(link.getKey()) && link.getValue() >= nanos)
         .map(Map.Entry::getKey)
         .toList();
   }

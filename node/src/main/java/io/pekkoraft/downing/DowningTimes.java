@@ -26,8 +26,8 @@ public record DowningTimes(
   /** The Split Brain Resolver ends a node that is cut off after about this time. */
   static final long RESOLVER_ENDS_NANOS = 25 * SECOND;
 
-  /** The resolver then waits this long before it moves the node's work. */
-  private static final long RESOLVER_MARGIN_NANOS = 20 * SECOND;
+  /** The resolver waits this long before it decides, and again before it moves the work. */
+  static final long RESOLVER_MARGIN_NANOS = 20 * SECOND;
 
   /** A coordinated shutdown gives the shards 10 s for their handover. */
   static final long PAUSE_IN_SHUTDOWN_NANOS = 3 * SECOND;

@@ -68,6 +68,9 @@ public final class NodeAgent {
   /** How long the node has run since the end of its lease, which leaves out a freeze. */
   private long lackedNanos;
 
+  /** How long it has run without a lease on the losing side of a cut. */
+  private long losingNanos;
+
   private long tickedNanos;
 
   /** When the node's own epoch last answered. */
@@ -222,7 +225,8 @@ public final class NodeAgent {
         cluster.hasFailedMember(),
         cluster.isStopping() ? null : resigned,
         members.stream().map(ClusterNode::uid).toList(),
-        List.copyOf(departed),
+        // An ending node is told that all members are removed, and its resignation may not be out.
+        resigned == null ? List.copyOf(departed) : List.of(),
         unreachable,
         true,
         hasNoWork && !cluster.isStopping(),
@@ -323,7 +327,12 @@ public final class NodeAgent {
     if (state == State.PAUSED && hasWaitedEnough(nowNanos)) {
       giveUp(nowNanos);
     }
-    if (state == State.STOPPED && !cluster.isStopping() && isOnLosingSide()) {
+    // After a freeze the failure detector suspects everybody for a moment.
+    losingNanos = lackedNanos > 0 && isOnLosingSide() ? losingNanos + ranNanos : 0;
+    boolean hasLost =
+        lackedNanos >= DowningTimes.RESOLVER_ENDS_NANOS
+            && losingNanos >= DowningTimes.RESOLVER_MARGIN_NANOS;
+    if (hasLost && logDecides && state == State.STOPPED && !cluster.isStopping()) {
       end(Cause.CUT);
     }
   }
@@ -345,9 +354,6 @@ public final class NodeAgent {
 
   /** The resolver's default rule: the larger side stays, or else that of the lowest address. */
   private boolean isOnLosingSide() {
-    if (!logDecides || lackedNanos < DowningTimes.RESOLVER_ENDS_NANOS) {
-      return false;
-    }
     List<Boolean> reached =
         members.stream()
             .filter(one -> !departed.contains(one) && !expelled.contains(one))

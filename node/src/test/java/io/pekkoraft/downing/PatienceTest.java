@@ -197,7 +197,7 @@ class PatienceTest {
   @Test
   void gaps_in_the_reports_do_not_restart_the_time_of_a_cut() {
     d.cutFrom.add(e.id);
-    for (int i = 0; i < 6; i++) {
+    for (int i = 0; i < 7; i++) {
       world.elapse(3000);
       Node quiet = i % 2 == 0 ? d : e;
       quiet.silent = true;

@@ -210,6 +210,11 @@ final class Gate implements Extension {
     held.clear();
   }
 
+  /** The entities may have successors, whose state their stop messages could overwrite. */
+  void onReplaced() {
+    stop.skipHandOffs();
+  }
+
   boolean isStopping() {
     return stop.isUnderWay();
   }

@@ -9,6 +9,8 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.dispatch.BoundedDequeBasedMessageQueueSemantics;
+import org.apache.pekko.dispatch.BoundedMessageQueueSemantics;
 import org.apache.pekko.dispatch.DequeBasedMessageQueueSemantics;
 import org.apache.pekko.dispatch.Envelope;
 import org.apache.pekko.dispatch.MailboxType;
@@ -18,6 +20,7 @@ import org.apache.pekko.dispatch.UnboundedDequeBasedMailbox;
 import org.apache.pekko.dispatch.UnboundedDequeBasedMessageQueueSemantics;
 import org.jspecify.annotations.Nullable;
 import scala.Option;
+import scala.concurrent.duration.Duration;
 
 /**
  * Wraps the mailbox that an actor would have otherwise, and hands out its messages only while the
@@ -85,9 +88,14 @@ public final class GatedMailbox
             .startsWith("org.apache.pekko.cluster.sharding.");
   }
 
-  /** The messages of one actor. It is a deque if the actor needs one, as for a classic stash. */
+  /**
+   * The messages of one actor. It claims to be a deque, bounded and unbounded, because {@link
+   * ChosenMailbox} checks the actor's requirement against the wrapped one.
+   */
   public static final class GatedQueue
-      implements MessageQueue, UnboundedDequeBasedMessageQueueSemantics {
+      implements MessageQueue,
+          UnboundedDequeBasedMessageQueueSemantics,
+          BoundedDequeBasedMessageQueueSemantics {
     private final Gate gate;
     private final ActorRef owner;
     private final MessageQueue messages;
@@ -129,7 +137,15 @@ public final class GatedMailbox
     }
 
     @Override
+    public Duration pushTimeOut() {
+      return messages instanceof BoundedMessageQueueSemantics bounded
+          ? bounded.pushTimeOut()
+          : Duration.Zero();
+    }
+
+    @Override
     public void enqueueFirst(ActorRef receiver, Envelope envelope) {
+      passed = null; // The actor may have stashed it.
       ((DequeBasedMessageQueueSemantics) messages).enqueueFirst(receiver, envelope);
     }
 

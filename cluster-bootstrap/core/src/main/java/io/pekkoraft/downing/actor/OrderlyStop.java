@@ -37,6 +37,7 @@ final class OrderlyStop {
   private final List<Runnable> shards = new ArrayList<>();
 
   private long deadlineNanos;
+  private boolean handsOff = true;
 
   OrderlyStop(ActorSystem<?> system) {
     this.system = system;
@@ -61,13 +62,20 @@ final class OrderlyStop {
               || leases.containsKey(Gate.singletonLeasePrefix(system.name()) + parent.path())) {
             remaining.addAll(children);
           }
-          if (shard != null) {
+          if (shard != null && !handsOff) {
+            shard.run();
+            kill(children);
+          } else if (shard != null) {
             shards.add(shard);
             handOff(parent);
           }
         });
     remaining.retainAll(actors);
     toldAtOnce.values().forEach(Runnable::run);
+  }
+
+  void skipHandOffs() {
+    handsOff = false;
   }
 
   void onStopped(ActorRef actor) {
@@ -85,11 +93,14 @@ final class OrderlyStop {
     shards.forEach(Runnable::run);
     shards.clear();
     if (isUnderWay()) {
-      List<ActorRef> late = List.copyOf(remaining);
+      kill(List.copyOf(remaining));
       remaining.clear();
-      // There can be millions, and the calling thread has to go on asking for a lease.
-      system.executionContext().execute(() -> late.forEach(system.classicSystem()::stop));
     }
+  }
+
+  /** There can be millions, and the calling thread has to go on asking for a lease. */
+  private void kill(List<ActorRef> actors) {
+    system.executionContext().execute(() -> actors.forEach(system.classicSystem()::stop));
   }
 
   /** Sharding is not among our dependencies, so the message's class is taken from the shard's. */

@@ -135,7 +135,12 @@ final class PekkoCluster implements ClusterMembership {
   }
 
   private void exitIfSelf(ClusterNode node) {
-    if (node.equals(self()) && !isShuttingDown()) {
+    boolean isAskedToEnd =
+        CoordinatedShutdown.get(system)
+            .getShutdownReason()
+            .filter(reason -> !reason.equals(CoordinatedShutdown.clusterDowningReason()))
+            .isPresent();
+    if (node.equals(self()) && !isAskedToEnd) {
       exit.afterTermination();
     }
   }
@@ -170,5 +175,8 @@ final class PekkoCluster implements ClusterMembership {
   @Override
   public void expelled(Expulsion expulsion) {
     DowningStatus.of(system).expelled(expulsion);
+    if (expulsion.node().equals(self())) {
+      gate.onReplaced();
+    }
   }
 }

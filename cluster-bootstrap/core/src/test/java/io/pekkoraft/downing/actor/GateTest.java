@@ -23,8 +23,10 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.cluster.sharding.ClusterShardingSettings;
 import org.apache.pekko.cluster.sharding.ShardRegion;
 import org.apache.pekko.cluster.sharding.internal.EventSourcedRememberEntitiesProvider;
+import org.apache.pekko.dispatch.BoundedMessageQueueSemantics;
 import org.apache.pekko.dispatch.Envelope;
 import org.apache.pekko.dispatch.MessageQueue;
+import org.apache.pekko.dispatch.RequiresMessageQueue;
 import org.apache.pekko.pattern.Patterns;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -174,6 +176,33 @@ class GateTest {
     open = true;
     assertThat(queue.dequeue().message()).isEqualTo("command");
     assertThat(queue.dequeue()).isNull();
+  }
+
+  private static final class Bounded extends AbstractActor
+      implements RequiresMessageQueue<BoundedMessageQueueSemantics> {
+    @Override
+    public Receive createReceive() {
+      return receiveBuilder().matchAny(any -> getSender().tell(any, getSelf())).build();
+    }
+  }
+
+  @Test
+  void an_actor_that_requires_a_bounded_mailbox_starts() {
+    ExtendedActorSystem classic = (ExtendedActorSystem) kit.system().classicSystem();
+    var probe = kit.createTestProbe();
+    open = true;
+    classic
+        .systemActorOf(Props.create(Bounded.class, Bounded::new).withMailbox(MAILBOX), "gated")
+        .tell("started", Adapter.toClassic(probe.ref()));
+    probe.expectMessage(Duration.ofSeconds(20), "started");
+  }
+
+  @Test
+  void the_entities_of_an_expelled_node_get_no_time_for_stop_messages() {
+    ActorRef entity = child(shard(), "entity", Props.empty().withMailbox(MAILBOX));
+    gate.onReplaced();
+    gate.stopWork(Duration.ofHours(1).toNanos());
+    kit.createTestProbe().expectTerminated(Adapter.toTyped(entity), Duration.ofSeconds(20));
   }
 
   @Test

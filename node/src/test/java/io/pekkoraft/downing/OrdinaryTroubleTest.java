@@ -1,0 +1,67 @@
+package io.pekkoraft.downing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.downing.DowningWorld.Node;
+import io.pekkoraft.downing.NodeAgent.State;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Two ordinary events at once, with the default settings. */
+class OrdinaryTroubleTest {
+  private final DowningWorld world = DowningWorld.withDefaults();
+  private final List<Node> all = world.cluster("a", "b", "c", "d", "e");
+  private final Node a = all.get(0);
+  private final Node b = all.get(1);
+  private final Node c = all.get(2);
+  private final Node d = all.get(3);
+  private final Node e = all.get(4);
+
+  /** When its Cluster extension shuts down, Pekko announces that all members are removed. */
+  @Test
+  void a_node_that_shuts_down_while_its_work_stops_has_no_other_node_expelled() {
+    a.isStopping = true;
+    a.agent.resign(Expulsion.Cause.LEFT);
+    all.forEach(node -> a.agent.onRemoved(node.id));
+    world.elapse(100);
+    a.isStopping = false;
+    world.elapse(3000);
+    assertThat(world.expulsions()).containsExactly("a LEFT");
+  }
+
+  /** After a pause, a node's failure detector suspects all others until their next heartbeats. */
+  @Test
+  void a_short_freeze_during_an_outage_of_the_group_ends_no_process() {
+    world.hasMajority = false;
+    world.elapse(30_000);
+    c.isFrozen = true;
+    world.elapse(6000);
+    c.isFrozen = false;
+    List.of(a, b, d, e).forEach(other -> c.cutFrom.add(other.id));
+    world.elapse(100);
+    c.cutFrom.clear();
+    assertThat(c.agent.state()).isEqualTo(State.STOPPED);
+  }
+
+  @Test
+  void two_breakpoints_in_a_row_are_no_cut() {
+    for (int millis : List.of(6000, 21_000)) {
+      e.isFrozen = true;
+      world.elapse(millis);
+      e.isFrozen = false;
+      List.of(a, b, c, d).forEach(other -> e.cutFrom.add(other.id));
+      world.elapse(200);
+    }
+    e.cutFrom.clear();
+    world.elapse(3000);
+    assertThat(world.expulsions()).isEmpty();
+  }
+
+  @Test
+  void a_partial_cut_of_a_node_of_0_3_0_ends_no_later_than_under_the_resolver() {
+    e.isOlder = true;
+    d.cutFrom.add(e.id);
+    world.elapse(41_000);
+    assertThat(world.expulsions()).containsExactly("e CUT");
+  }
+}
