@@ -289,7 +289,11 @@
               <goal>copy-dependencies</goal>
             </goals>
             <configuration>
-              <includeArtifactIds>awaitility,hamcrest</includeArtifactIds>
+              <includeArtifactIds>
+                awaitility,hamcrest,
+                pekko-cluster-sharding_${scala.binary.version},pekko-cluster-sharding-typed_${scala.binary.version},
+                pekko-projection-core_${scala.binary.version},pekko-projection-eventsourced_${scala.binary.version}
+              </includeArtifactIds>
               <outputDirectory>${project.build.directory}/test-lib</outputDirectory>
             </configuration>
           </execution>
