@@ -18,8 +18,13 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.ClusterEvent.MemberRemoved;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.cluster.typed.Subscribe;
 
 /**
  * One Cluster node of {@link UpgradeIT}. It adds new items to the sharded carts of {@link Shop},
@@ -58,6 +63,9 @@ final class ShardedApplication {
   private void run(String name) throws InterruptedException {
     new Thread(this::readCommands).start();
     var unused = system.getWhenTerminated().thenRun(this::reportUnwantedEnd);
+    Cluster.get(system)
+        .subscriptions()
+        .tell(Subscribe.create(reporterOfRemovals(), MemberRemoved.class));
     Shop.startSharding(system);
     Waiting.await("the node is ready")
         .until(() -> PekkoRaft.get(system).health().toCompletableFuture().join().ready());
@@ -65,6 +73,17 @@ final class ShardedApplication {
     isStopping = true;
     CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.unknownReason());
     system.getWhenTerminated().toCompletableFuture().join();
+  }
+
+  private ActorRef<MemberRemoved> reporterOfRemovals() {
+    return system.systemActorOf(
+        Behaviors.receiveMessage(
+            removed -> {
+              Report.say("removed", removed.member().address());
+              return Behaviors.same();
+            }),
+        "removals",
+        Props.empty());
   }
 
   private void reportUnwantedEnd() {

@@ -7,9 +7,12 @@ import io.pekkoraft.cluster.Release;
 import io.pekkoraft.failover.Board;
 import io.pekkoraft.failover.ChildProcess;
 import io.pekkoraft.failover.Report;
+import io.pekkoraft.failover.torture.Freeze;
 import io.pekkoraft.linearizability.MemberProcesses;
 import io.pekkoraft.structures.Structures;
+import io.pekkoraft.testing.Frozen;
 import io.pekkoraft.testing.Program;
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -18,9 +21,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
@@ -43,6 +48,12 @@ class UpgradeIT {
   private static final List<String> MEMBERS = List.of("a", "b", "c");
   private static final List<String> ALL = List.of("a", "b", "c", "old-client", "new-client");
   private static final Duration PATIENCE = Duration.ofMinutes(3);
+
+  /** With the times of 0.3.0, a node has stopped or is expelled long before this. */
+  private static final Duration BEYOND_OLD_TIMES = Duration.ofSeconds(8);
+
+  /** With the present times, a silent node is expelled long after this. */
+  private static final Duration WITHIN_NEW_TIMES = Duration.ofSeconds(25);
 
   /** Of each process, between two steps. Together they fill the retained log. */
   private static final int ROUNDS = 10;
@@ -78,7 +89,11 @@ class UpgradeIT {
   private final List<Report> rounds = new ArrayList<>();
   private final List<String> failures = new ArrayList<>();
 
+  /** The nodes that are expected to end. */
+  private final Set<String> expelled = new HashSet<>();
+
   private Class<?> application = UpgradedApplication.class;
+  private String downingSettings = "";
   private int writes;
 
   private record Running(ChildProcess process, List<Report> reports) {
@@ -165,6 +180,8 @@ class UpgradeIT {
   void a_cluster_application_is_upgraded_node_by_node_and_loses_no_confirmed_event()
       throws Exception {
     application = ShardedApplication.class;
+    // No node is killed, so this does no harm, and lets 0.3.0 run on a slow machine.
+    downingSettings = "pekko-raft.downing.stop-after = 20 s\n";
     for (String id : MEMBERS) {
       start(id, classPath(Release.newest()));
     }
@@ -172,20 +189,108 @@ class UpgradeIT {
     for (String id : List.of("c", "a", "b")) {
       restart(id, PRESENT);
     }
-    pauseAll();
+    checkCarts(0);
+  }
 
+  /**
+   * An arbiter of 0.3.0 expels a silent node after 1.6 s. So until no voter has that version, new
+   * arbiters do the same, and new nodes stop their work before then.
+   */
+  @Test
+  @Tag("extended")
+  void a_cluster_keeps_the_times_of_0_3_0_in_freezes_until_its_last_voter_is_upgraded()
+      throws Exception {
+    String previous = classPath(Release.V0_3_0);
+    application = ShardedApplication.class;
+    for (String id : MEMBERS) {
+      start(id, previous);
+    }
+    awaitRounds();
+    expelByFreeze("b", previous);
+
+    restart("c", PRESENT);
+    expelByFreeze("c", PRESENT);
+    assertThat(stopsWhileOthersFreeze("c")).as("beside two old voters").isTrue();
+
+    restart("a", PRESENT);
+    expelByFreeze("b", previous);
+    assertThat(stopsWhileOthersFreeze("a")).as("beside one old voter").isTrue();
+
+    restart("b", PRESENT);
+    awaitRounds();
+    Freeze.of("c", process("c").process().pid(), BEYOND_OLD_TIMES);
+    awaitRounds(); // it fails if a node has ended
+    assertThat(stopsWhileOthersFreeze("a")).as("beside new voters").isFalse();
+    checkCarts(3);
+  }
+
+  /** Freezes the node until the others have removed it, and starts it again when it has ended. */
+  @SuppressWarnings("try") // the resource is the fault
+  private void expelByFreeze(String id, String classPath) throws Exception {
+    Running victim = process(id);
+    Running other = process(id.equals("a") ? "b" : "a");
+    board.change(
+        () -> {
+          expelled.add(id);
+          other.reports().clear();
+        });
+    try (Frozen frozen = Frozen.of(victim.process().pid())) {
+      BooleanSupplier isRemoved =
+          () -> other.said("removed").stream().anyMatch(one -> one.text(0).equals(address(id)));
+      assertThat(board.await(isRemoved, WITHIN_NEW_TIMES))
+          .as("%s is expelled with the old times; logs in %s", id, directory)
+          .isTrue();
+      running.remove(id);
+      awaitRounds();
+    } finally {
+      running.put(id, victim); // so that it is ended after a failure
+    }
+    await(id + " ends", () -> !victim.process().isAlive() || !victim.said("failed").isEmpty());
+    kill(id);
+    victim.process().awaitEnd(PATIENCE);
+    board.change(() -> expelled.remove(id));
+    start(id, classPath);
+    awaitRounds();
+  }
+
+  @SuppressWarnings("try") // the resources are the fault
+  private boolean stopsWhileOthersFreeze(String id) throws Exception {
+    List<String> others = MEMBERS.stream().filter(other -> !other.equals(id)).toList();
+    long before = stops(id);
+    boolean stopped;
+    try (Frozen first = Frozen.of(process(others.get(0)).process().pid());
+        Frozen second = Frozen.of(process(others.get(1)).process().pid())) {
+      Waiting.letPass(BEYOND_OLD_TIMES);
+      stopped = stops(id) > before;
+    }
+    awaitRounds();
+    return stopped;
+  }
+
+  private long stops(String id) throws IOException {
+    return Files.readAllLines(log(id)).stream()
+        .filter(line -> line.contains("has stopped its entities"))
+        .count();
+  }
+
+  /** Each process that was expelled can have added one item without learning of it. */
+  private void checkCarts(int expulsions) throws IOException, InterruptedException {
+    pauseAll();
     process("a").process().tell("read");
     await("a reads the carts", () -> process("a").said("cart").size() == ShardedApplication.CARTS);
+    int items = 0;
     for (Report cart : process("a").said("cart")) {
+      items += cart.fields().size() - 1;
       assertThat(cart.fields().stream().skip(1))
           .as("the items of cart %s", cart.text(0))
-          .isNotEmpty()
-          .containsExactlyInAnyOrderElementsOf(
+          .doesNotHaveDuplicates()
+          .containsAll(
               rounds.stream()
                   .filter(round -> round.text(0).equals(cart.text(0)))
                   .map(round -> round.text(1))
                   .toList());
     }
+    assertThat(items).as("all items").isBetween(rounds.size(), rounds.size() + expulsions);
     checkThatAllMessagesWereUnderstood(MEMBERS);
   }
 
@@ -379,7 +484,7 @@ class UpgradeIT {
     reports.add(report);
     if (report.kind().equals("round")) {
       rounds.add(report);
-    } else if (report.kind().equals("failed")) {
+    } else if (report.kind().equals("failed") && !expelled.contains(id)) {
       failures.add(id + ": " + String.join(" ", report.fields()));
     }
   }
@@ -401,24 +506,25 @@ class UpgradeIT {
         .formatted(port(id), isMember ? id : "", isMember ? directory.resolve(id) : "", members);
   }
 
-  /**
-   * The first node forms the Cluster, and every other one joins the running nodes. No node is
-   * killed, so a long {@code stop-after} does no harm, and allows for a slow machine.
-   */
+  /** The first node forms the Cluster, and every other one joins the running nodes. */
   private String clusterConfiguration(String node) {
     String seeds =
         (running.isEmpty() ? Stream.of(node) : running.keySet().stream())
-            .map(id -> "\"pekko://shop@127.0.0.1:%d\"".formatted(port(id)))
+            .map(id -> "\"" + address(id) + "\"")
             .collect(Collectors.joining(", "));
     return Shop.SETTINGS
         + """
         include classpath("pekko-raft-cluster.conf")
-        pekko-raft.downing.stop-after = 20 s
         pekko.actor.provider = cluster
         pekko.cluster.seed-nodes = [ %s ]
         pekko.cluster.sharding.number-of-shards = 6
         """
-            .formatted(seeds);
+            .formatted(seeds)
+        + downingSettings;
+  }
+
+  private String address(String id) {
+    return "pekko://shop@127.0.0.1:" + port(id);
   }
 
   private int port(String id) {
