@@ -19,6 +19,7 @@ import java.util.function.Consumer;
  */
 public final class ChildProcess {
   private final RunningProgram process;
+  private CompletableFuture<?> lastTask = CompletableFuture.completedFuture(null);
 
   private ChildProcess(RunningProgram process) {
     this.process = process;
@@ -90,6 +91,17 @@ public final class ChildProcess {
 
   public boolean isAlive() {
     return process.isAlive();
+  }
+
+  /** Runs the task after the last report of the process. */
+  public void afterLastReport(Runnable task) {
+    lastTask = process.endOfOutput().thenRun(task).toCompletableFuture();
+  }
+
+  /** Waits for its end, and for the task of {@link #afterLastReport}. */
+  public int exitCode() {
+    lastTask.join();
+    return process.awaitEnd();
   }
 
   /** As {@code kill -9}; returns at once. */

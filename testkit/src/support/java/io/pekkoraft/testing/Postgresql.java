@@ -1,5 +1,7 @@
 package io.pekkoraft.testing;
 
+import static java.nio.file.StandardOpenOption.APPEND;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -20,10 +22,21 @@ public final class Postgresql implements AutoCloseable {
 
   private final Path programs;
   private final Path data;
+  private final List<String> around;
   private final int port;
 
   /** Starts the server, with its files in a new directory inside the given one. */
   public Postgresql(Path temporary) throws IOException {
+    this(temporary, List.of(), "127.0.0.1");
+  }
+
+  /**
+   * Starts the server in a network namespace, and lets it trust the address's subnet.
+   *
+   * @param around what runs a command there, such as {@code ip netns exec NAME}
+   */
+  public Postgresql(Path temporary, List<String> around, String host) throws IOException {
+    this.around = around;
     programs = newestPrograms();
     data = Files.createDirectory(temporary.resolve("postgresql"));
     if (IS_ROOT) {
@@ -34,12 +47,20 @@ public final class Postgresql implements AutoCloseable {
       port = socket.getLocalPort();
     }
     run("initdb", "-A", "trust", "-U", "raft");
-    String options = "-h 127.0.0.1 -p " + port + " -k " + data;
+    Files.writeString(data.resolve("pg_hba.conf"), "host all all samenet trust\n", APPEND);
+    String options = "-h " + host + " -p " + port + " -k " + data;
     run("pg_ctl", "-w", "-l", data.resolve("log"), "-o", options, "start");
   }
 
   public int port() {
     return port;
+  }
+
+  /** Returns the rows of a query as {@code psql} prints them, without headings. */
+  public String query(String sql) {
+    return Program.of(programs.resolve("psql"), "-XAt", "-h", data, "-p", port, "-U", "raft")
+        .with("-d", "postgres", "-c", sql)
+        .output();
   }
 
   @Override
@@ -52,7 +73,7 @@ public final class Postgresql implements AutoCloseable {
     if (IS_ROOT) {
       program.under(List.of("setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups"));
     }
-    program.output();
+    program.under(around).output();
   }
 
   private static Path newestPrograms() throws IOException {

@@ -1,8 +1,10 @@
 package io.pekkoraft.failover.sharding;
 
 import io.pekkoraft.cluster.FreePorts;
+import io.pekkoraft.failover.ChildProcess;
 import io.pekkoraft.failover.Options;
 import io.pekkoraft.failover.compare.Samples;
+import io.pekkoraft.testing.Frozen;
 import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -16,14 +18,14 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Shows how long persistent entities and projections are away after {@code kill -9}, for each
- * {@link Downing}.
+ * Shows how long persistent entities and projections are away after a failure, for each {@link
+ * Downing}. The failure is {@code kill -9}, or the silence of a process that stays frozen.
  */
 public final class CompareSharding {
   private static final String USAGE =
       """
-      usage: compare-failover sharding [--variants raft,sbr,sbr-tuned] [--rounds 20] [--pekko-rounds 2]
-             [--nodes 3] [--shards 100] [--projections 0] [--logs DIRECTORY]\
+      usage: compare-failover sharding [--variants raft,raft-5s,sbr,sbr-tuned] [--fault kill|silence]
+             [--rounds 20] [--pekko-rounds 2] [--nodes 3] [--shards 100] [--projections 0] [--logs DIRECTORY]\
       """;
   private static final String ROW = "%-36s%s%n";
 
@@ -33,11 +35,17 @@ public final class CompareSharding {
   private final int nodes;
   private final int shards;
   private final int projections;
+  private final boolean isSilent;
 
   private CompareSharding(Options options) {
     nodes = (int) options.number("nodes", 3, ShardedCluster.VOTERS, 26);
     shards = (int) options.number("shards", 100, nodes, 10_000);
     projections = (int) options.number("projections", 0, 0, 64);
+    String fault = options.text("fault", "kill");
+    if (!List.of("kill", "silence").contains(fault)) {
+      throw new IllegalArgumentException("no fault " + fault + "; there are kill and silence");
+    }
+    isSilent = fault.equals("silence");
   }
 
   public static void main(String[] arguments) throws IOException, InterruptedException {
@@ -47,7 +55,14 @@ public final class CompareSharding {
               arguments,
               USAGE,
               List.of(
-                  "variants", "rounds", "pekko-rounds", "nodes", "shards", "projections", "logs"));
+                  "variants",
+                  "fault",
+                  "rounds",
+                  "pekko-rounds",
+                  "nodes",
+                  "shards",
+                  "projections",
+                  "logs"));
       new CompareSharding(options).run(options);
     } catch (IllegalArgumentException | IllegalStateException wrong) {
       System.err.println("compare-failover: " + wrong.getMessage());
@@ -57,7 +72,7 @@ public final class CompareSharding {
 
   private void run(Options options) throws IOException, InterruptedException {
     List<Downing> variants =
-        Stream.of(options.text("variants", "raft,sbr,sbr-tuned").split(",", -1))
+        Stream.of(options.text("variants", "raft,raft-5s,sbr,sbr-tuned").split(",", -1))
             .map(Downing::of)
             .toList();
     int rounds = options.count("rounds", 20);
@@ -79,20 +94,35 @@ public final class CompareSharding {
               Files.createTempDirectory(logs, downing.id() + "-"),
               shards,
               projections)) {
-        table.append(measure(cluster, downing, downing == Downing.RAFT ? rounds : pekkoRounds));
+        boolean isOurs = downing == Downing.RAFT || downing == Downing.RAFT_5S;
+        table.append(measure(cluster, downing, isOurs ? rounds : pekkoRounds));
       }
     }
     System.out.printf(
         Locale.ROOT,
-        "%nMilliseconds from kill -9 until all entities and a Cluster Singleton had answered"
+        "%nMilliseconds from %s until all entities and a Cluster Singleton had answered"
             + " another node.%n%d JVMs (C1 compiler), %d shards, %d processors, load %.1f at the"
             + " start%n%n%s",
+        isSilent ? "SIGSTOP" : "kill -9",
         nodes,
         shards,
         Runtime.getRuntime().availableProcessors(),
         load,
         table);
     variants.forEach(downing -> System.out.printf("%n%s:%n%s", downing.id(), downing.settings));
+  }
+
+  /** Returns what finally ends the process. */
+  private Runnable fail(ChildProcess process) {
+    if (!isSilent) {
+      process.kill();
+      return process::end;
+    }
+    Frozen frozen = Frozen.of(process.pid());
+    return () -> {
+      process.end();
+      frozen.close();
+    };
   }
 
   private String measure(ShardedCluster cluster, Downing downing, int rounds)
@@ -113,7 +143,7 @@ public final class CompareSharding {
       String victim = round % 2 == 0 ? oldest : cluster.others(oldest).get(round / 2 % (nodes - 1));
       List<String> survivors = cluster.others(victim);
       long killed = System.nanoTime();
-      cluster.process(victim).end();
+      Runnable end = fail(cluster.process(victim));
       long away =
           cluster
                   .sweep(survivors.subList(0, 1))
@@ -122,11 +152,12 @@ public final class CompareSharding {
       all.add(away);
       (victim.equals(oldest) ? coordinator : another).add(away);
       long resumed = cluster.awaitProjections(survivors);
+      end.run();
       if (resumed > killed) {
         projected.add(resumed - killed);
       }
       System.err.printf(
-          "%s, kill %d (%s): %s ms; %d other processes have ended%n",
+          "%s, round %d (%s): %s ms; %d other processes have ended%n",
           downing.id(), round + 1, victim, Samples.millis(away), cluster.restarts() - round);
     }
     List<String> violations = cluster.history.violations();

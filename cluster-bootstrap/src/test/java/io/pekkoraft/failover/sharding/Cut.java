@@ -1,5 +1,9 @@
 package io.pekkoraft.failover.sharding;
 
+import io.pekkoraft.failover.torture.Namespaces;
+import java.io.IOException;
+import java.util.List;
+
 /** The shapes of a network partition among the nodes 0, 1, 2 and so on. */
 enum Cut {
   ISOLATED,
@@ -14,7 +18,18 @@ enum Cut {
   RING,
   ALL;
 
-  boolean drops(int from, int to, int nodes) {
+  /** Drops packets until the network heals. The list gives the nodes their numbers. */
+  void apply(Namespaces network, List<String> nodes) throws IOException {
+    for (int from = 0; from < nodes.size(); from++) {
+      for (int to = 0; to < nodes.size(); to++) {
+        if (drops(from, to, nodes.size())) {
+          network.cut(nodes.get(from), nodes.get(to));
+        }
+      }
+    }
+  }
+
+  private boolean drops(int from, int to, int nodes) {
     return from != to
         && switch (this) {
           case ISOLATED -> from == 0 || to == 0;

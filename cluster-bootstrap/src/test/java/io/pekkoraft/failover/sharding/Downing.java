@@ -6,6 +6,9 @@ import java.util.stream.Stream;
 /** The ways to remove a failed node. All of them run with the replicated journal. */
 enum Downing {
   RAFT(Downing.LOG),
+  RAFT_5S(Downing.LOG + "pekko-raft.downing.stop-after = 5 s\n"),
+  /** With the shortest waits, faults of a few seconds lead to stops and expulsions. */
+  RAFT_IMPATIENT(Downing.LOG + "pekko-raft.downing { stop-after = 1 s, heal-within = 10 s }\n"),
   SBR(Downing.RESOLVER),
   SBR_TUNED(
       Downing.RESOLVER
@@ -28,8 +31,10 @@ enum Downing {
 
   private static final String LOG = "include required(classpath(\"pekko-raft-cluster.conf\"))\n";
   private static final String RESOLVER =
-      "pekko.cluster.downing-provider-class ="
-          + " org.apache.pekko.cluster.sbr.SplitBrainResolverProvider\n";
+      """
+      pekko.cluster.downing-provider-class = org.apache.pekko.cluster.sbr.SplitBrainResolverProvider
+      pekko.coordinated-shutdown.exit-jvm = on
+      """;
   private static final String MIXED =
       "pekko.cluster.configuration-compatibility-check.enforce-on-join = off\n";
 
@@ -44,12 +49,12 @@ enum Downing {
   }
 
   static Downing of(String id) {
-    return Stream.of(RAFT, SBR, SBR_TUNED)
+    return Stream.of(RAFT, RAFT_5S, SBR, SBR_TUNED)
         .filter(downing -> downing.id().equals(id))
         .findFirst()
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "no variant " + id + "; there are raft, sbr and sbr-tuned"));
+                    "no variant " + id + "; there are raft, raft-5s, sbr and sbr-tuned"));
   }
 }

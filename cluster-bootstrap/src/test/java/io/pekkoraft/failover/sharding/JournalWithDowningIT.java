@@ -5,13 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pekkoraft.testing.Frozen;
 import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
@@ -27,11 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Three processes with sharded, event-sourced entities, the replicated journal and downing, all
  * with their default timeouts. Under continuous writes, a leader is killed, frozen and cut off.
- * Each fault lasts until the other two nodes serve all entities.
- *
- * <p>A busy machine can make a healthy node fall silent for long enough to be expelled. The test
- * then prints that and restarts the node, as a supervisor would, and repeats a fault that has cost
- * a second node. No check of safety is relaxed for it.
+ * Each fault lasts until the other two nodes serve all entities, which takes 45 s for the last two.
  */
 @Tag("slow")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "the relays read /proc")
@@ -40,7 +34,6 @@ class JournalWithDowningIT {
   private static final List<String> IDS = ShardedCluster.ids(3);
   private static final int SHARDS = 6;
   private static final int ENTITIES = SHARDS + 1; // one is a singleton
-  private static final int ATTEMPTS = 5;
 
   private interface Fault {
     /** Begins the fault, and returns what ends it. */
@@ -68,7 +61,7 @@ class JournalWithDowningIT {
 
   @Test
   void a_kill_a_freeze_and_a_cut_lose_no_event_and_leave_one_writer() throws Exception {
-    awaitAllServe(0);
+    awaitAllServe();
 
     survive("kill", "journal", this::kill);
     survive("freeze", "coordination", this::freeze);
@@ -77,6 +70,7 @@ class JournalWithDowningIT {
     cluster.writeEvery(0);
     checkJournals();
     checkInstances();
+    assertThat(cluster.restarts()).as("one for each fault; the logs are in %s", logs).isEqualTo(3);
   }
 
   private AutoCloseable kill(String node) {
@@ -85,15 +79,7 @@ class JournalWithDowningIT {
   }
 
   private AutoCloseable freeze(String node) {
-    try {
-      return Frozen.of(cluster.process(node).pid());
-    } catch (UncheckedIOException failed) {
-      if (cluster.process(node).isAlive()) {
-        throw failed;
-      }
-      print(node + " has ended just before its freeze");
-      return () -> {};
-    }
+    return Frozen.of(cluster.process(node).pid());
   }
 
   private AutoCloseable cut(String node) {
@@ -104,86 +90,43 @@ class JournalWithDowningIT {
   /** Strikes the leader of the group, which also hosts entities. */
   @SuppressWarnings("try") // the resource is the fault
   private void survive(String name, String group, Fault fault) throws Exception {
-    boolean survived = false;
-    for (int attempt = 1; !survived; attempt++) {
-      assertThat(attempt)
-          .as("attempts at a %s that costs no second node; the logs are in %s", name, logs)
-          .isLessThanOrEqualTo(ATTEMPTS);
-      String victim = leader(group);
-      print("%s of %s; the leaders are %s".formatted(name, victim, cluster.leaders));
-      try (AutoCloseable lasting = fault.begin(victim)) {
-        survived = serveAllEntities(cluster.others(victim));
-      }
-      print(survived ? "the others serve all entities" : "a second node has ended");
-      awaitAllServe(1);
-    }
-  }
-
-  private String leader(String group) throws IOException, InterruptedException {
     cluster.leaders.remove(group);
-    while (!awaitWhileRunning(
-        IDS, "a node leads " + group, () -> cluster.leaders.containsKey(group))) {
-      awaitAllServe(0);
+    await(IDS, "a node leads " + group, () -> cluster.leaders.containsKey(group));
+    String victim = Objects.requireNonNull(cluster.leaders.get(group));
+    List<String> others = cluster.others(victim);
+    print("%s of %s; the leaders are %s".formatted(name, victim, cluster.leaders));
+    try (AutoCloseable lasting = fault.begin(victim)) {
+      int size = cluster.ledger.size();
+      assertThat(cluster.sweep(others)).as("%s run; the logs are in %s", others, logs).isPresent();
+      await(
+          others,
+          "every entity confirms a write at " + others,
+          () -> cluster.ledger.entitiesSince(size, others).size() == ENTITIES);
     }
-    return Objects.requireNonNull(cluster.leaders.get(group));
-  }
-
-  /**
-   * Every entity answers each of the nodes, and confirms a write at one. False if one has ended.
-   */
-  private boolean serveAllEntities(List<String> nodes) throws InterruptedException {
-    int size = cluster.ledger.size();
-    return cluster.sweep(nodes).isPresent()
-        && awaitWhileRunning(
-            nodes,
-            "every entity confirms a write at " + nodes,
-            () -> cluster.ledger.entitiesSince(size, nodes).size() == ENTITIES);
+    print("the others serve all entities");
+    awaitAllServe();
   }
 
   /** Restarts what ends, until all nodes reach every entity and have one that confirms writes. */
-  private void awaitAllServe(int expectedRestarts) throws IOException, InterruptedException {
-    int before = cluster.restarts();
-    boolean serving = false;
-    while (!serving) {
-      settle();
-      int size = cluster.ledger.size();
-      serving =
-          awaitWhileRunning(
-              IDS,
-              "an entity confirms a write at each node",
-              () ->
-                  IDS.stream()
-                      .noneMatch(id -> cluster.ledger.entitiesSince(size, List.of(id)).isEmpty()));
-      checkInstances();
-    }
-    print(
-        "all nodes serve; %d confirmed events; %d restarts that no fault explains"
-            .formatted(
-                cluster.ledger.size(),
-                Math.max(0, cluster.restarts() - before - expectedRestarts)));
+  private void awaitAllServe() throws IOException, InterruptedException {
+    cluster.settle();
+    int size = cluster.ledger.size();
+    await(
+        IDS,
+        "an entity confirms a write at each node",
+        () ->
+            IDS.stream()
+                .noneMatch(id -> cluster.ledger.entitiesSince(size, List.of(id)).isEmpty()));
+    checkInstances();
+    print("all nodes serve; %d confirmed events".formatted(cluster.ledger.size()));
   }
 
-  private void settle() throws IOException, InterruptedException {
-    for (int attempt = 1; ; attempt++) {
-      try {
-        cluster.settle();
-        return;
-      } catch (ShardedCluster.Unsettled unsettled) {
-        if (attempt == ATTEMPTS) {
-          throw unsettled;
-        }
-        print("all nodes are restarted: %s".formatted(unsettled.getMessage()));
-        cluster.close();
-      }
-    }
-  }
-
-  private boolean awaitWhileRunning(List<String> nodes, String what, BooleanSupplier condition) {
+  private void await(List<String> nodes, String what, BooleanSupplier condition) {
     Waiting.until(
         Waiting.await(what).atMost(ShardedCluster.PATIENCE),
         () -> cluster.anyEnded(nodes) || condition.getAsBoolean(),
         () -> "The logs are in " + logs);
-    return !cluster.anyEnded(nodes);
+    assertThat(cluster.running()).as("until %s; the logs are in %s", what, logs).containsAll(nodes);
   }
 
   /** No instance works beside its successor, or confirms an event that the successor lacks. */
@@ -193,13 +136,7 @@ class JournalWithDowningIT {
 
   private void checkJournals() throws IOException, InterruptedException {
     int size = cluster.ledger.size();
-    Optional<Map<String, List<Ledger.Event>>> journals = cluster.journals();
-    while (journals.isEmpty()) {
-      print("a node has ended without a fault, and is restarted");
-      settle();
-      journals = cluster.journals();
-    }
-    for (var journal : journals.get().entrySet()) {
+    for (var journal : cluster.journals().orElseThrow().entrySet()) {
       print("%s reads %d events".formatted(journal.getKey(), journal.getValue().size()));
       assertThat(cluster.ledger.violations(size, journal.getValue()))
           .as("the journal at %s; the logs are in %s", journal.getKey(), logs)

@@ -18,6 +18,7 @@ import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.ObjLongConsumer;
 import java.util.function.UnaryOperator;
@@ -44,15 +45,6 @@ final class ShardedCluster implements AutoCloseable {
         rebalance-absolute-limit = 200, rebalance-relative-limit = 1.0
       }
       """;
-
-  /** Restarting the processes that end has not led to one Cluster. */
-  static final class Unsettled extends IllegalStateException {
-    private static final long serialVersionUID = 1;
-
-    Unsettled(String message) {
-      super(message);
-    }
-  }
 
   /**
    * A node's view of the Cluster; {@code up} is 0 while a member joins, leaves or is unreachable.
@@ -88,6 +80,8 @@ final class ShardedCluster implements AutoCloseable {
   private final Map<Reading, Queue<Ledger.Event>> stored = new ConcurrentHashMap<>();
   private UnaryOperator<String> settings = id -> "";
   private ObjLongConsumer<String> started = (id, pid) -> {};
+  private BiConsumer<String, Report> listener = (id, report) -> {};
+  private String database = "";
   private int writeEveryMillis;
   private int sweep;
   private int restarts;
@@ -128,7 +122,7 @@ final class ShardedCluster implements AutoCloseable {
 
   /** Applies to the processes that start from now on. */
   void configure(Downing downing, int appVersion) {
-    String version = "pekko.cluster.app-version = \"" + appVersion + ".0\"";
+    String version = "pekko.cluster.app-version = \"" + appVersion + ".0\"\n";
     settings = id -> downing.settings + QUICK_RETURN + version;
   }
 
@@ -136,6 +130,17 @@ final class ShardedCluster implements AutoCloseable {
   void configureDefaults(Relays relays) {
     settings = id -> Downing.RAFT.settings + relays.settings(id);
     started = relays::started;
+  }
+
+  /**
+   * Makes the nodes run everything that {@link ResolverComparisonIT} needs.
+   *
+   * @param listener gets the reports that this class does not know, and {@code ended} after the
+   *     last one of a process
+   */
+  void compareWith(String databaseUrl, BiConsumer<String, Report> listener) {
+    this.database = databaseUrl;
+    this.listener = listener;
   }
 
   void writeEvery(int millis) {
@@ -161,7 +166,6 @@ final class ShardedCluster implements AutoCloseable {
         %s
         pekko.actor.provider = cluster
         pekko.log-dead-letters = off
-        pekko.coordinated-shutdown.exit-jvm = on
         pekko.remote.artery.canonical { %s }
         pekko.cluster.seed-nodes = %s
         pekko-raft.downing.mailbox.mailbox-type = "io.pekkoraft.failover.sharding.TimedMailbox"
@@ -169,7 +173,8 @@ final class ShardedCluster implements AutoCloseable {
         pekko-raft.node { %s }
         """
             .formatted(
-                settings.apply(id),
+                settings.apply(id)
+                    + (database.isEmpty() ? "" : JdbcProjections.SETTINGS + SlowDisk.SETTINGS),
                 hostAndPort(id, "hostname"),
                 seeds.stream()
                     .map(
@@ -192,11 +197,14 @@ final class ShardedCluster implements AutoCloseable {
                 "-Dconfig.file=" + file,
                 "-Djava.io.tmpdir=" + directory,
                 "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC"),
+                "-XX:+UseSerialGC",
+                "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:-BytecodeVerificationRemote"), // a start takes much less time
             ShardedNode.class,
-            List.of(Integer.toString(shards), Integer.toString(projections)),
+            List.of(Integer.toString(shards), Integer.toString(projections), database),
             directory.resolve(id + ".log"),
             report -> hear(id, report)));
+    process(id).afterLastReport(() -> listener.accept(id, new Report("ended", List.of())));
     started.accept(id, process(id).pid());
   }
 
@@ -240,7 +248,7 @@ final class ShardedCluster implements AutoCloseable {
               report.text(0),
               new Projecting(id, report.number(1)),
               (known, now) -> known.node().equals(id) ? known : now);
-      default -> throw new IllegalArgumentException("unknown report " + report);
+      default -> listener.accept(id, report);
     }
   }
 
@@ -257,6 +265,10 @@ final class ShardedCluster implements AutoCloseable {
     return nodes.stream().anyMatch(id -> !process(id).isAlive());
   }
 
+  List<String> running() {
+    return processes.keySet().stream().filter(id -> process(id).isAlive()).toList();
+  }
+
   private View view(String id) {
     return views.getOrDefault(id, View.NONE);
   }
@@ -265,26 +277,41 @@ final class ShardedCluster implements AutoCloseable {
     return process(id).isAlive() && view(id).membersHash() != 0;
   }
 
+  /** Whether each of the nodes has reported since the time that they and no others are up. */
+  boolean isOneCluster(List<String> nodes, long sinceNanos) {
+    return nodes.stream()
+        .map(this::view)
+        .allMatch(
+            view ->
+                view.nanos() > sinceNanos
+                    && view.up() == nodes.size()
+                    && view.membersHash() == view(nodes.get(0)).membersHash());
+  }
+
   private void awaitOneCluster() throws InterruptedException {
     long since = System.nanoTime();
-    await(
-        "all nodes form one Cluster",
-        () ->
-            anyEnded(ids())
-                || ids().stream()
-                    .map(this::view)
-                    .allMatch(
-                        view ->
-                            view.nanos() > since
-                                && view.up() == addresses.size()
-                                && view.membersHash() == view(ids().get(0)).membersHash()));
+    await("all nodes form one Cluster", () -> anyEnded(ids()) || isOneCluster(ids(), since));
+  }
+
+  void letLead(String id, List<String> groups) {
+    Waiting.until(
+        Waiting.await(id + " leads " + groups).atMost(PATIENCE),
+        () -> {
+          leaders.clear();
+          others(id).forEach(other -> process(other).tell("yield 0 " + id));
+          return Waiting.within(
+              Duration.ofSeconds(2),
+              () -> groups.stream().allMatch(group -> id.equals(leaders.get(group))));
+        },
+        () -> "The logs are in " + directory);
   }
 
   /** Starts each process that is not running, until all form one Cluster and reach every entity. */
   void settle() throws IOException, InterruptedException {
     for (int attempt = 0; attempt < 2 * addresses.size(); attempt++) {
       if (!processes.isEmpty() && ids().stream().noneMatch(this::hasJoined)) {
-        throw new Unsettled("The Cluster has no node left. The logs are in " + directory);
+        throw new IllegalStateException(
+            "The Cluster has no node left. The logs are in " + directory);
       }
       for (String id : ids()) {
         if (!processes.containsKey(id) || !process(id).isAlive()) {
@@ -300,7 +327,7 @@ final class ShardedCluster implements AutoCloseable {
         }
       }
     }
-    throw new Unsettled("Processes keep ending. The logs are in " + directory);
+    throw new IllegalStateException("Processes keep ending. The logs are in " + directory);
   }
 
   /** As {@link #settle}, and waits until each node has its share of the entities. */

@@ -6,8 +6,14 @@ import io.pekkoraft.failover.Report;
 import io.pekkoraft.failover.SingletonNode;
 import io.pekkoraft.journal.RaftProjection;
 import io.pekkoraft.journal.RaftReadJournal;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.testing.Waiting;
+import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -50,7 +56,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A Pekko Cluster application with one {@link Tally} in each shard, and one as a Cluster Singleton.
- * Its arguments are the numbers of shards and of projections. It obeys these lines of input:
+ * Its arguments are the numbers of shards and of projections, and the URL of a database, which may
+ * be empty. With a database it also runs {@link Plain} actors and {@link JdbcProjections}, and
+ * reports each request. It obeys these lines of input:
  *
  * <ul>
  *   <li>{@code sweep ID}: reads each entity until it answers, and then reports {@code swept}
@@ -58,23 +66,34 @@ import org.slf4j.LoggerFactory;
  *       swept}
  *   <li>{@code write MILLIS}: adds events at this pace, without retries; 0 ends that
  *   <li>{@code load COUNT}: from now on keeps that many writes under way
+ *   <li>{@code yield 0 NODE}: hands the groups that it leads to the node
+ *   <li>{@code slow MILLIS}: delays each flush of a {@link SlowDisk}
+ *   <li>{@code crowd SECONDS SHARD}: starts entities in the shard whose factories take that long
+ *   <li>{@code block SECONDS}: blocks all threads of the default dispatcher
  * </ul>
  */
 public final class ShardedNode {
   static final String SYSTEM = "sharded";
   static final String SINGLETON = "singleton";
   static final Duration RETRY = Duration.ofMillis(100);
-  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(20);
+
+  /** Of Pekko's default dispatcher, on any machine. */
+  private static final int MOST_THREADS = 64;
+
+  static final List<String> GROUPS = List.of("journal", "coordination");
 
   private final ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), SYSTEM);
   private final long incarnation = Cluster.get(system).selfUniqueAddress().longUid();
   private final AtomicLong writes = new AtomicLong();
   private final AtomicInteger unanswered = new AtomicInteger();
   private final int shards;
-  private final ActorRef<ShardingEnvelope<String>> region;
-  private final ActorRef<String> singleton;
+  private final boolean isCompared;
+  private final List<String> entities;
+  private final Map<String, ActorRef<ShardingEnvelope<String>>> regions = new HashMap<>();
+  private final Map<String, ActorRef<String>> singletons = new HashMap<>();
   private @Nullable Cancellable writing;
 
+  /** The id of an entity is that of its shard, except in a crowd, where a suffix follows. */
   private static final class ShardPerEntity
       extends ShardingMessageExtractor<ShardingEnvelope<String>, String> {
     @Override
@@ -84,7 +103,7 @@ public final class ShardedNode {
 
     @Override
     public String shardId(String entity) {
-      return entity;
+      return entity.split("/", 2)[0];
     }
 
     @Override
@@ -93,20 +112,49 @@ public final class ShardedNode {
     }
   }
 
-  private ShardedNode(int shards) {
+  private ShardedNode(int shards, boolean isCompared) {
     this.shards = shards;
-    region =
+    this.isCompared = isCompared;
+    entities = entities(shards, isCompared);
+    startRegion(Tally.TYPE, Tally::create);
+    startSingleton(SINGLETON, Tally.create(SINGLETON));
+    if (isCompared) {
+      startRegion(Plain.TYPE, id -> id.contains("/") ? Plain.slowToStart() : Plain.entity(id));
+      startSingleton(Plain.STREAMING, Plain.streaming());
+    }
+  }
+
+  /** The ids of all entities and singletons, beginning with the persistent ones. */
+  static List<String> entities(int shards, boolean withPlain) {
+    List<String> persistent =
+        Stream.concat(IntStream.range(0, shards).mapToObj(Integer::toString), Stream.of(SINGLETON))
+            .toList();
+    return withPlain
+        ? Stream.concat(persistent.stream(), persistent.stream().map(id -> Plain.PREFIX + id))
+            .toList()
+        : persistent;
+  }
+
+  private void startRegion(String type, Function<String, Behavior<String>> factory) {
+    regions.put(
+        type,
         ClusterSharding.get(system)
             .init(
                 Entity.of(
-                        EntityTypeKey.create(String.class, Tally.TYPE),
-                        entity -> Tally.create(entity.getEntityId()))
-                    .withMessageExtractor(new ShardPerEntity()));
-    singleton =
-        ClusterSingleton.get(system).init(SingletonActor.of(Tally.create(SINGLETON), SINGLETON));
+                        EntityTypeKey.create(String.class, type),
+                        entity -> factory.apply(entity.getEntityId()))
+                    .withStopMessage(Watched.STOP)
+                    .withMessageExtractor(new ShardPerEntity())));
   }
 
-  public static void main(String[] arguments) {
+  private void startSingleton(String name, Behavior<String> behavior) {
+    singletons.put(
+        name,
+        ClusterSingleton.get(system)
+            .init(SingletonActor.of(behavior, name).withStopMessage(Watched.STOP)));
+  }
+
+  public static void main(String[] arguments) throws SQLException {
     // A start that fails, for example by one of Pekko's timeouts, must not leave half a node.
     Thread.currentThread()
         .setUncaughtExceptionHandler(
@@ -114,7 +162,10 @@ public final class ShardedNode {
               LoggerFactory.getLogger(ShardedNode.class).error("The start failed", failure);
               Runtime.getRuntime().halt(1);
             });
-    ShardedNode node = new ShardedNode(Integer.parseInt(arguments[0]));
+    ShardedNode node = new ShardedNode(Integer.parseInt(arguments[0]), !arguments[2].isEmpty());
+    if (node.isCompared) {
+      JdbcProjections.start(node.system, arguments[2]);
+    }
     int projections = Integer.parseInt(arguments[1]);
     if (projections > 0) {
       ShardedDaemonProcess.get(node.system)
@@ -163,10 +214,18 @@ public final class ShardedNode {
         steady ? members.size() : 0,
         members.stream().mapToLong(member -> member.uniqueAddress().longUid()).sum(),
         writing == null && unanswered.get() == 0);
-    PekkoRaft raft = PekkoRaft.get(system);
-    Stream.of("journal", "coordination")
-        .filter(group -> raft.group(group).map(RaftGroup::leadership).isPresent())
-        .forEach(group -> Report.say("leads", group));
+    ledGroups().forEach((name, group) -> Report.say("leads", name));
+  }
+
+  private Map<String, RaftGroup> ledGroups() {
+    Map<String, RaftGroup> led = new HashMap<>();
+    for (String name : GROUPS) {
+      PekkoRaft.get(system)
+          .group(name)
+          .filter(group -> group.leadership() != null)
+          .ifPresent(group -> led.put(name, group));
+    }
+    return led;
   }
 
   private void obey(String[] words) {
@@ -181,6 +240,23 @@ public final class ShardedNode {
         writing = number == 0 ? null : every(Duration.ofMillis(number), this::write);
       }
       case "load" -> IntStream.range(0, number).forEach(writer -> keepWriting());
+      case "yield" ->
+          ledGroups()
+              .values()
+              .forEach(
+                  group -> group.transferLeadership(NodeId.of(words[2]), Duration.ofSeconds(2)));
+      case "slow" -> SlowDisk.delayFlushes(Duration.ofMillis(number));
+      case "crowd" -> {
+        for (int i = 0; i < Duration.ofSeconds(number).dividedBy(Plain.SLOW_START); i++) {
+          region(words[2]).tell(new ShardingEnvelope<>(words[2] + "/" + i, "start"));
+        }
+      }
+      case "block" -> {
+        long end = System.nanoTime() + Duration.ofSeconds(number).toNanos();
+        for (int thread = 0; thread < MOST_THREADS; thread++) {
+          system.executionContext().execute(() -> Waiting.letPassUntil(end));
+        }
+      }
       default -> throw new IllegalArgumentException("unknown command " + words[0]);
     }
   }
@@ -189,30 +265,41 @@ public final class ShardedNode {
     ActorRefResolver resolver = ActorRefResolver.get(system);
     Function<ActorRef<Long>, String> message =
         replyTo -> command + " " + resolver.toSerializationFormat(replyTo);
-    return entity.equals(SINGLETON)
-        ? AskPattern.<String, Long>ask(
-            singleton, message::apply, REQUEST_TIMEOUT, system.scheduler())
+    // In a comparison, an answer counts however late it comes.
+    Duration timeout = isCompared ? Duration.ofMinutes(3) : Duration.ofSeconds(20);
+    ActorRef<String> singleton = singletons.get(entity);
+    return singleton != null
+        ? AskPattern.<String, Long>ask(singleton, message::apply, timeout, system.scheduler())
         : AskPattern.<ShardingEnvelope<String>, Long>ask(
-            region,
+            region(entity),
             replyTo -> new ShardingEnvelope<>(entity, message.apply(replyTo)),
-            REQUEST_TIMEOUT,
+            timeout,
             system.scheduler());
   }
 
+  private ActorRef<ShardingEnvelope<String>> region(String entity) {
+    return Objects.requireNonNull(
+        regions.get(entity.startsWith(Plain.PREFIX) ? Plain.TYPE : Tally.TYPE));
+  }
+
   private String entity(long number) {
-    long index = number % (shards + 1);
-    return index == shards ? SINGLETON : Long.toString(index);
+    return entities.get((int) (number % entities.size()));
   }
 
   private CompletionStage<Long> write() {
     long number = writes.getAndIncrement();
     String entity = entity(number);
     unanswered.incrementAndGet();
+    if (isCompared) {
+      Report.say("asked", entity, number, System.nanoTime());
+    }
     return ask(entity, incarnation + "/" + number)
         .whenComplete(
             (count, failure) -> {
               if (failure != null) {
                 Report.say("failed", entity);
+              } else if (isCompared) {
+                Report.say("answered", entity, number, System.nanoTime());
               }
               unanswered.decrementAndGet();
             });
@@ -223,11 +310,11 @@ public final class ShardedNode {
   }
 
   private void sweep(int id) {
-    AtomicInteger missing = new AtomicInteger(shards + 1);
-    for (int i = 0; i <= shards; i++) {
+    AtomicInteger missing = new AtomicInteger(entities.size());
+    for (String entity : entities) {
       AtomicBoolean answered = new AtomicBoolean();
       read(
-          entity(i),
+          entity,
           System.nanoTime(),
           answered,
           () -> {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.failover.torture.Freeze;
 import io.pekkoraft.failover.torture.Namespaces;
+import io.pekkoraft.testing.Frozen;
 import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -40,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ShardingTortureIT {
   private static final int NODES = Integer.getInteger("raft.torture.nodes", 4);
 
-  /** Around the pause, the stop, the expulsion, and the decision about a partial cut. */
+  /** Around the stop, the expulsion and the decision about a partial cut, with short waits. */
   private static final List<Integer> FAULT_MILLIS = List.of(700, 1500, 4000, 6000, 18_000);
 
   private final List<String> ids = ShardedCluster.ids(NODES);
@@ -78,25 +79,19 @@ class ShardingTortureIT {
     assertThat(cluster.history.violations()).as(after).isEmpty();
   }
 
-  private void freeze(String id, Duration time) throws IOException {
+  private void freeze(String id, Duration time) {
     cluster.history.froze(Freeze.of(id, cluster.process(id).pid(), time));
   }
 
   private void cut(Cut cut, List<String> order, Duration time) throws Exception {
-    for (int from = 0; from < NODES; from++) {
-      for (int to = 0; to < NODES; to++) {
-        if (cut.drops(from, to, NODES)) {
-          network.cut(order.get(from), order.get(to));
-        }
-      }
-    }
+    cut.apply(network, order);
     Waiting.letPass(time);
     network.heal();
   }
 
   @Test
   void freezes_and_cuts_leave_one_cluster_one_instance_and_all_events() throws Exception {
-    start(Downing.RAFT);
+    start(Downing.RAFT_IMPATIENT);
     Random random = new Random(Long.getLong("raft.torture.seed", 1));
     List<Cut> shapes = new ArrayList<>(List.of(Cut.values()));
     Collections.shuffle(shapes, random);
@@ -121,27 +116,21 @@ class ShardingTortureIT {
     assertThat(cluster.history.confirmedEvents()).isPositive();
   }
 
+  /** The nodes that keep running are at least half of the Cluster, and have its lowest address. */
   @Test
-  void a_majority_lost_for_a_minute_ends_no_process() throws Exception {
+  @SuppressWarnings("try") // the resource is the fault
+  void a_majority_of_the_voters_that_is_lost_for_a_minute_ends_no_process() throws Exception {
     start(Downing.RAFT);
-    cut(Cut.ALL, ids, Duration.ofMinutes(1));
+    try (Frozen second = Frozen.of(cluster.process("b").pid())) {
+      freeze("c", Duration.ofMinutes(1));
+    }
     long healed = System.nanoTime();
     OptionalLong answered = cluster.sweep(ids);
     assertThat(answered).as("all processes run").isPresent();
     Duration waited = Duration.ofNanos(answered.getAsLong() - healed);
-    check("answered " + waited + " after the cut");
+    check("answered " + waited + " after the freeze");
     assertThat(cluster.restarts()).isZero();
     assertThat(waited).isLessThan(Duration.ofSeconds(15));
-  }
-
-  @Test
-  void a_pause_of_one_second_expels_nobody() throws Exception {
-    start(Downing.RAFT);
-    for (String id : ids) {
-      freeze(id, Duration.ofSeconds(1));
-      check("pause of " + id);
-    }
-    assertThat(cluster.restarts()).isZero();
   }
 
   @Test

@@ -40,7 +40,7 @@ final class Tally extends EventSourcedBehavior<String, String, Long> {
   }
 
   static Behavior<String> create(String id) {
-    return Behaviors.setup(context -> new Tally(id, context));
+    return Watched.of(id, Behaviors.setup(context -> new Tally(id, context)));
   }
 
   @Override
@@ -58,6 +58,9 @@ final class Tally extends EventSourcedBehavior<String, String, Long> {
   @Override
   public CommandHandler<String, String, Long> commandHandler() {
     return (count, command) -> {
+      if (command.equals(Watched.STOP)) {
+        return Effect().stop();
+      }
       long began = System.nanoTime();
       long taken = TimedMailbox.takenNanos(path).orElse(began);
       Report.say("began", id, instance, taken, began, count);

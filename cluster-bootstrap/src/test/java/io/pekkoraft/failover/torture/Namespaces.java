@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.opentest4j.TestAbortedException;
 
@@ -36,7 +37,10 @@ public final class Namespaces implements AutoCloseable {
   /** Where the resource and the clients are, for the nodes. */
   public static final String RESOURCE_HOST = NET + 254;
 
-  private final String prefix = PREFIX + ProcessHandle.current().pid() + "-";
+  private static final AtomicInteger NETWORKS = new AtomicInteger();
+
+  private final String prefix =
+      PREFIX + ProcessHandle.current().pid() + "-" + NETWORKS.incrementAndGet() + ".";
   private final String hub = prefix + "hub";
 
   private final List<String> ids;

@@ -1,0 +1,138 @@
+package io.pekkoraft.failover.sharding;
+
+import static io.pekkoraft.failover.sharding.ComparedCluster.IDS;
+
+import io.pekkoraft.failover.sharding.ComparedCluster.Script;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * One row of {@link ResolverComparisonIT}.
+ *
+ * @param differences the counts in which the resolver may be better, each with its reason
+ */
+record Fault(String name, Script script, Map<Loss, Difference> differences) {
+  /** Cases in which the resolver stays better, marked with their numbers in docs/cluster.md. */
+  enum Difference {
+    /** Work pauses while the coordination group has no leader. */
+    NO_LEADER("(1)"),
+
+    /** A silent node is removed from the Cluster after 45 s instead of 25 s. */
+    LATER_REMOVAL("(3)");
+
+    final String mark;
+
+    Difference(String mark) {
+      this.mark = mark;
+    }
+  }
+
+  private Fault(String name, Script script) {
+    this(name, script, Map.of());
+  }
+
+  private Fault except(Loss loss, Difference difference) {
+    Map<Loss, Difference> more = new HashMap<>(differences);
+    more.put(loss, difference);
+    return new Fault(name, script, more);
+  }
+
+  private Fault withoutLeader() {
+    return except(Loss.WAIT_ELSEWHERE, Difference.NO_LEADER);
+  }
+
+  /** Sharding sends messages to a node until it is removed, and only then buffers them. */
+  private Fault silent() {
+    return except(Loss.MESSAGES, Difference.LATER_REMOVAL);
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+
+  static List<Fault> all() {
+    return List.of(
+        new Fault("A follower freezes for 1 s", c -> c.freeze(1, c.follower())),
+        new Fault("The leader freezes for 1 s", c -> c.freeze(1, c.leader())),
+        new Fault("A follower freezes for 5 s", c -> c.freeze(5, c.follower())),
+        new Fault("The leader freezes for 5 s", c -> c.freeze(5, c.leader())),
+        new Fault("The leader freezes for 15 s", c -> c.freeze(15, c.leader())),
+        new Fault("A follower freezes for 35 s", c -> c.freeze(35, c.follower())),
+        new Fault("The leader freezes for 60 s", c -> c.freeze(60, c.leader())).silent(),
+        new Fault("A follower crashes", c -> c.crash(c.follower())),
+        new Fault("The leader crashes", c -> c.crash(c.leader())),
+        new Fault(
+            "A follower is isolated for 10 s",
+            c -> cutBriefly(c, Cut.ISOLATED, c.follower(), c.leader())),
+        new Fault(
+            "The leader is isolated for 10 s",
+            c -> cutBriefly(c, Cut.ISOLATED, c.leader(), c.follower())),
+        new Fault(
+            "The leader's link to a follower is cut for 10 s",
+            c -> cutBriefly(c, Cut.ONE_LINK, c.leader(), c.follower())),
+        new Fault(
+            "All links are cut for 10 s", c -> cutBriefly(c, Cut.ALL, c.leader(), c.follower())),
+        new Fault("A follower stays isolated", c -> c.cut(Cut.ISOLATED, c.follower(), c.leader())).silent(),
+        new Fault("The leader stays isolated", c -> c.cut(Cut.ISOLATED, c.leader(), c.follower())).silent(),
+        new Fault(
+            "The leader's link to a follower stays cut",
+            c -> c.cut(Cut.ONE_LINK, c.leader(), c.follower())),
+        new Fault(
+            "One direction between the followers stays cut",
+            c -> c.cut(Cut.ONE_WAY, c.follower(), c.otherFollower())),
+        new Fault("A follower's disk is slow", c -> slowDisk(c, c.follower())),
+        new Fault("The leader's disk is slow", c -> slowDisk(c, c.leader())),
+        new Fault(
+            "The leader's entity factory blocks for 5 s", c -> c.startSlowEntities(5, c.leader())),
+        new Fault(
+            "A follower's entity factory blocks for 5 s",
+            c -> c.startSlowEntities(5, c.follower())),
+        new Fault(
+            "The leader's default dispatcher blocks for 5 s",
+            c -> c.blockDefaultDispatcher(5, c.leader())),
+        new Fault(
+                "All disks are slow, and the leader freezes for 5 s",
+                c -> {
+                  c.slowDisks(400, IDS);
+                  c.freeze(5, c.leader());
+                })
+            .withoutLeader(),
+        new Fault(
+                "Both followers freeze for 15 s",
+                c -> c.whileFrozen(c.follower(), () -> c.freeze(15, c.otherFollower())))
+            .withoutLeader(),
+        new Fault(
+                "A follower crashes while the leader freezes for 5 s",
+                c ->
+                    c.whileFrozen(
+                        c.leader(),
+                        () -> {
+                          c.crash(c.follower());
+                          c.pass(5);
+                        }))
+            .withoutLeader(),
+        new Fault(
+                "A follower is away for an update, and the leader freezes for 5 s",
+                c -> {
+                  c.stop(List.of(c.follower()));
+                  c.freeze(5, c.leader());
+                })
+            .withoutLeader(),
+        new Fault("A rolling update", ComparedCluster::rollingUpdate),
+        new Fault("All nodes shut down together", c -> c.stop(IDS)));
+  }
+
+  private static void cutBriefly(ComparedCluster cluster, Cut shape, String first, String second)
+      throws IOException {
+    cluster.cut(shape, first, second);
+    cluster.heal();
+  }
+
+  private static void slowDisk(ComparedCluster cluster, String node) {
+    cluster.slowDisks(400, List.of(node));
+    cluster.pass(5);
+  }
+}

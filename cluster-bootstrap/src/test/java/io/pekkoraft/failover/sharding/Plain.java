@@ -1,0 +1,63 @@
+package io.pekkoraft.failover.sharding;
+
+import io.pekkoraft.failover.Report;
+import io.pekkoraft.testing.Waiting;
+import java.time.Duration;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.typed.ActorRefResolver;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+
+/** Actors that store nothing. They answer the commands of a {@link Tally} with 0. */
+final class Plain {
+  static final String TYPE = "Plain";
+
+  /** Begins the id of each plain entity, and the name of the singleton with the stream. */
+  static final String PREFIX = "plain-";
+
+  static final String STREAMING = PREFIX + "singleton";
+  static final Duration SLOW_START = Duration.ofMillis(20);
+  private static final Duration TICK = Duration.ofMillis(100);
+
+  private Plain() {}
+
+  static Behavior<String> entity(String id) {
+    return Watched.of(id, Behaviors.setup(context -> answering(context.getSystem(), () -> {})));
+  }
+
+  /** Blocks its caller, which is Pekko's shard. The entity ends at its first message. */
+  static Behavior<String> slowToStart() {
+    Waiting.letPass(SLOW_START);
+    return Behaviors.receiveMessage(first -> Behaviors.stopped());
+  }
+
+  /** Its stream belongs to the actor system, so only the stop message ends it. */
+  static Behavior<String> streaming() {
+    return Watched.of(
+        STREAMING,
+        Behaviors.setup(
+            context -> {
+              long began = System.nanoTime();
+              Cancellable stream =
+                  Source.tick(Duration.ZERO, TICK, "ticked")
+                      .to(Sink.foreach(tick -> Report.say(tick, began, System.nanoTime())))
+                      .run(context.getSystem());
+              return answering(context.getSystem(), stream::cancel);
+            }));
+  }
+
+  private static Behavior<String> answering(ActorSystem<?> system, Runnable atStopMessage) {
+    return Behaviors.receiveMessage(
+        command -> {
+          if (command.equals(Watched.STOP)) {
+            atStopMessage.run();
+            return Behaviors.stopped();
+          }
+          ActorRefResolver.get(system).<Long>resolveActorRef(command.split(" ", 2)[1]).tell(0L);
+          return Behaviors.same();
+        });
+  }
+}
