@@ -87,9 +87,11 @@ final class Bars {
 
   void onGrant(Report report, long nowNanos) {
     Grant before = grants.get(report.node());
-    boolean isOvertaken = before != null && before.echoNanos() - report.sentNanos() > 0;
-    grants.put(
-        report.node(), new Grant(nowNanos, isOvertaken ? before.echoNanos() : report.sentNanos()));
+    long echoNanos = report.sentNanos();
+    if (before != null && before.echoNanos() - echoNanos > 0) {
+      echoNanos = before.echoNanos();
+    }
+    grants.put(report.node(), new Grant(nowNanos, echoNanos));
   }
 
   void onResigned(ClusterNode node, long nowNanos) {
