@@ -60,12 +60,12 @@ class ManyGroupsIT {
 
   @Test
   void a_burst_of_writes_to_all_sleeping_groups_after_a_kill_is_confirmed() throws Exception {
-    writeToAllAfterKill(Kind.SLEEPING, GroupProcesses.PATIENCE);
+    writeToAllAfterKill(Kind.SLEEPING);
   }
 
   @Test
   void groups_that_stay_awake_are_all_led_again_after_a_kill_and_confirm_writes() throws Exception {
-    writeToAllAfterKill(Kind.AWAKE, FAILOVER);
+    writeToAllAfterKill(Kind.AWAKE);
   }
 
   @Test
@@ -83,10 +83,10 @@ class ManyGroupsIT {
     }
   }
 
-  private void writeToAllAfterKill(Kind kind, Duration failover) throws Exception {
+  private void writeToAllAfterKill(Kind kind) throws Exception {
     try (GroupProcesses processes = new GroupProcesses(directory, kind)) {
       killLeaderOfMost(processes);
-      processes.awaitLeaders(GROUPS, failover);
+      processes.awaitLeaders(GROUPS, FAILOVER);
       assertThat(processes.sum("write", GROUPS)).isEqualTo(GROUPS);
     }
   }

@@ -31,6 +31,7 @@ import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.projection.ProjectionBehavior;
 import org.apache.pekko.projection.jdbc.javadsl.JdbcProjection;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,13 +42,17 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Sharding would. Their mailboxes are not gated, so a replaced instance does all that it can.
  */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class FencedActorTest {
   private static final Duration LIMIT = Duration.ofSeconds(90);
 
   private final SalesDatabase database = new SalesDatabase();
   private final List<Long> tokens = new ArrayList<>();
   private final Set<ClusterNode> expelled = new HashSet<>();
+
+  @SuppressWarnings("NullAway.Init") // Each test calls start first.
   private ApplicationCluster cluster;
+
   private int actors;
 
   private void start(String settings) {

@@ -43,7 +43,7 @@ final class ActorSystemScheduler implements ClientScheduler {
 
   @Override
   public void execute(Runnable task) {
-    system.executionContext().execute(task);
+    timers.execute(task);
   }
 
   @Override

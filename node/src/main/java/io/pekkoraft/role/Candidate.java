@@ -69,8 +69,16 @@ public final class Candidate extends Role {
     node.record(new RaftEvent.VoteCast(term, node.self()));
     subsystems.rounds.electionBegins();
     beginRound();
-    node.sendToOthers(new VoteRequest(term, state().log().last(), transferId));
+    node.sendToOthers(request());
     return this;
+  }
+
+  private VoteRequest request() {
+    return new VoteRequest(state().term(), state().log().last(), transferId);
+  }
+
+  private boolean hasAnswered(NodeId voter) {
+    return granted.contains(voter) || refused.containsKey(voter);
   }
 
   private boolean isByTransfer() {
@@ -79,10 +87,12 @@ public final class Candidate extends Role {
 
   @Override
   Role onTimeout(Timeout timeout) {
-    if (timeout != Timeout.ELECTION || !node.takeElectionTurn()) {
+    if (timeout != Timeout.ELECTION
+        || continueRound(request(), this::hasAnswered)
+        || !node.takeElectionTurn()) {
       return this;
     }
-    if (awaited.stream().anyMatch(id -> !granted.contains(id) && !refused.containsKey(id))) {
+    if (!awaited.stream().allMatch(this::hasAnswered)) {
       subsystems.rounds.votesOverdue();
     }
     String reason = "the election of term " + state().term() + " was not won in time";

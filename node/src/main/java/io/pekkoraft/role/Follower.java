@@ -411,7 +411,7 @@ public final class Follower extends Role {
   /** The index that the leader names is committed, so the read need not wait for a heartbeat. */
   void onReadIndexReply(NodeId from, ReadIndexReply reply) {
     if (ProcessWatch.isResignation(reply)) {
-      timer.leaderResigned();
+      timer.leaderResigned(reply.term());
       return;
     }
     if (reply.index() <= node.contact().matchedIndex()) {

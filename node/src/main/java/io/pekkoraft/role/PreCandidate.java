@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Asks the others whether an election could be won, changing nothing on any of them (thesis 9.6).
@@ -35,6 +36,7 @@ public final class PreCandidate extends Role {
   private final Map<NodeId, VoteVerdict> refused = new TreeMap<>();
   private long round;
   private boolean hasAsked;
+  private @Nullable PreVoteRequest request;
   private boolean hasGivenWay;
 
   PreCandidate(Subsystems subsystems) {
@@ -63,19 +65,23 @@ public final class PreCandidate extends Role {
     beginRound();
     hasAsked = subsystems.stalls.canVoteInTime();
     if (!hasAsked) {
+      request = null;
       return this;
     }
     if (VoteRule.permitsOwn(state())) {
       granted.add(node.self());
     }
     state().configuration().others(node.self()).forEach(subsystems.peers::introduceTo);
-    node.sendToOthers(new PreVoteRequest(state().term() + 1, round, state().log().last()));
+    request = new PreVoteRequest(state().term() + 1, round, state().log().last());
+    node.sendToOthers(request);
     return promoteIfWon();
   }
 
   @Override
   Role onTimeout(Timeout timeout) {
-    if (timeout != Timeout.ELECTION || !node.takeElectionTurn()) {
+    if (timeout != Timeout.ELECTION
+        || continueRound(request, granted::contains)
+        || !node.takeElectionTurn()) {
       return this;
     }
     if (hasAsked) {

@@ -27,6 +27,7 @@ import io.pekkoraft.state.RaftEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ExtensibleBehavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -49,6 +50,9 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
   final NodeContext node;
   private final CommandDispatch commands;
   private final Consumer<NodeId> onPeerRestarted = this::onPeerRestarted;
+
+  private long roundStepNanos;
+  private long roundStepsLeft;
 
   Role(Subsystems subsystems) {
     this.subsystems = subsystems;
@@ -304,7 +308,29 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
 
   /** Starts the timer of a round of pre-votes or votes. */
   final void beginRound() {
-    node.arm(Timeout.ELECTION, subsystems.rounds.lengthened(randomElectionNanos()));
+    roundStepNanos = randomElectionNanos();
+    roundStepsLeft = subsystems.rounds.lengthened(1) - 1;
+    node.arm(Timeout.ELECTION, roundStepNanos);
+  }
+
+  /**
+   * Goes on with a lengthened round, and returns false if the round is over. Those that have not
+   * answered are asked again, because they may have restarted or the request may be lost.
+   *
+   * @param request null if this round asks nobody
+   */
+  final boolean continueRound(@Nullable PeerMessage request, Predicate<NodeId> hasAnswered) {
+    if (roundStepsLeft == 0) {
+      return false;
+    }
+    roundStepsLeft--;
+    node.arm(Timeout.ELECTION, roundStepNanos);
+    for (NodeId other : state().configuration().others(node.self())) {
+      if (request != null && !hasAnswered.test(other)) {
+        node.send(other, request);
+      }
+    }
+    return true;
   }
 
   // --- clients (Raft 8)

@@ -99,7 +99,7 @@ final class DowningRun {
     if (fault.victim() == leader && fault.kind() != Kind.LINK) {
       change(false);
     }
-    long ends = BEGINS + fault.millis();
+    int ends = BEGINS + fault.millis();
     for (Change change : changes) {
       if (BEGINS + change.atMillis() < ends) {
         until(Math.max(electedAt + 50, BEGINS + change.atMillis()));

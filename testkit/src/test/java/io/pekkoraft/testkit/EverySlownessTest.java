@@ -261,7 +261,11 @@ class EverySlownessTest {
     public void underWay(long flight, Envelope envelope, long arrivesNanos) {
       if (envelope.message() instanceof PreVoteRequest request) {
         Round round = new Round(request.round(), simulation.nowNanos());
-        Round before = rounds.put(envelope.header().from().value(), round);
+        Round before = rounds.get(envelope.header().from().value());
+        if (before != null && before.number() == round.number()) {
+          return; // A long round repeats its request.
+        }
+        rounds.put(envelope.header().from().value(), round);
         if (before != null && round.beganNanos() - before.beganNanos() > longestRound.toNanos()) {
           longestRound = Duration.ofNanos(round.beganNanos() - before.beganNanos());
         }

@@ -319,7 +319,7 @@ class SleepTest extends SleepFixture {
 
   @Test
   void a_leader_that_is_stopped_without_a_handover_wakes_its_followers() {
-    ApplicationCluster cluster = startAsleep();
+    startAsleep();
     String leader = leader();
     stopActorOfMember(leader);
     awaitSuccessorOf(leader, FAILOVER);

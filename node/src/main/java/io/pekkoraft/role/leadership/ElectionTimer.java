@@ -23,8 +23,11 @@ public final class ElectionTimer {
   private long timeoutNanos;
   private long waitingSinceNanos;
 
-  /** Whether this follower has heard a leader, and that one has not resigned since. */
+  /** Whether this follower has heard a leader, and its connection has not closed since. */
   private boolean hasLeader;
+
+  /** A resignation is final, although appends of that term can still be on their way. */
+  private long resignedTerm;
 
   public ElectionTimer(
       NodeContext node,
@@ -75,6 +78,7 @@ public final class ElectionTimer {
   public void leaderMayBeDead(NodeId leader) {
     long base = node.settings().electionTimeoutNanos();
     int turn = node.state().configuration().others(leader).indexOf(node.self());
+    hasLeader = false; // Another process may soon answer at its address.
     waitingSinceNanos = node.contact().atNanos();
     timeoutNanos = base + Math.min(base, base / 20 + turn * base / 10);
     node.arm(Timeout.ELECTION, timeoutNanos - (node.monotonicNanos() - waitingSinceNanos));
@@ -84,8 +88,8 @@ public final class ElectionTimer {
     hasLeader = true;
   }
 
-  public void leaderResigned() {
-    hasLeader = false;
+  public void leaderResigned(long term) {
+    resignedTerm = Math.max(resignedTerm, term);
   }
 
   /** The whole length of the present wait. */
@@ -117,6 +121,7 @@ public final class ElectionTimer {
   private boolean isLeaderExcused() {
     NodeId leader = node.contact().leaderOf(node.state().term());
     return hasLeader
+        && resignedTerm < node.state().term()
         && leader != null
         && ProcessWatch.excuses(node, leader, node.monotonicNanos() - node.contact().atNanos());
   }

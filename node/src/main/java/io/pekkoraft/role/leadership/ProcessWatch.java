@@ -23,7 +23,8 @@ public final class ProcessWatch {
   static boolean excuses(NodeContext node, NodeId peer, long silentNanos) {
     return node.maySleep()
         && silentNanos < PATIENCE_TIMEOUTS * node.settings().electionTimeoutNanos()
-        && node.isWatched(peer);
+        && node.isWatched(peer)
+        && node.isUnderstoodBy(peer, Feature.SLEEP);
   }
 
   /**
@@ -33,7 +34,9 @@ public final class ProcessWatch {
    */
   public static void resign(NodeContext node) {
     for (NodeId other : node.state().configuration().others(node.self())) {
-      if (node.maySleep() && node.isWatched(other) && node.isUnderstoodBy(other, Feature.SLEEP)) {
+      if (node.sleepAfterNanos() > 0
+          && node.isWatched(other)
+          && node.isUnderstoodBy(other, Feature.SLEEP)) {
         node.sendNow(other, new ReadIndexReply(node.state().term(), 0, 0));
       }
     }

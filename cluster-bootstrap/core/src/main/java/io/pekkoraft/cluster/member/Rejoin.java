@@ -113,7 +113,7 @@ final class Rejoin {
                       (done, failure) -> {
                         if (failure == null) {
                           lifecycle.log(
-                              Level.INFO, directory.identity().group() + ": " + again.reason());
+                              Level.WARN, directory.identity().group() + ": " + again.reason());
                           lifecycle.formAgain(again, membership.formationSettings());
                         } else {
                           lifecycle.fail(reason + "; and the log cannot be used: " + failure);
