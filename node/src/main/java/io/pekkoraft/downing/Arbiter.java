@@ -76,7 +76,7 @@ public final class Arbiter {
     this.times = times;
     this.port = port;
     attendance = new Attendance(times);
-    cuts = new BrokenLinks(times.healWithinNanos());
+    cuts = new BrokenLinks(times.healWithinNanos(), times.electionNanos());
     stopped =
         new StoppedNodes(
             Math.max(times.healWithinNanos(), times.electionNanos() + times.longWaitNanos()));
@@ -224,10 +224,12 @@ public final class Arbiter {
     }
     if (before != present || nowNanos - provenNanos > times.electionNanos()) {
       attendance.restart(nowNanos);
-      cuts.clear();
       stopped.clear();
       evidence.clear();
       foreignSinceNanos.clear();
+    }
+    if (nowNanos - provenNanos > times.reconnectNanos()) {
+      cuts.clear();
     }
     leadership = present;
     epoch = presentEpoch;

@@ -82,6 +82,13 @@ final class Attendance {
     return isLate(node, times.longWaitNanos(), nowNanos) && !mayReconnect(node, nowNanos);
   }
 
+  /**
+   * Whether the arbiter has not heard the node since it began to listen, and need not expect it.
+   */
+  boolean isUnheard(ClusterNode node, long nowNanos) {
+    return !heard.containsKey(node) && !mayReconnect(node, nowNanos);
+  }
+
   private boolean isLate(ClusterNode node, long waitNanos, long nowNanos) {
     Heard last = heard.get(node);
     return last == null

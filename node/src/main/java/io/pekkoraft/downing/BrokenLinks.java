@@ -19,6 +19,7 @@ final class BrokenLinks {
   private static final int MAX_NAMED = 10;
 
   private final long healWithinNanos;
+  private final long longestStepNanos;
 
   /** How long each link has been broken while both of its nodes reported. */
   private final Map<Link, Long> agesNanos = new LinkedHashMap<>();
@@ -27,7 +28,11 @@ final class BrokenLinks {
   private boolean stuck;
   private String description = "";
 
-  BrokenLinks(long healWithinNanos) {
+  /**
+   * @param longestStepNanos a longer time between two decisions was a pause, or another leader's
+   */
+  BrokenLinks(long healWithinNanos, long longestStepNanos) {
+    this.longestStepNanos = longestStepNanos;
     this.healWithinNanos = healWithinNanos;
   }
 
@@ -62,6 +67,7 @@ final class BrokenLinks {
       long nowNanos) {
     List<ClusterNode> holders = reports.stream().map(Report::node).toList();
     Set<ClusterNode> holderSet = new HashSet<>(holders);
+    long stepNanos = Math.min(nowNanos - decidedNanos, longestStepNanos);
     Set<Link> broken = new HashSet<>();
     Set<Link> suspended = new HashSet<>();
     for (Report report : reports) {
@@ -69,7 +75,7 @@ final class BrokenLinks {
         Link link = new Link(report.node(), other);
         if (holderSet.contains(other) || isStranger.test(other)) {
           broken.add(link);
-          agesNanos.merge(link, 0L, (age, zero) -> age + nowNanos - decidedNanos);
+          agesNanos.merge(link, 0L, (age, zero) -> age + stepNanos);
         } else if (isAbsent.test(other)) {
           suspended.add(link);
         }

@@ -29,6 +29,7 @@ public sealed interface DowningMessage {
    * @param unreachable members that this node itself cannot reach
    * @param canWait false if the node, or a member that relays the report, is of 0.3.0
    * @param hasStopped true if none of its entities and singletons is left
+   * @param lost those unreachable members that it has not reached for {@code stop-after}
    * @param groups those with a member in its process; empty while the node sees no fault
    */
   record Report(
@@ -45,6 +46,7 @@ public sealed interface DowningMessage {
       List<ClusterNode> unreachable,
       boolean canWait,
       boolean hasStopped,
+      List<ClusterNode> lost,
       List<Majorities.Group> groups)
       implements DowningMessage {
 

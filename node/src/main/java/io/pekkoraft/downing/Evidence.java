@@ -4,10 +4,11 @@ import io.pekkoraft.downing.ArbiterPort.Sign;
 import io.pekkoraft.downing.DowningMessage.Report;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
- * Finds the admitted nodes whose processes have evidently ended, and which therefore need no time
- * to stop. Evidence can be false, so it never replaces the short wait.
+ * Finds the admitted nodes whose work has evidently ended, and which therefore need no time to
+ * stop. Evidence can be false, so it never replaces the short wait.
  */
 final class Evidence {
   private final DowningTimes times;
@@ -38,8 +39,20 @@ final class Evidence {
             node ->
                 allHaveRestarted
                     || isReplaced(node, roster, recent)
+                    || (attendance.isUnheard(node, nowNanos) && isLost(node, admitted, recent))
                     || (believesRefusals && port.signOf(node) == Sign.REFUSES))
         .toList();
+  }
+
+  /**
+   * The arbiter's own long wait begins again with each election and each pause of its process. The
+   * nodes remember across those that none of them has reached a node for that long.
+   */
+  private static boolean isLost(
+      ClusterNode node, List<ClusterNode> admitted, Map<ClusterNode, Report> recent) {
+    List<Report> reports = admitted.stream().map(recent::get).filter(Objects::nonNull).toList();
+    return reports.stream().anyMatch(one -> one.lost().contains(node))
+        && reports.stream().allMatch(one -> one.unreachable().contains(node));
   }
 
   /** Whether the process of this very node is known to run. */

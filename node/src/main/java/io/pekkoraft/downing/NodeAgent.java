@@ -5,9 +5,11 @@ import io.pekkoraft.downing.DowningMessage.Verdict;
 import io.pekkoraft.downing.Expulsion.Cause;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -72,6 +74,11 @@ public final class NodeAgent {
   private long losingNanos;
 
   private long tickedNanos;
+
+  /** A clock that stands still while the process does. */
+  private long runningNanos;
+
+  private final Map<ClusterNode, Long> unreachableSinceNanos = new HashMap<>();
 
   /** When the node's own epoch last answered. */
   private long answeredNanos;
@@ -215,6 +222,8 @@ public final class NodeAgent {
     boolean lacksLease = hasNoWork || isInLongPause(nowNanos);
     List<ClusterNode> unreachable =
         members.stream().filter(one -> !one.equals(self) && !cluster.reaches(one)).toList();
+    unreachableSinceNanos.keySet().retainAll(unreachable);
+    unreachable.forEach(one -> unreachableSinceNanos.putIfAbsent(one, runningNanos));
     return new Report(
         self,
         epoch(),
@@ -230,7 +239,13 @@ public final class NodeAgent {
         unreachable,
         true,
         hasNoWork && !cluster.isStopping(),
+        unreachable.stream().filter(this::isLost).toList(),
         lacksLease || !unreachable.isEmpty() ? cluster.groups() : List.of());
+  }
+
+  private boolean isLost(ClusterNode member) {
+    long sinceNanos = unreachableSinceNanos.getOrDefault(member, runningNanos);
+    return runningNanos - sinceNanos >= configured.stopAfterNanos();
   }
 
   /** A node may not have given up yet when a cut is decided. */
@@ -319,6 +334,7 @@ public final class NodeAgent {
     // A node that has stood still could not ask for a lease, and is not expelled yet if it gets
     // one.
     long ranNanos = Math.min(nowNanos - tickedNanos, times().electionNanos());
+    runningNanos += ranNanos;
     lackedNanos += Math.max(0, Math.min(ranNanos, nowNanos - untilNanos));
     tickedNanos = nowNanos;
     if (state == State.RUNNING && !mayRun(nowNanos)) {

@@ -247,6 +247,7 @@ final class DowningWorld implements ArbiterPort {
         one.unreachable(),
         false,
         false,
+        List.of(),
         List.of());
   }
 

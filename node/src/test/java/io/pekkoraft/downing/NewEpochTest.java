@@ -88,6 +88,7 @@ class NewEpochTest {
             List.of(),
             true,
             true,
+            List.of(),
             List.of());
     assertThat(world.arbiter.onReport(first, world.leadership, world.now))
         .extracting(Verdict::leaseNanos)

@@ -43,6 +43,7 @@ public final class DowningExamples {
                     List.of(B),
                     true,
                     true,
+                    List.of(B),
                     List.of(new Group(VOTERS, null), new Group(VOTERS, NodeId.of("a"))))),
         "downing resignation",
             bytes(
@@ -60,6 +61,7 @@ public final class DowningExamples {
                     List.of(),
                     true,
                     false,
+                    List.of(),
                     List.of())),
         "downing lease", bytes(new Verdict(A, -9, -1, 400, "", expelled, true, false)),
         "downing refusal", bytes(new Verdict(A, -9, 1, 0, "no", List.of(), false, true)));

@@ -1,7 +1,9 @@
 package io.pekkoraft.downing.actor;
 
+import com.typesafe.config.Config;
 import java.lang.reflect.Field;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.ActorRefWithCell;
@@ -13,6 +15,8 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.dispatch.MailboxType;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import scala.Function0;
 import scala.Function1;
 import scala.jdk.javaapi.CollectionConverters;
@@ -25,6 +29,7 @@ import scala.jdk.javaapi.CollectionConverters;
  * manager. Calling that closure would run the application's factory again, so its fields are read.
  */
 final class ChosenMailbox {
+  private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
   private static final String SHARD = "org.apache.pekko.cluster.sharding.Shard";
   private static final String MANAGER =
       "org.apache.pekko.cluster.singleton.ClusterSingletonManager";
@@ -34,12 +39,29 @@ final class ChosenMailbox {
 
   private final Map<ActorPath, String> byRegion = new ConcurrentHashMap<>();
 
+  private final Set<String> checked = ConcurrentHashMap.newKeySet();
+
   MailboxType of(Cell actor, ActorSystem system) {
     Props props = actor.props().withMailbox(idOf(actor));
+    if (checked.add(props.mailbox())) {
+      warnOfStash(props, system);
+    }
     return system
         .mailboxes()
         .getMailboxType(
             props, system.dispatchers().lookup(props.dispatcher()).configurator().config());
+  }
+
+  /** A classic stash takes its capacity from the settings of the mailbox in the deployment. */
+  private static void warnOfStash(Props chosen, ActorSystem system) {
+    Config config = system.settings().config();
+    String own = chosen.mailbox() + ".stash-capacity";
+    if (chosen.mailbox().matches("[\\w.-]+") && config.hasPath(own)) {
+      LOG.warn(
+          "{} has no effect on entities and singletons. Set it in the settings of their dispatcher"
+              + " instead.",
+          own);
+    }
   }
 
   private String idOf(Cell actor) {

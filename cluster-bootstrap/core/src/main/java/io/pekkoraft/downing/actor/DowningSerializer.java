@@ -55,6 +55,7 @@ public final class DowningSerializer extends FrameSerializer {
       writeAll(output, report.unreachable(), DowningSerializer::writeNode);
       Fields.writeBoolean(output, report.canWait());
       Fields.writeBoolean(output, report.hasStopped());
+      writeAll(output, report.lost(), DowningSerializer::writeNode);
       writeAll(output, report.groups(), DowningSerializer::writeGroup);
     } else if (envelope.message() instanceof Verdict verdict) {
       output.writeByte(VERDICT);
@@ -93,6 +94,7 @@ public final class DowningSerializer extends FrameSerializer {
               readAll(input, DowningSerializer::readNode),
               readAppended(input, "can wait"),
               readAppended(input, "has stopped"),
+              input.end() ? List.of() : readAll(input, DowningSerializer::readNode),
               input.end() ? List.of() : readAll(input, DowningSerializer::readGroup));
       case VERDICT ->
           new Verdict(

@@ -103,7 +103,11 @@ final class Gate implements Extension {
   }
 
   /** Whether Pekko's stop messages pass although the gate is closed. */
-  boolean passesStopMessages() {
+  boolean passesStopMessageTo(ActorRef actor) {
+    return hasGivenUp() && !stop.isReplaced(actor);
+  }
+
+  private boolean hasGivenUp() {
     State present = state;
     return present != State.RUNNING && present != State.PAUSED;
   }
@@ -122,8 +126,7 @@ final class Gate implements Extension {
    * by the next.
    */
   void update(State present, long nowNanos) {
-    boolean beginsToStop =
-        !passesStopMessages() && (present == State.STOPPED || present == State.ENDED);
+    boolean beginsToStop = !hasGivenUp() && (present == State.STOPPED || present == State.ENDED);
     if (present == State.RUNNING && state != State.RUNNING) {
       arrivedInPause.reset();
     }

@@ -161,7 +161,7 @@ public final class GatedMailbox
           return next;
         }
       }
-      Envelope overtaking = gate.passesStopMessages() ? stop : null;
+      Envelope overtaking = gate.passesStopMessageTo(owner) ? stop : null;
       if (overtaking != null) {
         stop = null;
         passed = overtaking;
@@ -171,7 +171,7 @@ public final class GatedMailbox
 
     @Override
     public boolean hasMessages() {
-      return mayTakeAny() || (stop != null && gate.passesStopMessages());
+      return mayTakeAny() || (stop != null && gate.passesStopMessageTo(owner));
     }
 
     private boolean mayTakeAny() {

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stops the entities and singletons of a node by their stop messages, and kills those that remain
- * at a deadline. Only the agent's actor calls it, except for {@link #onStopped}.
+ * at a deadline. Only the agent's actor calls it, except for the mailboxes.
  *
  * <p>A singleton's manager sends the stop message when it loses its lease. A shard would kill its
  * entities instead, so it is first told to hand them off.
@@ -32,6 +32,9 @@ final class OrderlyStop {
 
   private final ActorSystem<?> system;
   private final Set<ActorRef> remaining = ConcurrentHashMap.newKeySet();
+
+  /** Entities that get no stop message, because they may have successors. */
+  private final Set<ActorRef> replaced = ConcurrentHashMap.newKeySet();
 
   /** These tell the shards in a handoff that they have lost their leases. */
   private final List<Runnable> shards = new ArrayList<>();
@@ -63,6 +66,7 @@ final class OrderlyStop {
             remaining.addAll(children);
           }
           if (shard != null && !handsOff) {
+            replaced.addAll(children);
             shard.run();
             kill(children);
           } else if (shard != null) {
@@ -76,6 +80,10 @@ final class OrderlyStop {
 
   void skipHandOffs() {
     handsOff = false;
+  }
+
+  boolean isReplaced(ActorRef actor) {
+    return replaced.contains(actor);
   }
 
   void onStopped(ActorRef actor) {

@@ -100,6 +100,9 @@ final class PekkoCluster implements ClusterMembership {
       agent.onRemoved(node);
     } else if (member.status().equals(MemberStatus.down())) {
       Transport.of(system).expectQuarantine(node.uid());
+      if (node.equals(self())) {
+        gate.onReplaced(); // Gossip can be quicker than the verdict.
+      }
       agent.onDowned(node);
       exitIfSelf(node);
     } else {

@@ -25,7 +25,7 @@ class DowningSerializerTest {
             bytes(
                 new Report(
                     NODE, 1, 1, false, false, true, false, null, members, List.of(), List.of(),
-                    true, false, List.of())))
+                    true, false, List.of(), List.of())))
         .hasSizeBetween(480, 520);
     assertThat(bytes(new Verdict(NODE, 1, 1, 400_000_000, "", List.of(), true, false)))
         .hasSizeLessThan(120);

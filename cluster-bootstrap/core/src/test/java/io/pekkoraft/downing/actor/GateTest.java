@@ -205,6 +205,20 @@ class GateTest {
     kit.createTestProbe().expectTerminated(Adapter.toTyped(entity), Duration.ofSeconds(20));
   }
 
+  /** After a long freeze, the shard passivates its idle entities before the verdict arrives. */
+  @Test
+  void a_stop_message_that_already_waits_does_not_pass_on_an_expelled_node() {
+    var classic = kit.system().classicSystem();
+    ActorRef shard = shard();
+    MessageQueue queue = queueBelow(shard);
+    gate.update(State.PAUSED, System.nanoTime());
+    queue.enqueue(shard, Envelope.apply("passivate", shard, classic));
+    gate.onReplaced();
+    gate.stopWork(Duration.ofHours(1).toNanos());
+    gate.update(State.ENDED, System.nanoTime());
+    assertThat(queue.dequeue()).isNull();
+  }
+
   @Test
   void a_pause_is_full_with_one_message_for_each_four_kibibytes_of_the_heap() {
     var classic = kit.system().classicSystem();
