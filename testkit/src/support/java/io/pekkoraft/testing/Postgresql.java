@@ -57,9 +57,9 @@ public final class Postgresql implements AutoCloseable {
   }
 
   /** Returns the rows of a query as {@code psql} prints them, without headings. */
-  public String query(String sql) {
+  public String query(String statement) {
     return Program.of(programs.resolve("psql"), "-XAt", "-h", data, "-p", port, "-U", "raft")
-        .with("-d", "postgres", "-c", sql)
+        .with("-d", "postgres", "-c", statement)
         .output();
   }
 

@@ -180,6 +180,7 @@ final class ComparedCluster implements AutoCloseable {
   @SuppressWarnings("try") // the resource is the fault
   void whileFrozen(String node, Runnable steps) {
     struck.add(node);
+    trace.freezes(node);
     try (Frozen frozen = Frozen.of(cluster.process(node).pid())) {
       steps.run();
     }
@@ -230,7 +231,6 @@ final class ComparedCluster implements AutoCloseable {
   void stop(List<String> nodes) {
     struck.addAll(nodes);
     for (String id : nodes) {
-      trace.leaves(id);
       cluster.process(id).tell("write 0");
       cluster.process(id).terminate();
     }

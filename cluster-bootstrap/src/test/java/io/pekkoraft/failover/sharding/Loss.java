@@ -9,7 +9,7 @@ enum Loss {
   /** Entities and singletons whose instance has ended, and with it its state in memory. */
   ENTITIES("Lost entities"),
 
-  /** Requests without an answer, although a later one of that sender to that entity has one. */
+  /** Requests without an answer when a later one to that entity has one, or their sender ends. */
   MESSAGES("Lost messages"),
 
   REPEATED_EVENTS("Events twice"),

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalTime;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -93,7 +94,7 @@ class ResolverComparisonIT {
           side.prepare();
           return side;
         });
-    System.out.printf("%s %s%n", LocalTime.now(), fault);
+    System.out.printf("%s %s%n", LocalTime.now(ZoneId.systemDefault()), fault);
     List<Outcome> outcomes = onBothSides(side -> side.play(fault.script()));
 
     List<String> found = new ArrayList<>(outcomes.get(0).defects());
@@ -109,7 +110,7 @@ class ResolverComparisonIT {
       row.append(" %s%s |".formatted(cell, difference == null ? "" : " " + difference.mark));
     }
     rows.add(row.toString());
-    System.out.printf("%s %s%n", LocalTime.now(), row);
+    System.out.printf("%s %s%n", LocalTime.now(ZoneId.systemDefault()), row);
     assertThat(found).as("%s; the logs are in %s", fault, logs).isEmpty();
   }
 
@@ -131,7 +132,9 @@ class ResolverComparisonIT {
           count(theirs, loss) == 0 ? 0 : millis / JdbcProjections.TRANSACTION.toMillis();
       // A node's entities get a third of the requests of each of the three nodes.
       case MESSAGES ->
-          count(theirs, Loss.ENTITIES) == 0 ? 0 : millis / ComparedCluster.WRITE_EVERY_MILLIS;
+          count(theirs, loss) + count(theirs, Loss.ENTITIES) == 0
+              ? 0
+              : millis / ComparedCluster.WRITE_EVERY_MILLIS;
     };
   }
 

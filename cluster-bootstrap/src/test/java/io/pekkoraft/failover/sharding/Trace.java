@@ -46,12 +46,12 @@ final class Trace {
   /** Those of the running processes, by sender and entity. */
   private final Map<List<String>, Route> routes = new HashMap<>();
 
-  private final List<Route> routesOfLeavers = new ArrayList<>();
+  private final List<Route> routesOfEnded = new ArrayList<>();
 
   /** The time of each stream's latest element, by the time of its start. */
   private final TreeMap<Long, Long> streams = new TreeMap<>();
 
-  private final Set<String> leaving = new HashSet<>();
+  private final Set<String> frozen = new HashSet<>();
   private long endedProcesses;
 
   /** Forgets the previous fault. */
@@ -60,14 +60,15 @@ final class Trace {
     before.addAll(running.values());
     ended.clear();
     routes.clear();
-    routesOfLeavers.clear();
+    routesOfEnded.clear();
     streams.clear();
+    frozen.clear();
     endedProcesses = 0;
   }
 
-  /** The requests of this node count although its process is about to end. */
-  synchronized void leaves(String node) {
-    leaving.add(node);
+  /** If the node ends, its requests do not count: they have waited for the sender itself. */
+  synchronized void freezes(String node) {
+    frozen.add(node);
   }
 
   synchronized void hear(String node, Report report) {
@@ -103,17 +104,25 @@ final class Trace {
         List.of(sender, entity), first -> new Route(sender, entity, new TreeMap<>()));
   }
 
-  /** Nobody waits for the answers to a process that has failed. */
   private void processEnded(String node) {
     endedProcesses++;
     running.values().stream().filter(instance -> instance.node.equals(node)).forEach(ended::add);
     running.values().removeIf(instance -> instance.node.equals(node));
-    if (leaving.remove(node)) {
+    if (!frozen.contains(node)) {
       routes.values().stream()
-          .filter(route -> route.sender().equals(node))
-          .forEach(routesOfLeavers::add);
+          .filter(route -> route.sender().equals(node) && !route.requests().isEmpty())
+          .map(Trace::closed)
+          .forEach(routesOfEnded::add);
     }
     routes.values().removeIf(route -> route.sender().equals(node));
+  }
+
+  /** The open requests are lost, and have waited at least until the last one was made. */
+  private static Route closed(Route route) {
+    Request end = new Request(route.requests().lastEntry().getValue().askedNanos);
+    end.answeredNanos = end.askedNanos;
+    route.requests().put(Long.MAX_VALUE, end);
+    return route;
   }
 
   synchronized List<String> entitiesAt(String node) {
@@ -135,7 +144,7 @@ final class Trace {
 
   /** Returns all losses except the repeated events, which are in the database. */
   synchronized Map<Loss, Long> losses(Collection<String> healthy) {
-    List<Route> all = new ArrayList<>(routesOfLeavers);
+    List<Route> all = new ArrayList<>(routesOfEnded);
     all.addAll(routes.values());
     List<String> elsewhere =
         before.stream()

@@ -48,12 +48,12 @@ class TraceTest {
   }
 
   @Test
-  void the_requests_of_an_ended_process_count_only_if_it_has_left() {
-    trace.leaves("b");
+  void the_open_requests_of_an_ended_process_are_lost_unless_it_was_frozen() {
+    trace.freezes("c");
     for (String node : List.of("b", "c")) {
-      hear(node, "asked x 1 10ms", "asked x 2 20ms", "answered x 2 50ms", "ended");
+      hear(node, "asked x 1 10ms", "asked x 2 30ms", "ended");
     }
-    assertThat(losses()).containsEntry(Loss.MESSAGES, 1L);
+    assertThat(losses()).containsEntry(Loss.MESSAGES, 2L).containsEntry(Loss.WAIT, 20L);
   }
 
   @Test
