@@ -222,13 +222,13 @@ public final class Arbiter {
       barred.clear();
       pending.clear();
     }
-    if (before != present || nowNanos - provenNanos > times.electionNanos()) {
+    if (before != present || nowNanos - provenNanos > times.gapNanos()) {
       attendance.restart(nowNanos);
       stopped.clear();
       evidence.clear();
       foreignSinceNanos.clear();
     }
-    if (nowNanos - provenNanos > times.reconnectNanos()) {
+    if (nowNanos - provenNanos > times.gapNanos()) {
       cuts.clear();
     }
     leadership = present;
@@ -318,7 +318,8 @@ public final class Arbiter {
     List<Report> holders = ofHolders(recent);
     // While all nodes have another downing provider, that one decides about their members.
     boolean logDecides = holders.stream().anyMatch(Report::logDecides);
-    List<ClusterNode> dead = evidence.dead(roster, recent, nowNanos);
+    List<ClusterNode> dead =
+        evidence.dead(roster, recent, node -> canSpare(node, recent), nowNanos);
     List<ClusterNode> silent =
         roster.admitted().stream()
             .filter(node -> dead.contains(node) || attendance.isSilent(node, nowNanos))
@@ -418,8 +419,12 @@ public final class Arbiter {
         || !evidence.runs(node, roster, recent)) {
       return false;
     }
+    return !canSpare(node, recent);
+  }
+
+  private boolean canSpare(ClusterNode node, Map<ClusterNode, Report> recent) {
     Majorities left = remaining(recent);
-    return left == null || !left.canSpare(List.of(node));
+    return left != null && left.canSpare(List.of(node));
   }
 
   private void forgetOldExpulsions(long nowNanos) {

@@ -107,7 +107,7 @@ final class Attendance {
    * its own network, and no node is waiting to take work over.
    */
   private boolean isIsolated(long nowNanos) {
-    return nowNanos - lastReportNanos >= times.shortWaitNanos();
+    return nowNanos - lastReportNanos >= Math.max(times.shortWaitNanos(), times.gapNanos());
   }
 
   /** Connections take time to come back after an outage. */

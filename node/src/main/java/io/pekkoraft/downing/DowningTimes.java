@@ -78,6 +78,11 @@ public record DowningTimes(
     return stopAfterNanos + graceNanos();
   }
 
+  /** The arbiter begins the long wait again only after it could not listen for this long. */
+  long gapNanos() {
+    return Math.max(electionNanos, stopAfterNanos / 10);
+  }
+
   /** How long nodes have to report after an outage. */
   long reconnectNanos() {
     return Math.max(longWaitNanos(), shortWaitNanos() + healWithinNanos);

@@ -5,6 +5,7 @@ import io.pekkoraft.downing.DowningMessage.Report;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 
 /**
  * Finds the admitted nodes whose work has evidently ended, and which therefore need no time to
@@ -27,7 +28,14 @@ final class Evidence {
     isDeserted = false;
   }
 
-  List<ClusterNode> dead(Roster roster, Map<ClusterNode, Report> recent, long nowNanos) {
+  /**
+   * @param canSpare a node that is only lost may have been kept in a cut because a group needs it
+   */
+  List<ClusterNode> dead(
+      Roster roster,
+      Map<ClusterNode, Report> recent,
+      Predicate<ClusterNode> canSpare,
+      long nowNanos) {
     List<ClusterNode> admitted = roster.admitted();
     long reporting = admitted.stream().filter(recent::containsKey).count();
     boolean allHaveRestarted = allHaveRestarted(reporting, roster, recent, nowNanos);
@@ -39,14 +47,16 @@ final class Evidence {
             node ->
                 allHaveRestarted
                     || isReplaced(node, roster, recent)
-                    || (attendance.isUnheard(node, nowNanos) && isLost(node, admitted, recent))
+                    || (attendance.isUnheard(node, nowNanos)
+                        && isLost(node, admitted, recent)
+                        && canSpare.test(node))
                     || (believesRefusals && port.signOf(node) == Sign.REFUSES))
         .toList();
   }
 
   /**
-   * The arbiter's own long wait begins again with each election and each pause of its process. The
-   * nodes remember across those that none of them has reached a node for that long.
+   * The arbiter's own long wait begins again with each election and each long pause of its process.
+   * The nodes remember across those that none of them has reached a node for that long.
    */
   private static boolean isLost(
       ClusterNode node, List<ClusterNode> admitted, Map<ClusterNode, Report> recent) {

@@ -75,7 +75,7 @@ public final class NodeAgent {
 
   private long tickedNanos;
 
-  /** A clock that stands still while the process does. */
+  /** A clock that stands still in a freeze and in an outage, after which all get time to report. */
   private long runningNanos;
 
   private final Map<ClusterNode, Long> unreachableSinceNanos = new HashMap<>();
@@ -334,7 +334,7 @@ public final class NodeAgent {
     // A node that has stood still could not ask for a lease, and is not expelled yet if it gets
     // one.
     long ranNanos = Math.min(nowNanos - tickedNanos, times().electionNanos());
-    runningNanos += ranNanos;
+    runningNanos += mayRun(nowNanos) ? ranNanos : 0;
     lackedNanos += Math.max(0, Math.min(ranNanos, nowNanos - untilNanos));
     tickedNanos = nowNanos;
     if (state == State.RUNNING && !mayRun(nowNanos)) {

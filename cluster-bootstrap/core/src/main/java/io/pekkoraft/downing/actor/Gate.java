@@ -107,6 +107,11 @@ final class Gate implements Extension {
     return hasGivenUp() && !stop.isReplaced(actor);
   }
 
+  /** No further message passes, so an actor that needs one in order to stop would wait in vain. */
+  void stopAfterThisMessage(ActorRef actor) {
+    system.classicSystem().stop(actor);
+  }
+
   private boolean hasGivenUp() {
     State present = state;
     return present != State.RUNNING && present != State.PAUSED;

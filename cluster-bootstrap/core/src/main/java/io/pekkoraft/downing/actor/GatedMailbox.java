@@ -165,6 +165,7 @@ public final class GatedMailbox
       if (overtaking != null) {
         stop = null;
         passed = overtaking;
+        gate.stopAfterThisMessage(owner);
       }
       return overtaking;
     }

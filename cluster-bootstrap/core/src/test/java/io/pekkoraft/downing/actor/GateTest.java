@@ -236,6 +236,16 @@ class GateTest {
   }
 
   @Test
+  void an_actor_that_goes_on_after_its_stop_message_is_stopped_at_once() {
+    ActorRef shard = shard();
+    Props ignoresIt = Props.create(Parent.class, Parent::new).withMailbox(MAILBOX);
+    ActorRef entity = child(shard, "entity", ignoresIt);
+    gate.update(State.STOPPED, System.nanoTime());
+    entity.tell("stop", shard);
+    kit.createTestProbe().expectTerminated(Adapter.toTyped(entity), Duration.ofSeconds(20));
+  }
+
+  @Test
   void a_renewal_wakes_a_classic_actor_with_a_stash() throws InterruptedException {
     var probe = kit.createTestProbe();
     ExtendedActorSystem classic = (ExtendedActorSystem) kit.system().classicSystem();

@@ -1,0 +1,97 @@
+package io.pekkoraft.downing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.downing.DowningWorld.Node;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** What the nodes and the leader remember across elections and pauses, with the defaults. */
+class RememberedSilenceTest {
+  private final DowningWorld world = DowningWorld.withDefaults();
+
+  private static void cut(Node one, Node other) {
+    one.cutFrom.add(other.id);
+    other.cutFrom.add(one.id);
+  }
+
+  private void tenMinutesWithPauses() {
+    for (int i = 0; i < 15; i++) {
+      world.elapse(40_000);
+      world.now += 600 * DowningWorld.MILLI_IN_NANOS;
+    }
+  }
+
+  private void cutLastFromVoters() {
+    List<Node> all = world.cluster("a", "b", "c", "d", "e", "f", "g");
+    all.get(6).silent = true;
+    all.subList(0, 3).forEach(voter -> cut(voter, all.get(6)));
+  }
+
+  @Test
+  void a_node_cut_from_the_voters_is_expelled_beside_a_steady_leader() {
+    cutLastFromVoters();
+    world.elapse(46_000);
+    assertThat(world.expulsions()).containsExactly("g SILENT");
+  }
+
+  @Test
+  void a_node_cut_from_the_voters_is_expelled_although_the_leader_pauses() {
+    cutLastFromVoters();
+    tenMinutesWithPauses();
+    assertThat(world.expulsions()).containsExactly("g SILENT");
+  }
+
+  @Test
+  void a_node_that_gets_no_answers_is_expelled_although_the_leader_pauses() {
+    world.cluster("a", "b", "c", "d", "e").get(4).losesVerdicts = true;
+    tenMinutesWithPauses();
+    assertThat(world.expulsions()).containsExactly("e SILENT");
+  }
+
+  @Test
+  void nodes_have_time_to_report_after_an_outage_of_a_minute() {
+    List<Node> all = world.cluster("a", "b", "c", "d", "e");
+    Node b = all.get(1);
+    Node c = all.get(2);
+    world.hasMajority = false;
+    for (Node frozen : List.of(b, c)) {
+      frozen.isFrozen = true;
+      all.forEach(node -> node.cutFrom.add(frozen.id));
+    }
+    world.elapse(60_000);
+    b.isFrozen = false;
+    all.forEach(node -> node.cutFrom.remove(b.id));
+    world.elect();
+    world.elapse(2000);
+    assertThat(world.expulsions()).isEmpty();
+  }
+
+  @Test
+  void a_cut_that_healed_under_another_leader_does_not_count_for_the_next() {
+    List<Node> all = world.cluster("a", "b", "c", "d", "e");
+    cut(all.get(3), all.get(4));
+    world.elapse(12_000);
+    world.hasMajority = false; // This arbiter sees the same while another member leads.
+    world.elapse(500); // Its lease ends.
+    all.forEach(node -> node.cutFrom.clear());
+    world.elapse(9000);
+    cut(all.get(3), all.get(4));
+    world.elect();
+    world.elapse(12_000);
+    assertThat(world.expulsions()).isEmpty();
+  }
+
+  @Test
+  void a_needed_node_in_a_lasting_cut_survives_a_short_gap_at_an_election() {
+    List<Node> all = world.cluster("x", "y");
+    all.forEach(node -> node.groups = DowningWorld.group("x", "y"));
+    cut(all.get(0), all.get(1));
+    world.elapse(60_000);
+    assertThat(all).allMatch(Node::runs);
+    all.get(1).silent = true;
+    world.elect();
+    world.elapse(1700);
+    assertThat(world.expulsions()).isEmpty();
+  }
+}
