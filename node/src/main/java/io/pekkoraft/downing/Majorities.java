@@ -36,6 +36,11 @@ public record Majorities(List<Group> groups, Set<String> running) {
           configuration.members().stream().anyMatch(Member::witness) ? leader : null);
     }
 
+    /** A member that is cut from the leader of a group with witnesses cannot say who is needed. */
+    boolean lacksLeader() {
+      return leader == null && configuration.members().stream().anyMatch(Member::witness);
+    }
+
     private static List<Member> plain(List<Member> members) {
       return members.stream()
           .map(one -> new Member(one.id(), 1, one.address(), one.witness()))

@@ -240,7 +240,11 @@ public final class NodeAgent {
         true,
         hasNoWork && !cluster.isStopping(),
         unreachable.stream().filter(this::isLost).toList(),
-        lacksLease || !unreachable.isEmpty() ? cluster.groups() : List.of());
+        lacksLease || !unreachable.isEmpty() ? knownGroups() : List.of());
+  }
+
+  private List<Majorities.Group> knownGroups() {
+    return cluster.groups().stream().filter(group -> !group.lacksLeader()).toList();
   }
 
   private boolean isLost(ClusterNode member) {

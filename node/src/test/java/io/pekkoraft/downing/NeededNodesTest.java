@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.downing.ArbiterPort.Sign;
 import io.pekkoraft.downing.DowningWorld.Node;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -66,6 +69,22 @@ class NeededNodesTest {
     world.elapse(60_000);
     assertThat(all).allMatch(Node::runs);
     assertThat(world.arbiter.isStuckAtCut()).isTrue();
+  }
+
+  @Test
+  void a_member_that_is_cut_from_its_leader_does_not_discount_the_witness() {
+    Configuration members =
+        new Configuration(
+            List.of(
+                new Member(NodeId.of("d"), 1, "d"),
+                new Member(NodeId.of("e"), 1, "e"),
+                new Member(NodeId.of("a"), 1, "a", true)));
+    e.groups = List.of(Majorities.Group.of(members, NodeId.of("e")));
+    d.groups = List.of(Majorities.Group.of(members, null));
+    d.cutFrom.add(e.id);
+    e.cutFrom.add(d.id);
+    world.elapse(25_000);
+    assertThat(world.expulsions()).containsExactly("d CUT");
   }
 
   @Test
