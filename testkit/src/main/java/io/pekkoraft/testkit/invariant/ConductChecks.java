@@ -200,9 +200,9 @@ public final class ConductChecks {
   /** A leader waits an election timeout for its peers, in which it could hear them. */
   private void heartbeat(SimulatedMember node) {
     long quiet = elections.quietNanosAtBeat(node);
-    boolean lost = quiet >= node.electionTimeoutNanos() && !elections.isNewlyElected(node);
+    boolean lost = quiet >= node.electionTimeoutNanos();
     invariants.check(
-        !(lost && node.isLeader()),
+        !(lost && node.isLeader()) || elections.isNewlyElected(node),
         "conduct: a leader without a majority gives up",
         node,
         () -> "none has answered for " + quiet / 1_000_000 + " ms");

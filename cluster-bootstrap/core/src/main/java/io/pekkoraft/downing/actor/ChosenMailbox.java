@@ -43,7 +43,7 @@ final class ChosenMailbox {
 
   MailboxType of(Cell actor, ActorSystem system) {
     Props props = actor.props().withMailbox(idOf(actor));
-    if (checked.add(props.mailbox())) {
+    if (checked.add(props.deploy().mailbox())) {
       warnOfStash(props, system);
     }
     return system
@@ -55,8 +55,8 @@ final class ChosenMailbox {
   /** A classic stash takes its capacity from the settings of the mailbox in the deployment. */
   private static void warnOfStash(Props chosen, ActorSystem system) {
     Config config = system.settings().config();
-    String own = chosen.mailbox() + ".stash-capacity";
-    if (chosen.mailbox().matches("[\\w.-]+") && config.hasPath(own)) {
+    String own = chosen.deploy().mailbox() + ".stash-capacity";
+    if (chosen.deploy().mailbox().matches("[\\w.-]+") && config.hasPath(own)) {
       LOG.warn(
           "{} has no effect on entities and singletons. Set it in the settings of their dispatcher"
               + " instead.",
@@ -80,7 +80,7 @@ final class ChosenMailbox {
     for (Object argument : CollectionConverters.asJava(parent.args())) {
       Props found = propsIn(argument, DEPTH);
       if (found != null) {
-        return found.mailbox();
+        return found.deploy().mailbox(); // Props.mailbox would turn no choice into the default.
       }
     }
     return Deploy.NoMailboxGiven();

@@ -46,6 +46,12 @@ public final class GatedMailbox
   public MessageQueue create(Option<ActorRef> owner, Option<ActorSystem> system) {
     ActorRef actor = owner.get();
     Gate gate = Gate.of(Adapter.toTyped(system.get()));
+    if (servesShard(actor) && actor.path().name().equals(STORE)) {
+      gate.warnOfRememberedEntities();
+    }
+    if (tracksOldestMember(actor.path()) || servesShard(actor)) {
+      return new UnboundedDequeBasedMailbox().create(owner, system);
+    }
     MailboxType own =
         actor instanceof ActorRefWithCell local
             ? chosen.of(local.underlying(), system.get())
@@ -53,12 +59,6 @@ public final class GatedMailbox
     MessageQueue messages =
         (own instanceof GatedMailbox ? new UnboundedDequeBasedMailbox() : own)
             .create(owner, system);
-    if (servesShard(actor) && actor.path().name().equals(STORE)) {
-      gate.warnOfRememberedEntities();
-    }
-    if (tracksOldestMember(actor.path()) || servesShard(actor)) {
-      return messages;
-    }
     gate.add(actor);
     return new GatedQueue(gate, actor, messages);
   }
