@@ -75,8 +75,10 @@ record Fault(String name, Script script, Map<Loss, Difference> differences) {
             c -> cutBriefly(c, Cut.ONE_LINK, c.leader(), c.follower())),
         new Fault(
             "All links are cut for 10 s", c -> cutBriefly(c, Cut.ALL, c.leader(), c.follower())),
-        new Fault("A follower stays isolated", c -> c.cut(Cut.ISOLATED, c.follower(), c.leader())).silent(),
-        new Fault("The leader stays isolated", c -> c.cut(Cut.ISOLATED, c.leader(), c.follower())).silent(),
+        new Fault("A follower stays isolated", c -> c.cut(Cut.ISOLATED, c.follower(), c.leader()))
+            .silent(),
+        new Fault("The leader stays isolated", c -> c.cut(Cut.ISOLATED, c.leader(), c.follower()))
+            .silent(),
         new Fault(
             "The leader's link to a follower stays cut",
             c -> c.cut(Cut.ONE_LINK, c.leader(), c.follower())),
