@@ -290,7 +290,7 @@
             </goals>
             <configuration>
               <includeArtifactIds>
-                awaitility,hamcrest,
+                awaitility,hamcrest,rocksdbjni,
                 pekko-cluster-sharding_${scala.binary.version},pekko-cluster-sharding-typed_${scala.binary.version},
                 pekko-projection-core_${scala.binary.version},pekko-projection-eventsourced_${scala.binary.version}
               </includeArtifactIds>
