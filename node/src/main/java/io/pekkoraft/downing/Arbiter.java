@@ -377,8 +377,9 @@ public final class Arbiter {
     if (here == null) {
       return null;
     }
-    Set<Majorities.Group> groups = new LinkedHashSet<>(here);
-    recent.values().forEach(report -> groups.addAll(report.groups()));
+    List<List<Majorities.Group>> views = new ArrayList<>(List.of(here));
+    recent.values().forEach(report -> views.add(report.groups()));
+    List<Majorities.Group> groups = Majorities.merge(views);
     Set<String> running = new HashSet<>();
     groups.stream()
         .flatMap(group -> group.configuration().members().stream())
@@ -395,7 +396,7 @@ public final class Arbiter {
         running.remove(report.node().address());
       }
     }
-    return new Majorities(List.copyOf(groups), running);
+    return new Majorities(groups, running);
   }
 
   private void bar(ClusterNode node, Cause cause, long nowNanos) {

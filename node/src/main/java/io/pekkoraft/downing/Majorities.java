@@ -4,6 +4,7 @@ import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -36,11 +37,6 @@ public record Majorities(List<Group> groups, Set<String> running) {
           configuration.members().stream().anyMatch(Member::witness) ? leader : null);
     }
 
-    /** A member that is cut from the leader of a group with witnesses cannot say who is needed. */
-    boolean lacksLeader() {
-      return leader == null && configuration.members().stream().anyMatch(Member::witness);
-    }
-
     private static List<Member> plain(List<Member> members) {
       return members.stream()
           .map(one -> new Member(one.id(), 1, one.address(), one.witness()))
@@ -64,6 +60,28 @@ public record Majorities(List<Group> groups, Set<String> running) {
           .filter(configuration::isVoter)
           .toList();
     }
+  }
+
+  /**
+   * A member behind a cut knows no leader, and so could not count on a witness. It is overruled by
+   * a process that knows the leaders of all groups with those members.
+   *
+   * @param views the groups of each process
+   */
+  static List<Group> merge(List<List<Group>> views) {
+    Set<Configuration> led = new HashSet<>();
+    for (List<Group> view : views) {
+      view.stream()
+          .filter(group -> group.leader() != null)
+          .map(Group::configuration)
+          .filter(members -> !view.contains(new Group(members, null)))
+          .forEach(led::add);
+    }
+    return views.stream()
+        .flatMap(List::stream)
+        .filter(group -> group.leader() != null || !led.contains(group.configuration()))
+        .distinct()
+        .toList();
   }
 
   boolean isVoter(ClusterNode node) {

@@ -240,11 +240,7 @@ public final class NodeAgent {
         true,
         hasNoWork && !cluster.isStopping(),
         unreachable.stream().filter(this::isLost).toList(),
-        lacksLease || !unreachable.isEmpty() ? knownGroups() : List.of());
-  }
-
-  private List<Majorities.Group> knownGroups() {
-    return cluster.groups().stream().filter(group -> !group.lacksLeader()).toList();
+        lacksLease || !unreachable.isEmpty() ? cluster.groups() : List.of());
   }
 
   private boolean isLost(ClusterNode member) {

@@ -103,6 +103,7 @@ final class DowningWorld implements ArbiterPort {
   boolean hasMajority = true;
   boolean logDecides = true;
   boolean knowsGroups = true;
+  List<Majorities.Group> arbitersGroups = group("a", "b", "c");
 
   private final List<Node> nodes = new ArrayList<>();
   private long lastUid;
@@ -149,7 +150,7 @@ final class DowningWorld implements ArbiterPort {
 
   @Override
   public @Nullable List<Majorities.Group> groups() {
-    return knowsGroups ? group("a", "b", "c") : null;
+    return knowsGroups ? arbitersGroups : null;
   }
 
   @Override

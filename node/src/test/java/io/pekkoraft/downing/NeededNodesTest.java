@@ -8,6 +8,7 @@ import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** No node is expelled while a group needs its running member. The voters are a, b and c. */
@@ -71,20 +72,55 @@ class NeededNodesTest {
     assertThat(world.arbiter.isStuckAtCut()).isTrue();
   }
 
-  @Test
-  void a_member_that_is_cut_from_its_leader_does_not_discount_the_witness() {
+  /** What a member knows of a group with two full members and a witness. */
+  private static Majorities.Group witnessed(
+      String one, String other, String witness, @Nullable String leader) {
     Configuration members =
         new Configuration(
             List.of(
-                new Member(NodeId.of("d"), 1, "d"),
-                new Member(NodeId.of("e"), 1, "e"),
-                new Member(NodeId.of("a"), 1, "a", true)));
-    e.groups = List.of(Majorities.Group.of(members, NodeId.of("e")));
-    d.groups = List.of(Majorities.Group.of(members, null));
-    d.cutFrom.add(e.id);
-    e.cutFrom.add(d.id);
-    world.elapse(25_000);
+                new Member(NodeId.of(one), 1, one),
+                new Member(NodeId.of(other), 1, other),
+                new Member(NodeId.of(witness), 1, witness, true)));
+    return Majorities.Group.of(members, leader == null ? null : NodeId.of(leader));
+  }
+
+  private void cutForAMinute(Node one, Node other) {
+    one.cutFrom.add(other.id);
+    other.cutFrom.add(one.id);
+    world.elapse(60_000);
+  }
+
+  @Test
+  void a_member_that_is_cut_from_its_leader_does_not_discount_the_witness() {
+    e.groups = List.of(witnessed("d", "e", "a", "e"));
+    d.groups = List.of(witnessed("d", "e", "a", null));
+    cutForAMinute(d, e);
     assertThat(world.expulsions()).containsExactly("d CUT");
+  }
+
+  @Test
+  void neither_does_the_member_in_the_arbiters_own_process() {
+    e.groups = List.of(witnessed("a", "e", "d", "e"));
+    a.groups = List.of(witnessed("a", "e", "d", null));
+    world.arbitersGroups = List.of(world.arbitersGroups.get(0), a.groups.get(0));
+    cutForAMinute(a, e);
+    assertThat(world.expulsions()).containsExactly("a CUT");
+  }
+
+  @Test
+  void a_group_with_a_witness_and_no_leader_keeps_both_full_members() {
+    d.groups = List.of(witnessed("d", "e", "away", null));
+    e.groups = d.groups;
+    cutForAMinute(d, e);
+    assertThat(world.expulsions()).isEmpty();
+  }
+
+  @Test
+  void a_group_with_a_leader_does_not_hide_one_with_the_same_members_and_none() {
+    d.groups = List.of(witnessed("d", "e", "a", null));
+    e.groups = List.of(witnessed("d", "e", "a", "e"), witnessed("d", "e", "a", null));
+    cutForAMinute(d, e);
+    assertThat(world.expulsions()).isEmpty();
   }
 
   @Test
