@@ -13,6 +13,7 @@ import org.apache.pekko.actor.Deploy;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.dispatch.Dispatchers;
 import org.apache.pekko.dispatch.MailboxType;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,6 +34,9 @@ final class ChosenMailbox {
   private static final String SHARD = "org.apache.pekko.cluster.sharding.Shard";
   private static final String MANAGER =
       "org.apache.pekko.cluster.singleton.ClusterSingletonManager";
+  private static final String OF_SHARDS = "pekko.cluster.sharding.use-dispatcher";
+  private static final String INTERNAL = "pekko.actor.internal-dispatcher";
+  private static final String SAME_AS_PARENT = "..";
 
   /** The closure that creates a shard holds the one that makes the {@code Props} of an entity. */
   private static final int DEPTH = 3;
@@ -40,6 +44,19 @@ final class ChosenMailbox {
   private final Map<ActorPath, String> byRegion = new ConcurrentHashMap<>();
 
   private final Set<String> checked = ConcurrentHashMap.newKeySet();
+
+  /**
+   * Pekko does not resolve {@code DispatcherSelector.sameAsParent} for an actor whose deployment
+   * names a mailbox. So its placeholder becomes a second name of the dispatcher of the shards.
+   * Unless the application has changed that, it is also the one of the singletons' managers.
+   */
+  static void resolveSameAsParent(ActorSystem system) {
+    Config config = system.settings().config();
+    String setting = config.hasPath(OF_SHARDS) ? config.getString(OF_SHARDS) : INTERNAL;
+    String id = setting.isEmpty() ? Dispatchers.DefaultDispatcherId() : setting;
+    Dispatchers dispatchers = system.dispatchers();
+    dispatchers.registerConfigurator(SAME_AS_PARENT, dispatchers.lookup(id).configurator());
+  }
 
   MailboxType of(Cell actor, ActorSystem system) {
     Props props = actor.props().withMailbox(idOf(actor));

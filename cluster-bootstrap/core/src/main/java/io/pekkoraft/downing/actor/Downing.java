@@ -77,6 +77,7 @@ public final class Downing {
     if (settings.holdsLease() && Adapter.toClassic(system).settings().HasCluster()) {
       GateCheck.require(system);
       GateCheck.announceInclude(system);
+      ChosenMailbox.resolveSameAsParent(system.classicSystem());
       ActorRef<Object> unused =
           startAgent(
               system,

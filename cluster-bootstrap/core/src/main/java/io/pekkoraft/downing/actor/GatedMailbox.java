@@ -1,7 +1,6 @@
 package io.pekkoraft.downing.actor;
 
 import com.typesafe.config.Config;
-import java.util.List;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorRefWithCell;
@@ -73,13 +72,11 @@ public final class GatedMailbox
   }
 
   /**
-   * The deployment for entities also matches two children of a shard that run no application code.
-   * A pause would count towards the shard's deadlines for the one, and a stop would leave a handoff
-   * unanswered by the other. An entity can have the same name, so the class decides.
+   * The deployment for entities also matches the children of a shard that run no application code.
+   * A pause would count towards the shard's deadlines, and a stop would leave a handoff unanswered.
    */
   private static boolean servesShard(ActorRef actor) {
-    return List.of(STORE, STOPPER).contains(actor.path().name())
-        && actor instanceof ActorRefWithCell local
+    return actor instanceof ActorRefWithCell local
         && local
             .underlying()
             .props()

@@ -14,13 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.apache.pekko.actor.AbstractActorWithStash;
-import org.apache.pekko.actor.ActorRef;
-import org.apache.pekko.actor.Props;
 import org.apache.pekko.cluster.Cluster;
-import org.apache.pekko.cluster.sharding.ClusterSharding;
-import org.apache.pekko.cluster.sharding.ShardRegion;
-import org.apache.pekko.pattern.Patterns;
 import org.apache.pekko.remote.RARP;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -88,41 +82,6 @@ class DowningIT {
 
       nodes.untilAllAnswer(1);
       nodes.untilIs(State.RUNNING, 0, 1, 2);
-    }
-  }
-
-  private static final class Stashing extends AbstractActorWithStash {
-    @Override
-    public Receive createReceive() {
-      return receiveBuilder().matchAny(any -> getSender().tell(any, getSelf())).build();
-    }
-  }
-
-  /** The store and the classic entity need deques, which the typed entities' mailbox is not. */
-  @Test
-  @Tag("slow")
-  @Tag("pekko-internals")
-  void remembered_and_classic_entities_get_the_mailboxes_that_they_require() {
-    try (GatedSystems nodes = new GatedSystems(temp)) {
-      nodes.startAll(
-          1,
-          INCLUDE
-              + "include classpath(\"pekko-raft-journal.conf\")\n"
-              + "pekko.cluster.sharding.remember-entities = on\n"
-              + nodes.members(0));
-      ActorRef region =
-          ClusterSharding.get(nodes.get(0))
-              .start(
-                  "classic",
-                  Props.create(Stashing.class, Stashing::new),
-                  new ShardRegion.HashCodeMessageExtractor(1) {
-                    @Override
-                    public String entityId(Object message) {
-                      return "only";
-                    }
-                  });
-      assertThat(Patterns.ask(region, "hello", Duration.ofMinutes(1)).toCompletableFuture().join())
-          .isEqualTo("hello");
     }
   }
 

@@ -1,0 +1,148 @@
+package io.pekkoraft.downing.actor;
+
+import static io.pekkoraft.downing.actor.GatedSystems.INCLUDE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.Config;
+import io.pekkoraft.testing.Waiting;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.pekko.actor.AbstractActorWithStash;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.actor.PoisonPill;
+import org.apache.pekko.actor.Props;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.MailboxSelector;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.sharding.ShardRegion;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
+import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
+import org.apache.pekko.cluster.typed.ClusterSingleton;
+import org.apache.pekko.cluster.typed.SingletonActor;
+import org.apache.pekko.dispatch.MailboxType;
+import org.apache.pekko.dispatch.MessageQueue;
+import org.apache.pekko.dispatch.UnboundedMailbox;
+import org.apache.pekko.pattern.Patterns;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import scala.Option;
+
+/** Behind the gate, entities and singletons keep the mailboxes and dispatchers that they chose. */
+@Tag("slow")
+@Tag("pekko-internals")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ChosenPropsIT {
+  private static final List<String> OWNERS = new CopyOnWriteArrayList<>();
+
+  /** Notes the names of the actors that get it. */
+  public static final class OwnMailbox implements MailboxType {
+    public OwnMailbox(ActorSystem.Settings settings, Config config) {}
+
+    @Override
+    public MessageQueue create(Option<ActorRef> owner, Option<ActorSystem> system) {
+      OWNERS.add(owner.get().path().name());
+      return new UnboundedMailbox().create(owner, system);
+    }
+  }
+
+  private static final class Stashing extends AbstractActorWithStash {
+    @Override
+    public Receive createReceive() {
+      return receiveBuilder().matchAny(any -> getSender().tell(any, getSelf())).build();
+    }
+  }
+
+  private GatedSystems nodes;
+
+  @BeforeAll
+  void start(@TempDir Path temp) {
+    nodes = new GatedSystems(temp);
+    nodes.startAll(
+        1,
+        INCLUDE
+            + "include classpath(\"pekko-raft-journal.conf\")\n"
+            + "pekko.cluster.sharding.remember-entities = on\n"
+            + "own.mailbox-type = \"%s\"\n".formatted(OwnMailbox.class.getName())
+            + nodes.members(0));
+  }
+
+  @AfterAll
+  void stop() {
+    nodes.close();
+  }
+
+  /** Notes each message with the name of the thread that handles it. */
+  private static Behavior<String> noting(List<String> handled) {
+    return Behaviors.receiveMessage(
+        message -> {
+          handled.add(message + " on " + Thread.currentThread().getName());
+          return Behaviors.same();
+        });
+  }
+
+  /** The store and the classic entity need deques, which the typed entities' mailbox is not. */
+  @Test
+  void remembered_and_classic_entities_get_the_mailboxes_that_they_require() {
+    ActorRef region =
+        org.apache.pekko.cluster.sharding.ClusterSharding.get(nodes.get(0))
+            .start(
+                "classic",
+                Props.create(Stashing.class, Stashing::new),
+                new ShardRegion.HashCodeMessageExtractor(1) {
+                  @Override
+                  public String entityId(Object message) {
+                    return "only";
+                  }
+                });
+    assertThat(Patterns.ask(region, "hello", Duration.ofMinutes(1)).toCompletableFuture().join())
+        .isEqualTo("hello");
+  }
+
+  @Test
+  void only_the_entities_of_a_shard_get_their_mailbox() {
+    List<String> handled = new CopyOnWriteArrayList<>();
+    EntityTypeKey<String> type = EntityTypeKey.create(String.class, "own");
+    ClusterSharding sharding = ClusterSharding.get(nodes.get(0));
+    sharding.init(
+        Entity.of(type, entity -> noting(handled))
+            .withEntityProps(MailboxSelector.fromConfig("own")));
+    sharding.entityRefFor(type, "cart").tell("hello");
+    Waiting.await("the entity runs").until(() -> !handled.isEmpty());
+
+    nodes
+        .get(0)
+        .classicSystem()
+        .actorSelection("/system/sharding/own/*")
+        .tell(PoisonPill.getInstance(), ActorRef.noSender());
+
+    Waiting.await("the shard has remembered it").until(() -> OWNERS.size() > 1);
+    assertThat(OWNERS).containsExactly("cart", "cart");
+  }
+
+  @Test
+  void entities_and_singletons_can_choose_the_dispatcher_of_their_parent() {
+    List<String> handled = new CopyOnWriteArrayList<>();
+    EntityTypeKey<String> type = EntityTypeKey.create(String.class, "same");
+    ClusterSharding sharding = ClusterSharding.get(nodes.get(0));
+    sharding.init(
+        Entity.of(type, entity -> noting(handled))
+            .withEntityProps(DispatcherSelector.sameAsParent()));
+    sharding.entityRefFor(type, "cart").tell("entity");
+    ClusterSingleton.get(nodes.get(0))
+        .init(
+            SingletonActor.of(noting(handled), "same").withProps(DispatcherSelector.sameAsParent()))
+        .tell("singleton");
+
+    Waiting.await("both have their message").until(() -> handled.size() == 2);
+    assertThat(handled).allMatch(one -> one.contains("pekko.actor.internal-dispatcher"));
+  }
+}
