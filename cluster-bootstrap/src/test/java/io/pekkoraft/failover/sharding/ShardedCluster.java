@@ -47,6 +47,13 @@ final class ShardedCluster implements AutoCloseable {
       """;
 
   /**
+   * Pekko's failure detector waits longer the more its remembered heartbeats vary. After restarts
+   * and earlier faults, two Clusters would notice the same cut seconds apart. Without that memory,
+   * each is as quick as a Cluster that has been steady for long.
+   */
+  private static final String STEADY = "pekko.cluster.failure-detector.max-sample-size = 1\n";
+
+  /**
    * A node's view of the Cluster; {@code up} is 0 while a member joins, leaves or is unreachable.
    */
   private record View(long nanos, long up, long membersHash, boolean idle) {
@@ -174,7 +181,9 @@ final class ShardedCluster implements AutoCloseable {
         """
             .formatted(
                 settings.apply(id)
-                    + (database.isEmpty() ? "" : JdbcProjections.SETTINGS + SlowDisk.SETTINGS),
+                    + (database.isEmpty()
+                        ? ""
+                        : JdbcProjections.SETTINGS + SlowDisk.SETTINGS + STEADY),
                 hostAndPort(id, "hostname"),
                 seeds.stream()
                     .map(
