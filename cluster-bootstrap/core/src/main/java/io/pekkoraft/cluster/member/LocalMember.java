@@ -59,6 +59,7 @@ public final class LocalMember extends MemberRequests {
   private final MemberLifecycle lifecycle;
   private final Rejoin rejoin;
   private final FormationHandler handler;
+  private volatile @Nullable RunObserver latestRun;
   private volatile String whyNoBackup = "";
 
   private LocalMember(
@@ -111,6 +112,7 @@ public final class LocalMember extends MemberRequests {
     RaftNodeSettings settings = membership.runSettings(proposal, mayFound, stateMachine);
     rejoin.beforeRun();
     RunObserver observer = new RunObserver(here, lifecycle, membership, formation, rejoin);
+    latestRun = observer;
     return RaftNode.start(here.system(), settings, here.book(), observer, listeners);
   }
 
@@ -205,9 +207,13 @@ public final class LocalMember extends MemberRequests {
     return handler.isReplaced();
   }
 
-  /** Whether it has failed or still has to join its group, and was not stopped on purpose. */
+  /**
+   * Whether it cannot store entries or still has to join its group, and was not stopped on purpose.
+   */
   public boolean isOutOfService() {
-    return !lifecycle.state().isRunning() && !isStopped();
+    RunObserver run = latestRun;
+    boolean stores = lifecycle.state().isRunning() && run != null && run.canStore();
+    return !stores && !isStopped();
   }
 
   /** Whether the stop is complete, so that the group can be started again or deleted. */

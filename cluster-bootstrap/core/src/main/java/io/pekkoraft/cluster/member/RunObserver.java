@@ -34,6 +34,8 @@ final class RunObserver implements NodeObserver {
   private final Formation formation;
   private final Rejoin rejoin;
   private final AtomicInteger ofOtherGroups = new AtomicInteger();
+  private volatile Role role = Role.RECOVERING;
+  private volatile boolean isHindered;
 
   RunObserver(
       ProcessContext here,
@@ -46,6 +48,17 @@ final class RunObserver implements NodeObserver {
     this.membership = membership;
     this.formation = formation;
     this.rejoin = rejoin;
+  }
+
+  /** Whether the run has read its log, has not failed, and keeps up. Any thread may ask. */
+  boolean canStore() {
+    Role present = role;
+    return present != Role.RECOVERING && present != Role.FAILED && !isHindered;
+  }
+
+  @Override
+  public void hindered(String trouble) {
+    isHindered = !trouble.isEmpty();
   }
 
   @Override
@@ -87,6 +100,7 @@ final class RunObserver implements NodeObserver {
 
   @Override
   public void roleChanged(Role from, Role to, long term, String reason) {
+    role = to;
     if (to == Role.PRE_CANDIDATE) {
       formation.hears(null);
     }

@@ -1,0 +1,68 @@
+package io.pekkoraft.cluster.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.cluster.Counter;
+import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Downing must not count on a member that cannot store, when it asks whom a group can spare. */
+class OutOfServiceTest {
+  private static final Duration SETTLES = Duration.ofSeconds(10);
+
+  private final ApplicationCluster cluster =
+      ApplicationTestKit.of(system -> PekkoRaft.get(system).start("orders", new Counter()))
+          .config("include classpath(\"pekko-raft-application.conf\")\npekko.loglevel = OFF")
+          .start();
+
+  @BeforeEach
+  void all_serve() {
+    write();
+    assertThat(outOfService()).isEmpty();
+  }
+
+  @AfterEach
+  void end() {
+    cluster.close();
+  }
+
+  private LocalMember member(String name) {
+    return (LocalMember)
+        cluster.on(name, system -> PekkoRaft.get(system).group("orders").orElseThrow());
+  }
+
+  private void write() {
+    LocalMember member = member("a");
+    var unused = cluster.on("a", system -> member.propose(new byte[] {1}, SETTLES));
+    cluster.elapse(SETTLES);
+  }
+
+  private List<String> outOfService() {
+    return cluster.names().stream().filter(name -> member(name).isOutOfService()).toList();
+  }
+
+  @Test
+  void a_member_whose_disk_is_full() {
+    cluster.machine("c").disk().setCopiesOnWrite(true); // The segment has its space already.
+    cluster.machine("c").disk().setUsable(0);
+    write();
+    assertThat(outOfService()).containsExactly("c");
+  }
+
+  @Test
+  void a_member_for_as_long_as_its_disk_hangs() {
+    cluster.machine("c").hang(dispatcher -> true);
+    write();
+    assertThat(outOfService()).containsExactly("c");
+
+    cluster.machine("c").hangNoMore();
+    write();
+    assertThat(outOfService()).isEmpty();
+  }
+}
