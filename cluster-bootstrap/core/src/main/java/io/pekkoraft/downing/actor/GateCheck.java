@@ -1,7 +1,10 @@
 package io.pekkoraft.downing.actor;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigObject;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.ActorPath;
@@ -28,7 +31,7 @@ final class GateCheck {
 
   static void require(ActorSystem<?> system) {
     Config config = system.settings().config();
-    String guardian = config.hasPath(GUARDIAN) ? config.getString(GUARDIAN) : "sharding";
+    String guardian = guardian(config);
     requireGate(system, List.of(guardian), 4);
     requireGate(system, List.of(SINGLETONS + "*"), 2);
     // Pekko follows the most specific entry, even if that leads to no deployment for the actor.
@@ -65,14 +68,60 @@ final class GateCheck {
   /** The include also overrides what stands above it, and the defaults of other libraries. */
   static void announceInclude(ActorSystem<?> system) {
     Config config = system.settings().config();
+    for (String key : hiddenDeployments(system)) {
+      LOG.warn(
+          "The deployment \"{}\" does not apply to entities and singletons, because Pekko prefers"
+              + " the entries of {}. Set their dispatcher in those entries, and their mailbox in"
+              + " the code.",
+          key,
+          Origins.INCLUDE);
+    }
     LOG.info(
-        "{} decides these settings under pekko.cluster: {}",
+        "{} decides these settings: {}",
         Origins.INCLUDE,
         String.join(", ", Origins.included(config)));
     String remember = "pekko.cluster.sharding.remember-entities";
     if (config.hasPath(remember) && config.getBoolean(remember)) {
       Gate.of(system).warnOfRememberedEntities();
     }
+  }
+
+  /** The keys that end in two stars, and whose choice an entry with the gate replaces. */
+  static List<String> hiddenDeployments(ActorSystem<?> system) {
+    ExtendedActorSystem classic = (ExtendedActorSystem) system.classicSystem();
+    Config config = system.settings().config();
+    ConfigObject entries = config.getObject("pekko.actor.deployment");
+    List<String> hidden = new ArrayList<>();
+    for (String key : new TreeSet<>(entries.keySet())) {
+      List<String> path = List.of(key.replaceFirst("^/", "").split("/", -1));
+      if (!key.endsWith("**") || !(entries.get(key) instanceof ConfigObject entry)) {
+        continue;
+      }
+      List<String> prefix = path.size() == 1 ? List.of(guardian(config)) : path;
+      Option<Deploy> used = classic.provider().deployer().lookup(pathOf(classic, prefix, 4));
+      if (used.isDefined()
+          && used.get().mailbox().equals(MAILBOX)
+          && (differs(entry, "dispatcher", used.get().dispatcher())
+              || differs(entry, "mailbox", MAILBOX))) {
+        hidden.add(key);
+      }
+    }
+    return hidden;
+  }
+
+  private static boolean differs(ConfigObject entry, String key, String used) {
+    return entry.containsKey(key) && !entry.toConfig().getString(key).equals(used);
+  }
+
+  private static String guardian(Config config) {
+    return config.hasPath(GUARDIAN) ? config.getString(GUARDIAN) : "sharding";
+  }
+
+  /** A path of an actor below the prefix, with a star for each further name. */
+  private static ActorPath pathOf(ExtendedActorSystem system, List<String> prefix, int depth) {
+    List<String> names =
+        Stream.concat(prefix.stream(), Stream.generate(() -> "*")).limit(depth).toList();
+    return system.systemGuardian().path().descendant(names);
   }
 
   private static void requireValue(Config config, String setting, String value, String otherwise) {
@@ -106,13 +155,11 @@ final class GateCheck {
 
   private static void requireGate(ActorSystem<?> system, List<String> prefix, int depth) {
     ExtendedActorSystem classic = (ExtendedActorSystem) system.classicSystem();
-    List<String> names =
-        Stream.concat(prefix.stream(), Stream.generate(() -> "*")).limit(depth).toList();
-    ActorPath path = classic.systemGuardian().path().descendant(names);
+    ActorPath path = pathOf(classic, prefix, depth);
     if (!hasGate(classic, path)) {
       throw new ConfigurationException(
           "Some entities or singletons would run without the node's lease. Include pekko-raft-cluster.conf, remove deployments that begin with \"/*\", and set pekko.actor.deployment.\"/%s\".mailbox = \"%s\""
-              .formatted(String.join("/", names), MAILBOX));
+              .formatted(path.toStringWithoutAddress().replaceFirst("^/system/", ""), MAILBOX));
     }
   }
 }

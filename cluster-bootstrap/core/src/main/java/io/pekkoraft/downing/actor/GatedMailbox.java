@@ -1,6 +1,7 @@
 package io.pekkoraft.downing.actor;
 
 import com.typesafe.config.Config;
+import java.util.Queue;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorRefWithCell;
@@ -8,13 +9,17 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.dispatch.BoundedControlAwareMessageQueueSemantics;
 import org.apache.pekko.dispatch.BoundedDequeBasedMessageQueueSemantics;
 import org.apache.pekko.dispatch.BoundedMessageQueueSemantics;
+import org.apache.pekko.dispatch.ControlAwareMessageQueueSemantics;
 import org.apache.pekko.dispatch.DequeBasedMessageQueueSemantics;
 import org.apache.pekko.dispatch.Envelope;
 import org.apache.pekko.dispatch.MailboxType;
 import org.apache.pekko.dispatch.MessageQueue;
 import org.apache.pekko.dispatch.ProducesMessageQueue;
+import org.apache.pekko.dispatch.QueueBasedMessageQueue;
+import org.apache.pekko.dispatch.UnboundedControlAwareMessageQueueSemantics;
 import org.apache.pekko.dispatch.UnboundedDequeBasedMailbox;
 import org.apache.pekko.dispatch.UnboundedDequeBasedMessageQueueSemantics;
 import org.jspecify.annotations.Nullable;
@@ -74,25 +79,23 @@ public final class GatedMailbox
   /**
    * The deployment for entities also matches the children of a shard that run no application code.
    * A pause would count towards the shard's deadlines, and a stop would leave a handoff unanswered.
+   * It matches the coordinator too, which has no lease and needs the gate.
    */
   private static boolean servesShard(ActorRef actor) {
-    return actor instanceof ActorRefWithCell local
-        && local
-            .underlying()
-            .props()
-            .actorClass()
-            .getName()
-            .startsWith("org.apache.pekko.cluster.sharding.");
+    return ActorClass.nameOf(actor).startsWith("org.apache.pekko.cluster.sharding.")
+        && !ActorClass.nameOf(actor).endsWith("ShardCoordinator");
   }
 
   /**
-   * The messages of one actor. It claims to be a deque, bounded and unbounded, because {@link
+   * The messages of one actor. It claims to be each of Pekko's kinds of queue, because {@link
    * ChosenMailbox} checks the actor's requirement against the wrapped one.
    */
   public static final class GatedQueue
       implements MessageQueue,
           UnboundedDequeBasedMessageQueueSemantics,
-          BoundedDequeBasedMessageQueueSemantics {
+          BoundedDequeBasedMessageQueueSemantics,
+          UnboundedControlAwareMessageQueueSemantics,
+          BoundedControlAwareMessageQueueSemantics {
     private final Gate gate;
     private final ActorRef owner;
     private final MessageQueue messages;
@@ -138,6 +141,16 @@ public final class GatedMailbox
       return messages instanceof BoundedMessageQueueSemantics bounded
           ? bounded.pushTimeOut()
           : Duration.Zero();
+    }
+
+    @Override
+    public Queue<Envelope> queue() {
+      return ((QueueBasedMessageQueue) messages).queue();
+    }
+
+    @Override
+    public Queue<Envelope> controlQueue() {
+      return ((ControlAwareMessageQueueSemantics) messages).controlQueue();
     }
 
     @Override

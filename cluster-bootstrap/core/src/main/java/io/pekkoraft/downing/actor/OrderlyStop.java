@@ -61,8 +61,8 @@ final class OrderlyStop {
     byParent.forEach(
         (parent, children) -> {
           Runnable shard = toldAtOnce.remove(shardLease(parent.path()));
-          if (shard != null
-              || leases.containsKey(Gate.singletonLeasePrefix(system.name()) + parent.path())) {
+          // A singleton's manager has no lease during a handover.
+          if (shard != null || ActorClass.nameOf(parent).equals(ActorClass.SINGLETON_MANAGER)) {
             remaining.addAll(children);
           }
           if (shard != null && !handsOff) {

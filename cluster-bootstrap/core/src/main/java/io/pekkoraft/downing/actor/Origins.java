@@ -7,6 +7,7 @@ import java.util.List;
 /** Tells the application's own settings from the defaults, and from those of the include. */
 final class Origins {
   static final String INCLUDE = "pekko-raft-cluster.conf";
+  private static final String NESTED = "pekko-raft-application.conf";
 
   private Origins() {}
 
@@ -18,10 +19,10 @@ final class Origins {
     return config.hasPath(key) && isFrom(INCLUDE, config.getValue(key));
   }
 
-  /** The settings of Pekko Cluster whose values come from the include, as {@code key = value}. */
+  /** The settings of Pekko whose values come from the include, as {@code key = value}. */
   static List<String> included(Config config) {
-    return config.getConfig("pekko.cluster").entrySet().stream()
-        .filter(entry -> isFrom(INCLUDE, entry.getValue()))
+    return config.withOnlyPath("pekko").entrySet().stream()
+        .filter(entry -> isFrom(INCLUDE, entry.getValue()) || isFrom(NESTED, entry.getValue()))
         .map(entry -> entry.getKey() + " = " + entry.getValue().unwrapped())
         .sorted()
         .toList();

@@ -10,7 +10,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.pekko.actor.AbstractActorWithStash;
+import org.apache.pekko.actor.ActorCell;
 import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.ActorRefWithCell;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.actor.Props;
@@ -24,6 +26,7 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.apache.pekko.cluster.typed.ClusterSingleton;
 import org.apache.pekko.cluster.typed.SingletonActor;
+import org.apache.pekko.dispatch.ControlAwareMessageQueueSemantics;
 import org.apache.pekko.dispatch.MailboxType;
 import org.apache.pekko.dispatch.MessageQueue;
 import org.apache.pekko.dispatch.UnboundedMailbox;
@@ -72,6 +75,9 @@ class ChosenPropsIT {
             + "include classpath(\"pekko-raft-journal.conf\")\n"
             + "pekko.cluster.sharding.remember-entities = on\n"
             + "own.mailbox-type = \"%s\"\n".formatted(OwnMailbox.class.getName())
+            + "urgent { type = Dispatcher, executor = fork-join-executor }\n"
+            + "urgent.mailbox-requirement = \"%s\"\n"
+                .formatted(ControlAwareMessageQueueSemantics.class.getName())
             + nodes.members(0));
   }
 
@@ -80,13 +86,24 @@ class ChosenPropsIT {
     nodes.close();
   }
 
-  /** Notes each message with the name of the thread that handles it. */
+  /** Notes the name of the thread that handles each message. */
   private static Behavior<String> noting(List<String> handled) {
     return Behaviors.receiveMessage(
         message -> {
-          handled.add(message + " on " + Thread.currentThread().getName());
+          handled.add(Thread.currentThread().getName());
           return Behaviors.same();
         });
+  }
+
+  /** Starts the entity "cart" of a new type, and returns the thread of its first message. */
+  private String handledBy(String typeName, org.apache.pekko.actor.typed.Props props) {
+    List<String> handled = new CopyOnWriteArrayList<>();
+    EntityTypeKey<String> type = EntityTypeKey.create(String.class, typeName);
+    ClusterSharding sharding = ClusterSharding.get(nodes.get(0));
+    sharding.init(Entity.of(type, entity -> noting(handled)).withEntityProps(props));
+    sharding.entityRefFor(type, "cart").tell("hello");
+    Waiting.await("the entity runs").until(() -> !handled.isEmpty());
+    return handled.get(0);
   }
 
   /** The store and the classic entity need deques, which the typed entities' mailbox is not. */
@@ -109,14 +126,7 @@ class ChosenPropsIT {
 
   @Test
   void only_the_entities_of_a_shard_get_their_mailbox() {
-    List<String> handled = new CopyOnWriteArrayList<>();
-    EntityTypeKey<String> type = EntityTypeKey.create(String.class, "own");
-    ClusterSharding sharding = ClusterSharding.get(nodes.get(0));
-    sharding.init(
-        Entity.of(type, entity -> noting(handled))
-            .withEntityProps(MailboxSelector.fromConfig("own")));
-    sharding.entityRefFor(type, "cart").tell("hello");
-    Waiting.await("the entity runs").until(() -> !handled.isEmpty());
+    handledBy("own", MailboxSelector.fromConfig("own"));
 
     nodes
         .get(0)
@@ -128,21 +138,41 @@ class ChosenPropsIT {
     assertThat(OWNERS).containsExactly("cart", "cart");
   }
 
+  /** The coordinator has no lease, so only the gate keeps it from acting on an old state. */
+  @Test
+  void the_coordinator_of_the_shards_has_the_gate() {
+    handledBy("coordinated", DispatcherSelector.defaultDispatcher());
+    ActorRefWithCell coordinator =
+        (ActorRefWithCell)
+            nodes
+                .get(0)
+                .classicSystem()
+                .actorSelection("/system/sharding/coordinatedCoordinator/singleton/coordinator")
+                .resolveOne(Waiting.PATIENCE)
+                .toCompletableFuture()
+                .join();
+    assertThat(((ActorCell) coordinator.underlying()).mailbox().messageQueue())
+        .isInstanceOf(GatedMailbox.GatedQueue.class);
+  }
+
+  @Test
+  void the_dispatcher_of_an_entity_can_require_a_mailbox_for_control_messages() {
+    var props =
+        DispatcherSelector.fromConfig("urgent")
+            .withMailboxFromConfig("pekko.actor.mailbox.unbounded-control-aware-queue-based");
+    assertThat(handledBy("controlled", props)).contains("urgent");
+  }
+
   @Test
   void entities_and_singletons_can_choose_the_dispatcher_of_their_parent() {
     List<String> handled = new CopyOnWriteArrayList<>();
-    EntityTypeKey<String> type = EntityTypeKey.create(String.class, "same");
-    ClusterSharding sharding = ClusterSharding.get(nodes.get(0));
-    sharding.init(
-        Entity.of(type, entity -> noting(handled))
-            .withEntityProps(DispatcherSelector.sameAsParent()));
-    sharding.entityRefFor(type, "cart").tell("entity");
     ClusterSingleton.get(nodes.get(0))
         .init(
             SingletonActor.of(noting(handled), "same").withProps(DispatcherSelector.sameAsParent()))
         .tell("singleton");
 
-    Waiting.await("both have their message").until(() -> handled.size() == 2);
-    assertThat(handled).allMatch(one -> one.contains("pekko.actor.internal-dispatcher"));
+    Waiting.await("the singleton runs").until(() -> !handled.isEmpty());
+    assertThat(List.of(handled.get(0), handledBy("same", DispatcherSelector.sameAsParent())))
+        .allMatch(thread -> thread.contains("pekko.actor.internal-dispatcher"));
   }
 }

@@ -36,11 +36,40 @@ class ClusterIncludeTest {
 
   @Test
   void only_the_settings_that_the_application_has_left_to_the_include_are_named() {
-    String store = "sharding.remember-entities-store = ";
+    String store = "pekko.cluster.sharding.remember-entities-store = ";
     assertThat(Origins.included(load(INCLUDE))).contains(store + "eventsourced");
-    assertThat(Origins.included(load(INCLUDE + "pekko.cluster." + store + "eventsourced")))
+    assertThat(Origins.included(load(INCLUDE + store + "eventsourced")))
         .isNotEmpty()
         .noneMatch(setting -> setting.startsWith(store));
+  }
+
+  @Test
+  void a_logger_that_the_include_has_replaced_is_named() {
+    assertThat(Origins.included(load("pekko.loggers = [mine]\n" + INCLUDE)))
+        .contains("pekko.loggers = [io.pekkoraft.cluster.RemotingLogger]");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'\"/sharding/**\".mailbox = mine', /sharding/**",
+    "'\"/**\".dispatcher = pekko.actor.internal-dispatcher', /**",
+    "'\"/workers/**\".dispatcher = mine', ''",
+    "'{ \"/sharding/**\".dispatcher = mine, \"/sharding/*/*/*\".dispatcher = mine }', ''"
+  })
+  void a_deployment_that_the_gate_hides_is_named(String entry, String hidden) {
+    String deployment = "pekko.actor.deployment" + (entry.startsWith("{") ? " " : ".") + entry;
+    ActorTestKit kit =
+        ActorTestKit.create(
+            load(
+                INCLUDE
+                    + "pekko-raft.downing.mode = off\n"
+                    + "mine.mailbox-type = org.apache.pekko.dispatch.UnboundedMailbox\n"
+                    + deployment));
+    try {
+      assertThat(String.join(" ", GateCheck.hiddenDeployments(kit.system()))).isEqualTo(hidden);
+    } finally {
+      kit.shutdownTestKit();
+    }
   }
 
   @ParameterizedTest

@@ -14,7 +14,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.typed.ClusterSingleton;
+import org.apache.pekko.cluster.typed.SingletonActor;
 import org.apache.pekko.remote.RARP;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -82,6 +89,32 @@ class DowningIT {
 
       nodes.untilAllAnswer(1);
       nodes.untilIs(State.RUNNING, 0, 1, 2);
+    }
+  }
+
+  /** Pekko's manager gives its lease back when a handover begins, while the singleton runs on. */
+  @Test
+  @Tag("slow")
+  @Tag("pekko-internals")
+  void a_singleton_in_a_handover_is_stopped_when_its_node_gives_up() {
+    try (GatedSystems nodes = new GatedSystems(temp)) {
+      nodes.startAll(1, INCLUDE + nodes.members(0));
+      ActorSystem<?> system = nodes.get(0);
+      TestProbe<ActorRef<String>> started = TestProbe.create(system);
+      Behavior<String> singleton =
+          Behaviors.setup(
+              context -> {
+                started.ref().tell(context.getSelf());
+                return Behaviors.ignore();
+              });
+      ClusterSingleton.get(system).init(SingletonActor.of(singleton, "draining"));
+      ActorRef<String> instance = started.receiveMessage(Duration.ofMinutes(1));
+
+      Gate gate = Gate.of(system);
+      gate.release(Gate.singletonLeasePrefix(system.name()) + instance.path().parent());
+      gate.stopWork(0);
+
+      started.expectTerminated(instance, Duration.ofSeconds(20));
     }
   }
 
