@@ -17,15 +17,19 @@ record Fault(String name, Script script, Map<Loss, Difference> differences) {
   /** Cases in which the resolver stays better, marked with their numbers in docs/cluster.md. */
   enum Difference {
     /** Work pauses while the coordination group has no leader. */
-    NO_LEADER("(1)"),
+    NO_LEADER("(1)", Long.MAX_VALUE),
 
     /** A silent node is removed from the Cluster after 45 s instead of 25 s. */
-    LATER_REMOVAL("(3)");
+    LATER_REMOVAL("(3)", 20_000 / ComparedCluster.WRITE_EVERY_MILLIS);
 
     final String mark;
 
-    Difference(String mark) {
+    /** By how much the count may exceed the resolver's. */
+    final long most;
+
+    Difference(String mark, long most) {
       this.mark = mark;
+      this.most = most;
     }
   }
 

@@ -104,7 +104,8 @@ class ResolverComparisonIT {
       long theirs = count(outcomes.get(1).losses(), loss);
       String cell = loss.format(ours) + " / " + loss.format(theirs);
       Difference difference = fault.differences().get(loss);
-      if (difference == null && ours > theirs + scatter(loss, outcomes.get(1).losses())) {
+      long allowed = theirs + scatter(loss, outcomes.get(1).losses());
+      if (ours - allowed > (difference == null ? 0 : difference.most)) {
         found.add(loss.heading + ": " + cell);
       }
       row.append(" %s%s |".formatted(cell, difference == null ? "" : " " + difference.mark));
