@@ -287,6 +287,12 @@ public final class NodeObservers extends Setup {
     }
 
     @Override
+    public void diskHangs(boolean hangs) {
+      one.diskHangs(hangs);
+      other.diskHangs(hangs);
+    }
+
+    @Override
     public void sleeps(boolean asleep) {
       one.sleeps(asleep);
       other.sleeps(asleep);

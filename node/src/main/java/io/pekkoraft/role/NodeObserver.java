@@ -106,6 +106,9 @@ public interface NodeObserver {
    */
   default void hindered(String trouble) {}
 
+  /** Follows each call of {@link #hindered}, and says whether the trouble is a disk that hangs. */
+  default void diskHangs(boolean hangs) {}
+
   /** Called when the member of an idle group falls asleep, and when it wakes. */
   default void sleeps(boolean asleep) {}
 

@@ -102,6 +102,7 @@ public final class StallDetector {
     if (trouble != told) {
       told = trouble;
       node.observer().hindered(trouble());
+      node.observer().diskHangs(trouble == Trouble.DISK);
     }
   }
 

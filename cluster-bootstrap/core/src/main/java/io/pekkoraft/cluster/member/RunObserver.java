@@ -35,7 +35,7 @@ final class RunObserver implements NodeObserver {
   private final Rejoin rejoin;
   private final AtomicInteger ofOtherGroups = new AtomicInteger();
   private volatile Role role = Role.RECOVERING;
-  private volatile boolean isHindered;
+  private volatile boolean isDiskHanging;
 
   RunObserver(
       ProcessContext here,
@@ -50,15 +50,15 @@ final class RunObserver implements NodeObserver {
     this.rejoin = rejoin;
   }
 
-  /** Whether the run has read its log, has not failed, and keeps up. Any thread may ask. */
+  /** Whether the run has read its log, has not failed, and its disk answers. Any thread may ask. */
   boolean canStore() {
     Role present = role;
-    return present != Role.RECOVERING && present != Role.FAILED && !isHindered;
+    return present != Role.RECOVERING && present != Role.FAILED && !isDiskHanging;
   }
 
   @Override
-  public void hindered(String trouble) {
-    isHindered = !trouble.isEmpty();
+  public void diskHangs(boolean hangs) {
+    isDiskHanging = hangs;
   }
 
   @Override

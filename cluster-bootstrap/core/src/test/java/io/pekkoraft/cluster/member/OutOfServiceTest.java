@@ -65,4 +65,15 @@ class OutOfServiceTest {
     write();
     assertThat(outOfService()).isEmpty();
   }
+
+  @Test
+  void not_a_member_whose_state_machine_hangs() {
+    cluster.machine("c").hangAny(dispatcher -> dispatcher.contains("state-machine"));
+    write();
+    LocalMember member = member("c");
+    var status = cluster.on("c", system -> member.status());
+    assertThat(cluster.await("its status", SETTLES, status).reason())
+        .contains("the state machine has applied nothing");
+    assertThat(outOfService()).isEmpty();
+  }
 }
