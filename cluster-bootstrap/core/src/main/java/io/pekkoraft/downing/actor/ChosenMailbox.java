@@ -31,6 +31,9 @@ import scala.jdk.javaapi.CollectionConverters;
  */
 final class ChosenMailbox {
   private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
+  private static final String SHARD = "org.apache.pekko.cluster.sharding.Shard";
+  private static final String MANAGER =
+      "org.apache.pekko.cluster.singleton.ClusterSingletonManager";
   private static final String OF_SHARDS = "pekko.cluster.sharding.use-dispatcher";
   private static final String INTERNAL = "pekko.actor.internal-dispatcher";
   private static final String SAME_AS_PARENT = "..";
@@ -84,9 +87,8 @@ final class ChosenMailbox {
     }
     Props props = parent.underlying().props();
     return switch (props.actorClass().getName()) {
-      case ActorClass.SHARD ->
-          byRegion.computeIfAbsent(parent.path().parent(), region -> idIn(props));
-      case ActorClass.SINGLETON_MANAGER -> idIn(props);
+      case SHARD -> byRegion.computeIfAbsent(parent.path().parent(), region -> idIn(props));
+      case MANAGER -> idIn(props);
       default -> Deploy.NoMailboxGiven();
     };
   }

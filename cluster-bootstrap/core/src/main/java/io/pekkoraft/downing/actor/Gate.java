@@ -204,6 +204,7 @@ final class Gate implements Extension {
             (name, request) -> {
               if (granted) {
                 held.put(name, request.onLost());
+                stop.onGranted(name);
               }
               if (granted || nowNanos - request.deadlineNanos() >= 0) {
                 wanted.remove(name);

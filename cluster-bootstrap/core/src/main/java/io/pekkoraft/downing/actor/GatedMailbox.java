@@ -82,8 +82,12 @@ public final class GatedMailbox
    * It matches the coordinator too, which has no lease and needs the gate.
    */
   private static boolean servesShard(ActorRef actor) {
-    return ActorClass.nameOf(actor).startsWith("org.apache.pekko.cluster.sharding.")
-        && !ActorClass.nameOf(actor).endsWith("ShardCoordinator");
+    String type =
+        actor instanceof ActorRefWithCell local
+            ? local.underlying().props().actorClass().getName()
+            : "";
+    return type.startsWith("org.apache.pekko.cluster.sharding.")
+        && !type.endsWith("ShardCoordinator");
   }
 
   /**

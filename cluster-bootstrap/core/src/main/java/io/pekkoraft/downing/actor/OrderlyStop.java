@@ -4,6 +4,7 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -39,6 +40,9 @@ final class OrderlyStop {
   /** These tell the shards in a handoff that they have lost their leases. */
   private final List<Runnable> shards = new ArrayList<>();
 
+  /** Every lease that a singleton's manager has had. It gives that back for a handover. */
+  private final Set<String> singletons = new HashSet<>();
+
   private long deadlineNanos;
   private boolean handsOff = true;
 
@@ -61,8 +65,7 @@ final class OrderlyStop {
     byParent.forEach(
         (parent, children) -> {
           Runnable shard = toldAtOnce.remove(shardLease(parent.path()));
-          // A singleton's manager has no lease during a handover.
-          if (shard != null || ActorClass.nameOf(parent).equals(ActorClass.SINGLETON_MANAGER)) {
+          if (shard != null || singletons.contains(singletonPrefix() + parent.path())) {
             remaining.addAll(children);
           }
           if (shard != null && !handsOff) {
@@ -76,6 +79,16 @@ final class OrderlyStop {
         });
     remaining.retainAll(actors);
     toldAtOnce.values().forEach(Runnable::run);
+  }
+
+  void onGranted(String lease) {
+    if (lease.startsWith(singletonPrefix())) {
+      singletons.add(lease);
+    }
+  }
+
+  private String singletonPrefix() {
+    return Gate.singletonLeasePrefix(system.name());
   }
 
   void skipHandOffs() {

@@ -3,6 +3,8 @@ package io.pekkoraft.downing.actor;
 import static io.pekkoraft.downing.actor.GatedSystems.INCLUDE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.downing.Expulsion.Cause;
@@ -21,6 +23,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.typed.ClusterSingleton;
+import org.apache.pekko.cluster.typed.ClusterSingletonSettings;
 import org.apache.pekko.cluster.typed.SingletonActor;
 import org.apache.pekko.remote.RARP;
 import org.junit.jupiter.api.Tag;
@@ -92,29 +95,44 @@ class DowningIT {
     }
   }
 
-  /** Pekko's manager gives its lease back when a handover begins, while the singleton runs on. */
+  /**
+   * Pekko's manager gives its lease back when a handover begins, while the singleton runs on. A
+   * manager that never had the node's lease would not start its singleton again.
+   */
   @Test
   @Tag("slow")
   @Tag("pekko-internals")
-  void a_singleton_in_a_handover_is_stopped_when_its_node_gives_up() {
+  void a_node_that_gives_up_stops_a_singleton_in_a_handover_but_none_without_its_lease() {
     try (GatedSystems nodes = new GatedSystems(temp)) {
       nodes.startAll(1, INCLUDE + nodes.members(0));
       ActorSystem<?> system = nodes.get(0);
-      TestProbe<ActorRef<String>> started = TestProbe.create(system);
+      TestProbe<ActorRef<String>> running = TestProbe.create(system);
       Behavior<String> singleton =
-          Behaviors.setup(
-              context -> {
-                started.ref().tell(context.getSelf());
-                return Behaviors.ignore();
+          Behaviors.receive(
+              (context, message) -> {
+                running.ref().tell(context.getSelf());
+                return Behaviors.same();
               });
-      ClusterSingleton.get(system).init(SingletonActor.of(singleton, "draining"));
-      ActorRef<String> instance = started.receiveMessage(Duration.ofMinutes(1));
+      ClusterSingleton singletons = ClusterSingleton.get(system);
+      singletons.init(SingletonActor.of(singleton, "draining")).tell("who");
+      ActorRef<String> draining = running.receiveMessage(Duration.ofMinutes(1));
+      Config withoutLease =
+          ConfigFactory.parseString("singleton.use-lease = \"\"")
+              .withFallback(system.settings().config().getConfig("pekko.cluster"));
+      singletons
+          .init(
+              SingletonActor.of(singleton, "other")
+                  .withSettings(ClusterSingletonSettings.fromConfig(withoutLease)))
+          .tell("who");
+      ActorRef<String> other = running.receiveMessage(Duration.ofMinutes(1));
 
       Gate gate = Gate.of(system);
-      gate.release(Gate.singletonLeasePrefix(system.name()) + instance.path().parent());
+      gate.release(Gate.singletonLeasePrefix(system.name()) + draining.path().parent());
       gate.stopWork(0);
 
-      started.expectTerminated(instance, Duration.ofSeconds(20));
+      running.expectTerminated(draining, Duration.ofSeconds(20));
+      other.tell("who");
+      running.expectMessage(Duration.ofSeconds(20), other);
     }
   }
 
