@@ -10,6 +10,7 @@ import io.pekkoraft.message.Sleep;
 import io.pekkoraft.message.WakeUp;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.read.Reads;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,9 @@ final class Sleeping {
   /** A follower sleeps longer than its leader, which normally wakes it. */
   static final int FOLLOWER_TIMEOUTS = 70;
 
+  /** With an older state, {@link io.pekkoraft.api.RaftHealth} says that a member is not ready. */
+  private static final Duration OLDEST = Duration.ofSeconds(2);
+
   private final NodeContext node;
   private final Reads reads;
   private boolean asleep;
@@ -43,6 +47,12 @@ final class Sleeping {
 
   boolean isAsleep() {
     return asleep;
+  }
+
+  /** The age of the state stands still in a sleep, so such a member would not become ready. */
+  boolean isTooStale() {
+    Duration age = reads.appliedAge();
+    return age == null || age.compareTo(OLDEST) > 0;
   }
 
   void fallAsleep(Sleep order) {

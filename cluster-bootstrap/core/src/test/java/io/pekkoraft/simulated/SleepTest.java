@@ -13,6 +13,7 @@ import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.ForwardProposal;
+import io.pekkoraft.message.PeerMessage.HeartbeatReply;
 import io.pekkoraft.message.PeerMessage.ReadIndexRequest;
 import io.pekkoraft.message.Sleep;
 import io.pekkoraft.message.WakeUp;
@@ -57,6 +58,24 @@ class SleepTest extends SleepFixture {
     ApplicationCluster cluster = startAsleep();
     cluster.elapse(Duration.ofMinutes(4));
     assertThat(call(follower(), RaftMember::status).age()).isLessThan(Duration.ofMillis(300));
+  }
+
+  /** Its age would stand still in its sleep, and so would its readiness. */
+  @Test
+  void a_follower_whose_answers_were_late_becomes_ready_before_it_sleeps() {
+    ApplicationCluster cluster = start(kit(""));
+    String follower = follower();
+    cluster
+        .network()
+        .delay(
+            flight -> flight.is(HeartbeatReply.class) && flight.from().name().equals(follower),
+            Duration.ofSeconds(3));
+    cluster.elapse(Duration.ofSeconds(10));
+    cluster.calm();
+    cluster.elapse(Duration.ofSeconds(5));
+
+    awaitSleepOf(cluster.names());
+    assertThat(RaftHealth.of(call(follower, RaftMember::status))).isEqualTo(RaftHealth.GOOD);
   }
 
   @Test
