@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class InterruptedDeletionOperation implements Operation {
   private static final String NAME = "scratch";
-  private static final String SIMILAR = "Scratch";
+  static final String SIMILAR = "Scratch";
   private static final int MOST_DISK_CALLS = 30;
   private static final int ATTEMPTS = 100;
 

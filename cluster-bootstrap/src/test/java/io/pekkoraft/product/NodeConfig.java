@@ -77,6 +77,8 @@ final class NodeConfig {
     }
     if (mix.has(Mix.Feature.SPREADING)) {
       text.append("spread-leaders { enabled = on, steady-for = 1 s }\n");
+      // An interrupted deletion leaves this group behind, and EvenLeaders does not count it.
+      text.append("spread-leaders.except = [%s]\n".formatted(InterruptedDeletionOperation.SIMILAR));
     }
     if (mix.has(Mix.Feature.FREQUENT_SNAPSHOTS)) {
       text.append("snapshots.every-entries = 60\n");
