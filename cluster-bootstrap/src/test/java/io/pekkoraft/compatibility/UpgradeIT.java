@@ -194,7 +194,7 @@ class UpgradeIT {
 
   /**
    * An arbiter of 0.3.0 expels a silent node after 1.6 s. So until no voter has that version, new
-   * arbiters do the same, and new nodes stop their work before then.
+   * nodes stop their work before then. A new arbiter is patient with nodes of either version.
    */
   @Test
   @Tag("extended")
@@ -213,7 +213,8 @@ class UpgradeIT {
     assertThat(stopsWhileOthersFreeze("c")).as("beside two old voters").isTrue();
 
     restart("a", PRESENT);
-    expelByFreeze("b", previous);
+    Freeze.of("b", process("b").process().pid(), BEYOND_OLD_TIMES);
+    awaitRounds(); // it fails if a node has ended
     assertThat(stopsWhileOthersFreeze("a")).as("beside one old voter").isTrue();
 
     restart("b", PRESENT);
@@ -221,7 +222,7 @@ class UpgradeIT {
     Freeze.of("c", process("c").process().pid(), BEYOND_OLD_TIMES);
     awaitRounds(); // it fails if a node has ended
     assertThat(stopsWhileOthersFreeze("a")).as("beside new voters").isFalse();
-    checkCarts(3);
+    checkCarts(2);
   }
 
   /** Freezes the node until the others have removed it, and starts it again when it has ended. */
