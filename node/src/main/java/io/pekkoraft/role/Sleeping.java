@@ -10,6 +10,7 @@ import io.pekkoraft.message.Sleep;
 import io.pekkoraft.message.WakeUp;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.read.Reads;
+import io.pekkoraft.rules.ClockDrift;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -49,10 +50,16 @@ final class Sleeping {
     return asleep;
   }
 
-  /** The age of the state stands still in a sleep, so such a member would not become ready. */
+  /**
+   * The age of the state stands still in a sleep, so such a member would not become ready. The
+   * order comes three heartbeats after the last proof, and staying awake cannot improve on that.
+   */
   boolean isTooStale() {
     Duration age = reads.appliedAge();
-    return age == null || age.compareTo(OLDEST) > 0;
+    long usualNanos =
+        ClockDrift.atMostNanos(
+            4 * node.settings().heartbeatInterval().toNanos(), node.settings().driftBound());
+    return age == null || age.toNanos() > Math.max(OLDEST.toNanos(), usualNanos);
   }
 
   void fallAsleep(Sleep order) {

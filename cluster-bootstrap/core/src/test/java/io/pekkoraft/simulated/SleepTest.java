@@ -79,6 +79,16 @@ class SleepTest extends SleepFixture {
   }
 
   @Test
+  void it_sleeps_with_heartbeats_that_are_too_rare_to_make_a_follower_ready() {
+    ApplicationCluster cluster =
+        start(kit("pekko-raft { heartbeat-interval = 1 s, election-timeout = 3 s }"));
+    cluster.elapse(Duration.ofSeconds(20));
+    long before = messages;
+    cluster.elapse(Duration.ofSeconds(20));
+    assertThat(messages).isEqualTo(before);
+  }
+
+  @Test
   void it_keeps_its_leader_with_the_longest_heartbeat_interval() {
     ApplicationCluster cluster =
         start(kit("pekko-raft { heartbeat-interval = 100 ms, election-timeout = 300 ms }"));
