@@ -194,11 +194,12 @@ class UpgradeIT {
 
   /**
    * An arbiter of 0.3.0 expels a silent node after 1.6 s. So until no voter has that version, new
-   * nodes stop their work before then. A new arbiter is patient with nodes of either version.
+   * nodes stop their work before then. A new arbiter is patient with silent nodes of either
+   * version.
    */
   @Test
   @Tag("extended")
-  void a_cluster_keeps_the_times_of_0_3_0_in_freezes_until_its_last_voter_is_upgraded()
+  void nodes_keep_the_times_of_0_3_0_in_freezes_until_the_last_voter_is_upgraded()
       throws Exception {
     String previous = classPath(Release.V0_3_0);
     application = ShardedApplication.class;
