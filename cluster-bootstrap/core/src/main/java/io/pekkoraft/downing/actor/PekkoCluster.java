@@ -5,6 +5,7 @@ import io.pekkoraft.downing.Expulsion;
 import io.pekkoraft.downing.Majorities;
 import io.pekkoraft.downing.NodeAgent;
 import io.pekkoraft.transport.Transport;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -21,12 +22,17 @@ import org.apache.pekko.cluster.ClusterEvent;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.event.EventStream;
+import org.apache.pekko.remote.RARP;
 import org.apache.pekko.remote.UniqueAddress;
 import org.apache.pekko.remote.artery.QuarantinedEvent;
 import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
+import scala.Option;
 
 /** Translates between a {@link NodeAgent} and Pekko Cluster. Only the agent's actor uses it. */
 final class PekkoCluster implements ClusterMembership {
+  /** The other nodes have learned of an expulsion by then. */
+  private static final Duration ALL_KNOW = Duration.ofMillis(500);
+
   private final ActorSystem<?> system;
   private final Cluster cluster;
   private final BooleanSupplier hasFailedMember;
@@ -36,6 +42,7 @@ final class PekkoCluster implements ClusterMembership {
   private final Set<String> expelledAddresses;
   private final Map<Long, Member> members = new HashMap<>();
   private final Set<Long> quarantined = new HashSet<>();
+  private boolean isExpelledForCut;
 
   PekkoCluster(ActorSystem<?> system, BooleanSupplier hasFailedMember, LocalVoters voters) {
     this.voters = voters;
@@ -154,6 +161,14 @@ final class PekkoCluster implements ClusterMembership {
     if (cluster.isTerminated() || !members.containsKey(node.uid())) {
       return;
     }
+    if (isExpelledForCut && node.equals(self())) {
+      var unused =
+          system
+              .scheduler()
+              .scheduleOnce(
+                  ALL_KNOW, () -> cluster.down(cluster.selfAddress()), system.executionContext());
+      return;
+    }
     expelledAddresses.add(node.address());
     // Pekko removes an exiting member without downing as soon as it is unreachable.
     if (!member(node).status().equals(MemberStatus.exiting())) {
@@ -180,6 +195,22 @@ final class PekkoCluster implements ClusterMembership {
     DowningStatus.of(system).expelled(expulsion);
     if (expulsion.node().equals(self())) {
       gate.onReplaced();
+      isExpelledForCut = expulsion.cause() == Expulsion.Cause.CUT;
+    } else if (expulsion.cause() == Expulsion.Cause.CUT) {
+      shutOut(expulsion.node());
+    }
+  }
+
+  /**
+   * Pekko quarantines a node only at its removal. A shard coordinator that heard the node's regions
+   * stop before then would write that to all nodes, and wait 5 s for the answer of this one.
+   */
+  private void shutOut(ClusterNode node) {
+    if (members.containsKey(node.uid())) {
+      Transport.of(system).expectQuarantine(node.uid());
+      ((RARP) RARP.get(system))
+          .provider()
+          .quarantine(member(node).address(), Option.apply(node.uid()), "it was expelled");
     }
   }
 }
