@@ -82,7 +82,7 @@ public final class Downing {
           startAgent(
               system,
               settings,
-              new PekkoCluster(system, groups.hasFailedMember(), voters),
+              new PekkoCluster(system, groups.hasFailedMember(), voters, hosted != null),
               () -> groups.addresses().get().values(),
               hosted == null ? () -> 0 : hosted.group()::epoch);
     }

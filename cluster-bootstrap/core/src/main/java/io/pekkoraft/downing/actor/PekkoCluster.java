@@ -37,6 +37,7 @@ final class PekkoCluster implements ClusterMembership {
   private final Cluster cluster;
   private final BooleanSupplier hasFailedMember;
   private final LocalVoters voters;
+  private final boolean hasArbiter;
   private final Gate gate;
   private final ProcessExit exit;
   private final Set<String> expelledAddresses;
@@ -44,7 +45,12 @@ final class PekkoCluster implements ClusterMembership {
   private final Set<Long> quarantined = new HashSet<>();
   private boolean isExpelledForCut;
 
-  PekkoCluster(ActorSystem<?> system, BooleanSupplier hasFailedMember, LocalVoters voters) {
+  PekkoCluster(
+      ActorSystem<?> system,
+      BooleanSupplier hasFailedMember,
+      LocalVoters voters,
+      boolean hasArbiter) {
+    this.hasArbiter = hasArbiter;
     this.voters = voters;
     gate = Gate.of(system);
     exit = new ProcessExit(system);
@@ -204,9 +210,14 @@ final class PekkoCluster implements ClusterMembership {
   /**
    * Pekko quarantines a node only at its removal. A shard coordinator that heard the node's regions
    * stop before then would write that to all nodes, and wait 5 s for the answer of this one.
+   *
+   * <p>A quarantine ends the gossip that tells the node of its expulsion. So only a process does
+   * this whose arbiter can tell it instead, over their direct connection.
    */
   private void shutOut(ClusterNode node) {
-    if (members.containsKey(node.uid())) {
+    if (hasArbiter
+        && members.containsKey(node.uid())
+        && Transport.of(system).isConnected(node.address())) {
       Transport.of(system).expectQuarantine(node.uid());
       ((RARP) RARP.get(system))
           .provider()

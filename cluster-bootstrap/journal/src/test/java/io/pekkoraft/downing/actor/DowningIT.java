@@ -11,10 +11,12 @@ import io.pekkoraft.downing.Expulsion.Cause;
 import io.pekkoraft.downing.NodeAgent.State;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.metrics.RaftMetrics;
+import io.pekkoraft.testing.Waiting;
 import io.pekkoraft.transport.Transport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -227,6 +229,23 @@ class DowningIT {
       assertThat(
               IntStream.range(0, 3).mapToObj(nodes::status).flatMap(one -> one.history().stream()))
           .anyMatch(change -> change.what().contains(" cannot reach "));
+    }
+  }
+
+  /** Without direct connections, a quarantine would keep the news from it. */
+  @Test
+  @Tag("extended")
+  void a_node_that_is_expelled_for_a_cut_learns_of_it_over_pekkos_remoting() {
+    try (GatedSystems nodes = new GatedSystems(temp)) {
+      nodes.startAll(3, INCLUDE);
+      nodes.untilIs(State.RUNNING, 0, 1, 2);
+
+      nodes.link(false, 2, 1);
+      nodes.until("a node is expelled", () -> nodes.status(0).expulsions(Cause.CUT) == 1);
+
+      Callable<Boolean> hasEnded =
+          () -> IntStream.of(1, 2).anyMatch(one -> nodes.get(one).whenTerminated().isCompleted());
+      assertThat(Waiting.within(Duration.ofSeconds(15), hasEnded)).isTrue();
     }
   }
 
