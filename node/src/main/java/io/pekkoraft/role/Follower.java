@@ -341,7 +341,7 @@ public final class Follower extends Role {
       return;
     }
     doPeriodicWork();
-    if (needsHeartbeats() || subsystems.sleeping.isTooStale() || !node.isWatched(from)) {
+    if (needsHeartbeats() || !node.isWatched(from)) {
       node.send(from, new WakeUp(state().term()));
       return;
     }

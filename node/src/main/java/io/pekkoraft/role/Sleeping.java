@@ -10,8 +10,6 @@ import io.pekkoraft.message.Sleep;
 import io.pekkoraft.message.WakeUp;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.read.Reads;
-import io.pekkoraft.rules.ClockDrift;
-import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,9 +31,6 @@ final class Sleeping {
   /** A follower sleeps longer than its leader, which normally wakes it. */
   static final int FOLLOWER_TIMEOUTS = 70;
 
-  /** With an older state, {@link io.pekkoraft.api.RaftHealth} says that a member is not ready. */
-  private static final Duration OLDEST = Duration.ofSeconds(2);
-
   private final NodeContext node;
   private final Reads reads;
   private boolean asleep;
@@ -48,18 +43,6 @@ final class Sleeping {
 
   boolean isAsleep() {
     return asleep;
-  }
-
-  /**
-   * The age of the state stands still in a sleep, so such a member would not become ready. The
-   * order comes three heartbeats after the last proof, and staying awake cannot improve on that.
-   */
-  boolean isTooStale() {
-    Duration age = reads.appliedAge();
-    long usualNanos =
-        ClockDrift.atMostNanos(
-            4 * node.settings().heartbeatInterval().toNanos(), node.settings().driftBound());
-    return age == null || age.toNanos() > Math.max(OLDEST.toNanos(), usualNanos);
   }
 
   void fallAsleep(Sleep order) {

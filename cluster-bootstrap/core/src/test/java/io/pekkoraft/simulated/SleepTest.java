@@ -62,7 +62,7 @@ class SleepTest extends SleepFixture {
 
   /** Its age would stand still in its sleep, and so would its readiness. */
   @Test
-  void a_follower_whose_answers_were_late_becomes_ready_before_it_sleeps() {
+  void a_follower_whose_answers_were_late_is_ready_in_its_sleep() {
     ApplicationCluster cluster = start(kit(""));
     String follower = follower();
     cluster
@@ -79,7 +79,7 @@ class SleepTest extends SleepFixture {
   }
 
   @Test
-  void it_sleeps_with_heartbeats_that_are_too_rare_to_make_a_follower_ready() {
+  void it_sleeps_with_rare_heartbeats() {
     ApplicationCluster cluster =
         start(kit("pekko-raft { heartbeat-interval = 1 s, election-timeout = 3 s }"));
     cluster.elapse(Duration.ofSeconds(20));

@@ -20,6 +20,8 @@ final class Freshness {
   /** In place of an index. */
   static final long UNKNOWN = -1;
 
+  private static final long OLDEST_IN_SLEEP_NANOS = 1_000_000_000;
+
   private final NodeContext node;
   private final LongSupplier reached;
   private @Nullable Proof newest;
@@ -55,9 +57,20 @@ final class Freshness {
     }
   }
 
-  /** The age does not grow from now on. The result then proves nothing, so no read may use it. */
+  /**
+   * The age does not grow from now on. The result then proves nothing, so no read may use it.
+   *
+   * <p>A group sleeps only when each member has applied everything. A high age then comes from late
+   * messages, and would keep the member from being ready for its whole sleep, so it is cut.
+   */
   void pause() {
-    pausedNanos = node.monotonicNanos();
+    long now = node.monotonicNanos();
+    pausedNanos = now;
+    look();
+    Proof proof = newest;
+    if (proof != null && now - proof.atNanos() > OLDEST_IN_SLEEP_NANOS) {
+      newest = new Proof(proof.index(), now - OLDEST_IN_SLEEP_NANOS);
+    }
   }
 
   /** The age grows again, from where it was at {@link #pause}. */
