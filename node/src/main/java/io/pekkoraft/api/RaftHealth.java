@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param ready true if the member has a leader and has applied all commands that were confirmed up
  *     to two seconds ago. This shows that a majority is reachable. After a restart it also shows
  *     that the member has caught up and votes again, so that the next member may be stopped. The
- *     time in which a member sleeps does not count towards the two seconds
+ *     time in which a member sleeps does not count towards the two seconds, nor does the delay of
+ *     the order to sleep beyond a second
  * @param reason why the member is not ready, or an empty string if it is ready
  */
 @ApiMayChange
