@@ -211,8 +211,8 @@ final class PekkoCluster implements ClusterMembership {
    * Pekko quarantines a node only at its removal. A shard coordinator that heard the node's regions
    * stop before then would write that to all nodes, and wait 5 s for the answer of this one.
    *
-   * <p>A quarantine ends the gossip that tells the node of its expulsion. So only a process does
-   * this whose arbiter can tell it instead, over their direct connection.
+   * <p>A quarantine ends the gossip that tells the node of its expulsion. So only a process with an
+   * arbiter and a direct connection to the node does this, since verdicts take such connections.
    */
   private void shutOut(ClusterNode node) {
     if (hasArbiter

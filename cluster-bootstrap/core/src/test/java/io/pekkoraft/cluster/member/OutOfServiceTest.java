@@ -43,6 +43,12 @@ class OutOfServiceTest {
     cluster.elapse(SETTLES);
   }
 
+  private String reasonOf(String name) {
+    LocalMember member = member(name);
+    var status = cluster.on(name, system -> member.status());
+    return cluster.await("its status", SETTLES, status).reason();
+  }
+
   private List<String> outOfService() {
     return cluster.names().stream().filter(name -> member(name).isOutOfService()).toList();
   }
@@ -67,13 +73,26 @@ class OutOfServiceTest {
   }
 
   @Test
+  void a_member_for_as_long_as_it_reads_its_log() {
+    cluster.crash("c");
+    cluster.machine("c").disk().setLatency(Duration.ofMillis(50), Duration.ofMillis(50));
+    cluster.start("c");
+    for (int step = 0; step < 1000 && reasonOf("c").contains("is starting"); step++) {
+      assertThat(outOfService()).containsExactly("c");
+      cluster.elapse(Duration.ofMillis(10));
+    }
+    assertThat(reasonOf("c")).contains("is reading its journal");
+    assertThat(outOfService()).containsExactly("c");
+
+    write();
+    assertThat(outOfService()).isEmpty();
+  }
+
+  @Test
   void not_a_member_whose_state_machine_hangs() {
     cluster.machine("c").hangAny(dispatcher -> dispatcher.contains("state-machine"));
     write();
-    LocalMember member = member("c");
-    var status = cluster.on("c", system -> member.status());
-    assertThat(cluster.await("its status", SETTLES, status).reason())
-        .contains("the state machine has applied nothing");
+    assertThat(reasonOf("c")).contains("the state machine has applied nothing");
     assertThat(outOfService()).isEmpty();
   }
 }

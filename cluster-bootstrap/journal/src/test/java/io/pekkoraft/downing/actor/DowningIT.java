@@ -22,12 +22,16 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.ClusterEvent;
 import org.apache.pekko.cluster.typed.ClusterSingleton;
 import org.apache.pekko.cluster.typed.ClusterSingletonSettings;
 import org.apache.pekko.cluster.typed.SingletonActor;
+import org.apache.pekko.event.EventStream;
 import org.apache.pekko.remote.RARP;
+import org.apache.pekko.remote.artery.QuarantinedEvent;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -229,6 +233,26 @@ class DowningIT {
       assertThat(
               IntStream.range(0, 3).mapToObj(nodes::status).flatMap(one -> one.history().stream()))
           .anyMatch(change -> change.what().contains(" cannot reach "));
+    }
+  }
+
+  /** A shard coordinator would otherwise write to the node that ends, and wait for its answer. */
+  @Test
+  @Tag("extended")
+  void a_node_that_is_expelled_for_a_cut_is_quarantined_before_it_is_downed() {
+    try (GatedSystems nodes = new GatedSystems(temp)) {
+      nodes.startAll(3, INCLUDE + "pekko-raft.lane.enabled = on");
+      nodes.untilIs(State.RUNNING, 0, 1, 2);
+      TestProbe<Object> events = TestProbe.create(nodes.get(0));
+      for (int node = 0; node < 3; node++) {
+        EventStream stream = nodes.get(node).classicSystem().eventStream();
+        stream.subscribe(Adapter.toClassic(events.ref()), QuarantinedEvent.class);
+        stream.subscribe(Adapter.toClassic(events.ref()), ClusterEvent.MemberDowned.class);
+      }
+
+      nodes.link(false, 2, 1);
+
+      assertThat(events.receiveMessage(Duration.ofMinutes(1))).isInstanceOf(QuarantinedEvent.class);
     }
   }
 
