@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>A lease ends no later than the leader's own, as in {@link
- *       io.pekkoraft.coordination.Grants}.
+ *       io.pekkoraft.coordination.Grants}. On a slow network that end is already past. Such a lease
+ *       is still of use, because all waits count from its end.
  *   <li>A node is first <em>barred</em>: it gets no more leases in this term.
  *   <li>Its expulsion is proposed when all its leases have ended and its gate has closed ({@link
  *       Bars}). Until then the bar may be lifted.
@@ -86,13 +87,13 @@ public final class Arbiter {
   }
 
   /**
-   * Answers a report, or returns null if the leadership is not certain.
+   * Answers a report, or returns null if the leadership is over or has long been unproven.
    *
    * @param nowNanos the clock, read after the report was received
    */
   public @Nullable Verdict onReport(Report report, Leadership present, long nowNanos) {
     long leaseNanos = present.leaseNanos() - Math.max(0, nowNanos - present.quorumSentNanos());
-    if (leaseNanos <= 0 || !leads(present, nowNanos)) {
+    if (!leads(present, nowNanos)) {
       return null;
     }
     ClusterNode node = report.node();
@@ -106,19 +107,21 @@ public final class Arbiter {
     }
     if (!getsLeases(node)) {
       barred.onRefusal(report);
-      return verdict(report, 0, refusal(report));
+      return verdict(report, report.sentNanos(), 0, refusal(report));
     }
     report.departed().forEach(other -> bar(other, Cause.DOWNED, nowNanos));
     barred.onGrant(report, nowNanos);
-    return verdict(report, leaseNanos, "");
+    // A verdict has no room for a negative length, so a lease that has ended begins earlier.
+    long earlierNanos = Math.max(0, 1 - leaseNanos);
+    return verdict(report, report.sentNanos() - earlierNanos, leaseNanos + earlierNanos, "");
   }
 
   /** An arbiter of 0.3.0 would not wait for a patient node, and any member may lead next. */
-  private Verdict verdict(Report report, long leaseNanos, String refusal) {
+  private Verdict verdict(Report report, long echoNanos, long leaseNanos, String refusal) {
     return new Verdict(
         report.node(),
         epoch,
-        report.sentNanos(),
+        echoNanos,
         leaseNanos,
         refusal,
         roster.expulsionsAmong(report.mentioned()),
@@ -212,9 +215,11 @@ public final class Arbiter {
   }
 
   private boolean leads(Leadership present, long nowNanos) {
-    // A leadership is over before the epoch changes, so one that holds after this read is of it.
+    // A leadership is over before the epoch changes, so one that lasts after this read is of it.
     long presentEpoch = port.epoch();
-    if (presentEpoch == 0 || !present.holds(nowNanos)) {
+    if (presentEpoch == 0
+        || present.isOver()
+        || nowNanos - present.quorumSentNanos() >= times.gapNanos()) {
       return false;
     }
     Leadership before = leadership;

@@ -61,7 +61,7 @@ public sealed interface DowningMessage {
    * The arbiter's answer to a report.
    *
    * @param epoch the epoch of the arbiter's group, never 0
-   * @param echoNanos the report's send time
+   * @param echoNanos the report's send time, or an earlier one if the leader's own lease has ended
    * @param leaseNanos how long the lease lasts from that time; 0 if it is refused
    * @param refusal the reason for refusing the lease, or empty
    * @param expelled the expelled nodes among those that the report mentions

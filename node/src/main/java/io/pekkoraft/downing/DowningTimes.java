@@ -78,7 +78,10 @@ public record DowningTimes(
     return stopAfterNanos + graceNanos();
   }
 
-  /** The arbiter begins the long wait again only after it could not listen for this long. */
+  /**
+   * The arbiter acts on a proof of its leadership up to this age. It begins the long wait again
+   * only after it could not listen for as long.
+   */
   long gapNanos() {
     return Math.max(electionNanos, stopAfterNanos / 10);
   }

@@ -54,8 +54,11 @@ public final class NodeAgent {
   private final Set<ClusterNode> expelled = new HashSet<>();
   private final Set<ClusterNode> quarantinedBy = new HashSet<>();
 
-  /** The end of the latest lease. */
+  /** The end of the latest lease that came in time. */
   private long untilNanos;
+
+  /** The end of the latest lease of all. No arbiter's long wait begins before it. */
+  private long grantedNanos;
 
   private volatile long openUntilNanos;
   private volatile @Nullable Cause resigned;
@@ -103,6 +106,7 @@ public final class NodeAgent {
     this.cluster = cluster;
     this.memberEpoch = memberEpoch;
     untilNanos = nowNanos;
+    grantedNanos = nowNanos;
     openUntilNanos = nowNanos;
     latestEchoNanos = nowNanos;
     tickedNanos = nowNanos;
@@ -288,6 +292,9 @@ public final class NodeAgent {
 
   /** Every arbiter waits for the time that the gate stays open beyond the lease. */
   private void renew(long endNanos, long nowNanos) {
+    if (endNanos - grantedNanos > 0) {
+      grantedNanos = endNanos;
+    }
     long openNanos = endNanos + times().openNanos();
     if (openNanos - nowNanos > 0 && endNanos - untilNanos > 0) {
       if (isInOutage(nowNanos)) {
@@ -355,7 +362,7 @@ public final class NodeAgent {
 
   private boolean hasWaitedEnough(long nowNanos) {
     long waitedNanos = isPatient ? lackedNanos : nowNanos - untilNanos;
-    return waitedNanos >= times().giveUpNanos()
+    return Math.min(waitedNanos, nowNanos - grantedNanos) >= times().giveUpNanos()
         || (waitedNanos >= DowningTimes.PAUSE_IN_SHUTDOWN_NANOS && cluster.isShuttingDown())
         || cluster.isFull();
   }

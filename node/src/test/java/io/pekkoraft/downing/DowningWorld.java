@@ -95,17 +95,24 @@ final class DowningWorld implements ArbiterPort {
     public void expelled(Expulsion expulsion) {}
   }
 
+  private record Answer(long dueNanos, Node to, Verdict verdict) {}
+
   final CoordinationTable table = new CoordinationTable();
   long epoch = 1;
   final Arbiter arbiter;
   long now = Long.MAX_VALUE - 1_000_000_000; // The clock wraps around in each test.
   Leadership leadership = new Leadership(1, now, false, 400 * MILLI_IN_NANOS, now);
   boolean hasMajority = true;
+
+  /** Of the leader's heartbeats and of the renewals. Only the answers are delayed. */
+  long roundTripMillis;
+
   boolean logDecides = true;
   boolean knowsGroups = true;
   List<Majorities.Group> arbitersGroups = group("a", "b", "c");
 
   private final List<Node> nodes = new ArrayList<>();
+  private final List<Answer> answers = new ArrayList<>();
   private long lastUid;
   private long index;
 
@@ -210,7 +217,10 @@ final class DowningWorld implements ArbiterPort {
     for (long passed = 0; passed < millis; passed += 50) {
       now += 50 * MILLI_IN_NANOS;
       if (hasMajority) {
-        leadership.acknowledged(now);
+        long sent = now - roundTripMillis * MILLI_IN_NANOS;
+        if (sent - leadership.quorumSentNanos() > 0) {
+          leadership.acknowledged(sent);
+        }
       }
       nodes.forEach(this::renew);
       arbiter.tick(leadership, now).forEach(command -> table.apply(++index, command.toBytes()));
@@ -228,8 +238,12 @@ final class DowningWorld implements ArbiterPort {
             ? null
             : arbiter.onReport(node.isOlder ? asOlder(report) : report, leadership, now);
     if (verdict != null && !node.losesVerdicts) {
-      node.agent.onVerdict(verdict, now);
+      answers.add(new Answer(now + roundTripMillis * MILLI_IN_NANOS, node, verdict));
     }
+    List<Answer> due =
+        answers.stream().filter(one -> one.to() == node && one.dueNanos() - now <= 0).toList();
+    answers.removeAll(due);
+    due.forEach(one -> node.agent.onVerdict(one.verdict(), now));
   }
 
   /** The report as 0.3.0 sends it. */

@@ -160,7 +160,7 @@ final class ArbiterActor extends AbstractBehavior<Object> {
       unanswered = 0;
       LOG.warn(
           "The leader {} grants no node leases, so this member asks for the leadership. Check that"
-              + " process's version and its {}.",
+              + " process's version and its {}, and whether the network is slow.",
           leader,
           DowningSettings.MODE);
       groups.askToHandOver().accept(address, own.node());

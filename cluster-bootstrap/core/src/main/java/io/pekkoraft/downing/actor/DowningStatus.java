@@ -31,6 +31,7 @@ public final class DowningStatus implements Extension {
   private static final int KEPT_EVENTS = 10;
   private static final int KEPT_EXPELLED = 1000;
   private static final long REMINDER_NANOS = TimeUnit.SECONDS.toNanos(15);
+  private static final long LONG_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(25);
 
   private static final ExtensionId<DowningStatus> ID =
       new ExtensionId<>() {
@@ -51,6 +52,8 @@ public final class DowningStatus implements Extension {
   private @Nullable State state;
   private String reason = "";
   private long loggedNanos;
+  private long changedNanos;
+  private boolean isPausedLong;
   private long pauses;
   private long stops;
 
@@ -66,6 +69,8 @@ public final class DowningStatus implements Extension {
   synchronized void update(State next, String why, long nowNanos) {
     State before = state;
     boolean isNews = next != before || (next == State.WAITING && !why.equals(reason));
+    changedNanos = next == before ? changedNanos : nowNanos;
+    isPausedLong = next == State.PAUSED && nowNanos - changedNanos >= LONG_PAUSE_NANOS;
     state = next;
     reason = why;
     boolean isFault = next != State.RUNNING && next != State.ENDED;
@@ -164,9 +169,9 @@ public final class DowningStatus implements Extension {
         why.status(), why.members(), why.requests(), why.queues(), why.votes(), changes);
   }
 
-  /** A paused node stays ready, because every election pauses all nodes for a moment. */
+  /** A node stays ready in a short pause, because an election can pause all nodes for a moment. */
   public synchronized RaftHealth health() {
-    return state == null || state == State.RUNNING || state == State.PAUSED
+    return state == null || state == State.RUNNING || (state == State.PAUSED && !isPausedLong)
         ? RaftHealth.GOOD
         : new RaftHealth(state != State.ENDED, false, describe());
   }

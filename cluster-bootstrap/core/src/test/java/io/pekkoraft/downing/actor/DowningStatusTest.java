@@ -1,5 +1,6 @@
 package io.pekkoraft.downing.actor;
 
+import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.Explanation;
@@ -28,6 +29,18 @@ class DowningStatusTest {
     for (State state : State.values()) {
       status.update(state, "of a test", 0);
       assertThat(status.health().alive()).as("%s", state).isEqualTo(state != State.ENDED);
+    }
+  }
+
+  @Test
+  void a_node_is_ready_only_for_the_first_25_seconds_of_each_pause() {
+    for (long begins = 0; begins <= 100; begins += 100) {
+      status.update(State.RUNNING, "", SECONDS.toNanos(begins));
+      status.update(State.PAUSED, "of a test", SECONDS.toNanos(begins + 10));
+      status.update(State.PAUSED, "of a test", SECONDS.toNanos(begins + 34));
+      assertThat(status.health().ready()).isTrue();
+      status.update(State.PAUSED, "of a test", SECONDS.toNanos(begins + 35));
+      assertThat(status.health().ready()).isFalse();
     }
   }
 

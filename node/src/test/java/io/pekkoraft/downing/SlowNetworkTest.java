@@ -1,0 +1,78 @@
+package io.pekkoraft.downing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.downing.ArbiterPort.Sign;
+import io.pekkoraft.downing.DowningWorld.Node;
+import io.pekkoraft.downing.NodeAgent.State;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** All round trips take longer than the leader's own lease lasts, but no message is lost. */
+class SlowNetworkTest {
+  private final DowningWorld world = DowningWorld.withDefaults();
+  private final List<Node> all = world.cluster("a", "b", "c", "d");
+  private final Node d = all.get(3);
+
+  private void slowDown(int roundTripMillis) {
+    world.roundTripMillis = roundTripMillis;
+    world.elapse(2 * roundTripMillis + 1000);
+  }
+
+  @Test
+  void nodes_run_without_a_pause_while_a_round_trip_takes_half_a_second() {
+    slowDown(500);
+    for (int step = 0; step < 1200; step++) {
+      world.elapse(50);
+      assertThat(all).allMatch(Node::runs);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {650, 2000, 4000})
+  void on_a_slower_network_they_pause_but_never_stop(int roundTripMillis) {
+    slowDown(roundTripMillis);
+    world.elapse(120_000);
+    assertThat(all).extracting(node -> node.agent.state()).containsOnly(State.PAUSED);
+
+    slowDown(0);
+    assertThat(all).allMatch(node -> node.runs() && node.stops == 0);
+  }
+
+  @Test
+  void a_crashed_node_is_expelled_meanwhile() {
+    slowDown(500);
+    d.isFrozen = true;
+    d.sign = Sign.REFUSES;
+    world.elapse(1700);
+    assertThat(world.expulsions()).containsExactly("d SILENT");
+  }
+
+  @Test
+  void a_lease_ends_with_that_of_the_leader_even_if_that_is_in_the_past() {
+    slowDown(500);
+    world.hasMajority = false;
+    world.elapse(750); // The last acknowledged message is 1,250 ms old.
+    assertThat(all).noneMatch(Node::runs);
+  }
+
+  @Test
+  void a_node_that_is_cut_off_meanwhile_stops_before_it_is_expelled() {
+    slowDown(2000);
+    world.elapse(60_000);
+    d.silent = true;
+    world.elapse(25_000);
+    assertThat(d.agent.state()).isEqualTo(State.STOPPED);
+    assertThat(world.expulsions()).isEmpty();
+  }
+
+  @Test
+  void a_node_in_a_shutdown_does_not_wait_for_the_network() {
+    slowDown(2000);
+    d.isShuttingDown = true;
+    world.elapse(3000);
+    assertThat(d.agent.state()).isEqualTo(State.STOPPED);
+  }
+}
