@@ -7,9 +7,7 @@ import io.pekkoraft.downing.ClusterNode;
 import io.pekkoraft.downing.Majorities;
 import io.pekkoraft.downing.Roster;
 import io.pekkoraft.transport.Transport;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
@@ -20,14 +18,11 @@ import org.jspecify.annotations.Nullable;
 final class ArbiterProcess implements ArbiterPort {
   private final Transport transport;
   private final String self;
-  private final boolean trustsRefusals;
+  private final Signs signs;
   private final Coordination.Hosted hosted;
   private final Downing.Groups groups;
   private final LocalVoters voters;
   private final Runnable unwatch;
-
-  /** The start of the process that first answered at the address of each admitted node. */
-  private final Map<ClusterNode, Long> bootIds = new HashMap<>();
 
   private @Nullable TableView seen;
   private List<ClusterNode> admitted = List.of();
@@ -44,7 +39,9 @@ final class ArbiterProcess implements ArbiterPort {
     this.voters = voters;
     transport = Transport.of(system);
     self = system.address().toString();
-    trustsRefusals = settings.trustsRefusals();
+    signs =
+        new Signs(
+            transport::bootId, settings.trustsRefusals() ? transport::refuses : address -> false);
     unwatch = transport.watch(() -> watched, closed -> {});
   }
 
@@ -55,14 +52,9 @@ final class ArbiterProcess implements ArbiterPort {
       seen = present;
       admitted = new Roster(present).admitted();
       watched = admitted.stream().map(ClusterNode::address).toList();
-      bootIds.keySet().retainAll(admitted);
+      signs.forgetExcept(admitted);
     }
-    for (ClusterNode node : admitted) {
-      long bootId = transport.bootId(node.address());
-      if (bootId != 0) {
-        bootIds.putIfAbsent(node, bootId);
-      }
-    }
+    signs.observe(admitted);
   }
 
   void close() {
@@ -71,11 +63,7 @@ final class ArbiterProcess implements ArbiterPort {
 
   @Override
   public Sign signOf(ClusterNode node) {
-    long present = transport.bootId(node.address());
-    if (present == 0) {
-      return trustsRefusals && transport.refuses(node.address()) ? Sign.REFUSES : Sign.NONE;
-    }
-    return bootIds.getOrDefault(node, present) == present ? Sign.ANSWERS : Sign.REPLACED;
+    return signs.of(node);
   }
 
   @Override

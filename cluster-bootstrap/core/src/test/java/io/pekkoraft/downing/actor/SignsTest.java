@@ -1,0 +1,44 @@
+package io.pekkoraft.downing.actor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.downing.ArbiterPort.Sign;
+import io.pekkoraft.downing.ClusterNode;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The transport remembers the refusal of an address until it has reached a process there again. */
+class SignsTest {
+  private final ClusterNode first = new ClusterNode("a", 1);
+  private final ClusterNode restarted = new ClusterNode("a", 2);
+  private long bootId;
+  private boolean refuses;
+  private final Signs signs = new Signs(address -> bootId, address -> refuses);
+
+  private void connect(long newBootId, ClusterNode admitted) {
+    bootId = newBootId;
+    refuses = false;
+    signs.observe(List.of(admitted));
+  }
+
+  private void crash() {
+    bootId = 0;
+    refuses = true;
+  }
+
+  @Test
+  void the_crash_of_a_node_says_nothing_about_the_next_one_at_its_address() {
+    connect(11, first);
+    crash();
+    signs.observe(List.of(first, restarted));
+    assertThat(signs.of(first)).isEqualTo(Sign.REFUSES);
+    assertThat(signs.of(restarted)).isEqualTo(Sign.NONE);
+
+    connect(22, restarted);
+    assertThat(signs.of(first)).isEqualTo(Sign.REPLACED);
+    assertThat(signs.of(restarted)).isEqualTo(Sign.ANSWERS);
+
+    crash();
+    assertThat(signs.of(restarted)).isEqualTo(Sign.REFUSES);
+  }
+}
