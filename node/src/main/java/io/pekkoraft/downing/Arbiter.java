@@ -219,7 +219,7 @@ public final class Arbiter {
     long presentEpoch = port.epoch();
     if (presentEpoch == 0
         || present.isOver()
-        || nowNanos - present.quorumSentNanos() >= times.gapNanos()) {
+        || nowNanos - present.quorumSentNanos() >= times.proofNanos()) {
       return false;
     }
     Leadership before = leadership;

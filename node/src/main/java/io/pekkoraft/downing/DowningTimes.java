@@ -79,9 +79,14 @@ public record DowningTimes(
   }
 
   /**
-   * The arbiter acts on a proof of its leadership up to this age. It begins the long wait again
-   * only after it could not listen for as long.
+   * The arbiter acts on a proof of its leadership up to this age, at least while it can open a
+   * gate.
    */
+  long proofNanos() {
+    return Math.max(gapNanos(), electionNanos + shortWaitNanos());
+  }
+
+  /** The arbiter begins the long wait again only after it could not listen for this long. */
   long gapNanos() {
     return Math.max(electionNanos, stopAfterNanos / 10);
   }

@@ -42,6 +42,15 @@ class SlowNetworkTest {
   }
 
   @Test
+  void a_short_stop_after_bears_the_same_round_trips() {
+    DowningWorld quick = new DowningWorld(5000);
+    List<Node> nodes = quick.cluster("a", "b", "c");
+    quick.roundTripMillis = 500;
+    quick.elapse(10_000);
+    assertThat(nodes).allMatch(node -> node.runs() && node.stops == 0);
+  }
+
+  @Test
   void a_crashed_node_is_expelled_meanwhile() {
     slowDown(500);
     d.isFrozen = true;

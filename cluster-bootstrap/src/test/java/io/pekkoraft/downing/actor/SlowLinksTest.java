@@ -1,0 +1,115 @@
+package io.pekkoraft.downing.actor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.downing.Expulsion;
+import io.pekkoraft.downing.NodeAgent.State;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The real members, arbiters and agents with their default times, on links that lose nothing. */
+@ExtendWith(QuietLog.class)
+@Tag("slow")
+class SlowLinksTest {
+  private final ApplicationCluster cluster =
+      ApplicationTestKit.of(PekkoRaft::get)
+          .config(
+              """
+              include classpath("pekko-raft-application.conf")
+              pekko-raft.downing.mode = grant-only
+              """)
+          .start();
+  private final List<Expulsion> expulsions = new ArrayList<>();
+
+  @BeforeEach
+  void all_run() {
+    cluster.elapse(Duration.ofSeconds(5));
+    List<StandInClusterNode> nodes = new ArrayList<>();
+    for (String name : cluster.names()) {
+      StandInClusterNode node =
+          new StandInClusterNode(
+              cluster.system(name), nodes.size() + 1, other -> true, expulsions::add);
+      nodes.forEach(node::join);
+      nodes.add(node);
+    }
+    List<String> members = nodes.stream().map(node -> node.self().address()).toList();
+    for (int i = 0; i < nodes.size(); i++) {
+      StandInClusterNode node = nodes.get(i);
+      String name = cluster.names().get(i);
+      RaftGroup member = member(name);
+      cluster.machine(name).run(() -> node.start(members, member::epoch));
+    }
+    untilAllRun(10);
+  }
+
+  @AfterEach
+  void none_has_stopped() {
+    try {
+      assertThat(cluster.names()).allSatisfy(name -> assertThat(status(name).stops()).isZero());
+      assertThat(expulsions).isEmpty();
+    } finally {
+      cluster.close();
+    }
+  }
+
+  private RaftGroup member(String name) {
+    return cluster.on(name, system -> PekkoRaft.get(system).group("coordination").orElseThrow());
+  }
+
+  private DowningStatus status(String name) {
+    return DowningStatus.of(cluster.system(name));
+  }
+
+  private long term() {
+    RaftGroup member = member("a");
+    var status = cluster.on("a", system -> member.status());
+    return cluster.await("its status", Duration.ofSeconds(1), status).term();
+  }
+
+  private void untilAllRun(int seconds) {
+    cluster.await(
+        "all nodes run",
+        Duration.ofSeconds(seconds),
+        () -> cluster.names().stream().allMatch(name -> status(name).state() == State.RUNNING));
+  }
+
+  /** The delay grows in steps that are too small to cause an election. */
+  private void slowDown(int roundTripMillis) {
+    for (int millis = 0; millis < roundTripMillis; millis += 100) {
+      cluster.network().delay(flight -> true, Duration.ofMillis(50));
+      cluster.elapse(Duration.ofMillis(200));
+    }
+  }
+
+  @Test
+  void nothing_pauses_while_all_round_trips_take_half_a_second() {
+    long term = term();
+    slowDown(500);
+    cluster.elapse(Duration.ofSeconds(30));
+    assertThat(cluster.names()).allSatisfy(name -> assertThat(status(name).pauses()).isZero());
+    assertThat(term()).isEqualTo(term);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {700, 2000})
+  void nodes_only_pause_on_a_network_that_is_too_slow(int roundTripMillis) {
+    slowDown(roundTripMillis);
+    cluster.elapse(Duration.ofSeconds(60));
+
+    cluster.network().healAll();
+    untilAllRun(5);
+  }
+}
