@@ -187,16 +187,12 @@ final class AgentActor extends AbstractBehavior<Object> {
     if (!hasJoined) {
       return "it has not joined a Cluster";
     }
-    boolean isAnswered = now - answeredNanos < settings.times().electionNanos();
-    if (isAnswered && !refusal.isEmpty()) {
+    if (!refusal.isEmpty() && now - answeredNanos < settings.times().electionNanos()) {
       return refusal;
     }
     return "no leader of the group '"
         + settings.group()
         + "' has answered it in time"
-        + (gate.isFull() ? ", and too many messages wait for its heap" : "")
-        + (isAnswered && !leader.isEmpty()
-            ? ". If the network is slow, raise pekko-raft.election-timeout"
-            : "");
+        + (gate.isFull() ? ", and too many messages wait for its heap" : "");
   }
 }
