@@ -113,6 +113,7 @@ final class DowningWorld implements ArbiterPort {
 
   private final List<Node> nodes = new ArrayList<>();
   private final List<Answer> answers = new ArrayList<>();
+  private long heardMajority = now;
   private long lastUid;
   private long index;
 
@@ -212,7 +213,7 @@ final class DowningWorld implements ArbiterPort {
     elect();
   }
 
-  @SuppressWarnings("deprecation") // acknowledges in place of the member
+  @SuppressWarnings("deprecation") // acknowledges and steps down in place of the member
   void elapse(long millis) {
     for (long passed = 0; passed < millis; passed += 50) {
       now += 50 * MILLI_IN_NANOS;
@@ -221,6 +222,9 @@ final class DowningWorld implements ArbiterPort {
         if (sent - leadership.quorumSentNanos() > 0) {
           leadership.acknowledged(sent);
         }
+        heardMajority = now;
+      } else if (now - heardMajority >= times.electionNanos()) {
+        leadership.end();
       }
       nodes.forEach(this::renew);
       arbiter.tick(leadership, now).forEach(command -> table.apply(++index, command.toBytes()));
