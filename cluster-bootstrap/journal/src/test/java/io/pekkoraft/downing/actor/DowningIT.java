@@ -11,12 +11,10 @@ import io.pekkoraft.downing.Expulsion.Cause;
 import io.pekkoraft.downing.NodeAgent.State;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.metrics.RaftMetrics;
-import io.pekkoraft.testing.Waiting;
 import io.pekkoraft.transport.Transport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -243,34 +241,41 @@ class DowningIT {
     try (GatedSystems nodes = new GatedSystems(temp)) {
       nodes.startAll(3, INCLUDE + "pekko-raft.lane.enabled = on");
       nodes.untilIs(State.RUNNING, 0, 1, 2);
-      TestProbe<Object> events = TestProbe.create(nodes.get(0));
-      for (int node = 0; node < 3; node++) {
-        EventStream stream = nodes.get(node).classicSystem().eventStream();
-        stream.subscribe(Adapter.toClassic(events.ref()), QuarantinedEvent.class);
-        stream.subscribe(Adapter.toClassic(events.ref()), ClusterEvent.MemberDowned.class);
-      }
 
-      nodes.link(false, 2, 1);
-
-      assertThat(events.receiveMessage(Duration.ofMinutes(1))).isInstanceOf(QuarantinedEvent.class);
+      assertThat(firstQuarantineOrDowningAfterCut(nodes)).isInstanceOf(QuarantinedEvent.class);
     }
   }
 
-  /** Without direct connections, a quarantine would keep the news from it. */
+  /**
+   * Without direct connections, an early quarantine would keep the news from it. Pekko's own comes
+   * with the removal, and the node ends by itself if that has overtaken the news.
+   */
   @Test
   @Tag("extended")
-  void a_node_that_is_expelled_for_a_cut_learns_of_it_over_pekkos_remoting() {
+  void a_node_without_direct_connections_is_downed_before_it_is_quarantined_and_ends() {
     try (GatedSystems nodes = new GatedSystems(temp)) {
       nodes.startAll(3, INCLUDE);
       nodes.untilIs(State.RUNNING, 0, 1, 2);
 
-      nodes.link(false, 2, 1);
-      nodes.until("a node is expelled", () -> nodes.status(0).expulsions(Cause.CUT) == 1);
+      assertThat(firstQuarantineOrDowningAfterCut(nodes))
+          .isInstanceOf(ClusterEvent.MemberDowned.class);
 
-      Callable<Boolean> hasEnded =
-          () -> IntStream.of(1, 2).anyMatch(one -> nodes.get(one).whenTerminated().isCompleted());
-      assertThat(Waiting.within(Duration.ofSeconds(15), hasEnded)).isTrue();
+      nodes.until(
+          "a node has ended",
+          () -> IntStream.of(1, 2).anyMatch(one -> nodes.get(one).whenTerminated().isCompleted()));
+      assertThat(nodes.status(0).expulsions(Cause.CUT)).isOne();
     }
+  }
+
+  private static Object firstQuarantineOrDowningAfterCut(GatedSystems nodes) {
+    TestProbe<Object> events = TestProbe.create(nodes.get(0));
+    for (int node = 0; node < 3; node++) {
+      EventStream stream = nodes.get(node).classicSystem().eventStream();
+      stream.subscribe(Adapter.toClassic(events.ref()), QuarantinedEvent.class);
+      stream.subscribe(Adapter.toClassic(events.ref()), ClusterEvent.MemberDowned.class);
+    }
+    nodes.link(false, 2, 1);
+    return events.receiveMessage(Duration.ofMinutes(1));
   }
 
   @Test
