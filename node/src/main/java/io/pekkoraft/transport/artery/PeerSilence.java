@@ -3,7 +3,8 @@ package io.pekkoraft.transport.artery;
 /**
  * Decides when Artery's connections to one peer are replaced: the peer does not answer, its port
  * could not be reached, and now it can. A peer that is only slow or frozen accepts connections all
- * the time, so the messages that wait for it are kept.
+ * the time, so the messages that wait for it are kept. They are also kept if the peer answers and
+ * its port still cannot be reached in time, as on a congested network.
  */
 final class PeerSilence {
   enum Step {
@@ -23,6 +24,9 @@ final class PeerSilence {
 
   private boolean probing;
   private boolean tryingPort;
+  private boolean hasAnsweredLate;
+  private boolean triesAfterAnswer;
+  private boolean isCongested;
   private int failedTries;
   private int ticksToWait;
 
@@ -36,6 +40,7 @@ final class PeerSilence {
       return Step.WAIT;
     }
     tryingPort = true;
+    triesAfterAnswer = hasAnsweredLate;
     return Step.TRY_PORT;
   }
 
@@ -46,6 +51,8 @@ final class PeerSilence {
     if (failedTries < TRIES_OF_A_CUT) {
       probing = false;
       failedTries = 0;
+    } else {
+      hasAnsweredLate = true;
     }
   }
 
@@ -54,7 +61,9 @@ final class PeerSilence {
     if (!probing) {
       return Step.WAIT;
     }
-    boolean healed = failedTries >= TRIES_OF_A_CUT && open;
+    boolean healed = failedTries >= TRIES_OF_A_CUT && open && !isCongested;
+    isCongested = triesAfterAnswer && !open;
+    hasAnsweredLate &= !open;
     failedTries = open ? 0 : failedTries + 1;
     if (healed) {
       probing = false;

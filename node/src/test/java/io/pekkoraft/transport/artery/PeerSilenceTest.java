@@ -45,6 +45,26 @@ class PeerSilenceTest {
   }
 
   @Test
+  void a_congested_network_is_no_cut_but_a_later_cut_is_noticed() {
+    silence(10, false);
+    peer.answered();
+    silence(10, false);
+    assertThat(silence(10, true)).doesNotContain(Step.RECONNECT);
+
+    silence(60, false);
+    assertThat(silence(1, true)).containsExactly(Step.RECONNECT);
+  }
+
+  @Test
+  void a_try_that_began_before_the_cut_healed_is_no_sign_of_congestion() {
+    silence(60, false);
+    assertThat(peer.tick()).isEqualTo(Step.TRY_PORT);
+    peer.answered();
+    peer.portTried(false);
+    assertThat(silence(1, true)).containsExactly(Step.RECONNECT);
+  }
+
+  @Test
   void they_are_replaced_even_if_one_of_them_has_recovered() {
     silence(60, false);
     peer.answered();
