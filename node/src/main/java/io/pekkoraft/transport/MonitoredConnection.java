@@ -9,6 +9,9 @@ package io.pekkoraft.transport;
 final class MonitoredConnection {
   private static final long ANSWERED = -1;
 
+  /** As long as the longest round of an election. */
+  private static final int LATEST_ANSWER = 8 * TcpTransport.PATIENCE;
+
   private final Connection connection;
   private final long bootId;
 
@@ -80,6 +83,11 @@ final class MonitoredConnection {
   boolean isSilent(long now) {
     return (unansweredSince != ANSWERED && now - unansweredSince > TcpTransport.PATIENCE)
         || now - usedAt > TcpTransport.PATIENCE;
+  }
+
+  /** Whether it has been out of use for longer than any answer is waited for. */
+  boolean isAbandoned(long now) {
+    return now - usedAt > LATEST_ANSWER;
   }
 
   void close() {

@@ -14,7 +14,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Silence is not trusted: beside a connection that does not answer within an election timeout
  * another one is opened, and takes its place as soon as it answers. What the old one did not carry
- * is lost, as messages may be. If the other one does not answer either, there is none.
+ * is lost, as messages may be. If the other one does not answer either, Artery carries the
+ * messages. The old one then stays open for a while and is used again if an answer arrives after
+ * all, because a network that is only slow lets no new one open in time.
  */
 final class PeerChannel {
   private static final Logger LOG = LoggerFactory.getLogger(PeerChannel.class);
@@ -129,12 +131,16 @@ final class PeerChannel {
     MonitoredConnection monitored = new MonitoredConnection(connection, bootId, transport.now());
     removeIf(other -> other.bootId() != bootId); // of a process that is no more
     connections.add(monitored);
+    use(monitored);
+    return monitored;
+  }
+
+  private void use(MonitoredConnection monitored) {
     current = monitored;
     wasClosed = false;
     refuses = false;
     answers(true);
     transport.reached(process);
-    return monitored;
   }
 
   void remove(MonitoredConnection monitored) {
@@ -172,9 +178,27 @@ final class PeerChannel {
     removeIf(monitored -> monitored.isSilent(transport.now()));
   }
 
+  private void setAsideIfSilent() {
+    long now = transport.now();
+    if (connections.stream().allMatch(monitored -> monitored.isSilent(now))) {
+      current = null;
+      answers(false);
+    } else {
+      removeSilent();
+    }
+  }
+
+  private void useIfSetAside(MonitoredConnection monitored) {
+    if (current == null && connections.contains(monitored)) {
+      monitored.ask(transport.now()); // Otherwise it could count as unused at the next tick.
+      use(monitored);
+    }
+  }
+
   void received(MonitoredConnection monitored, ByteBuffer frame) {
     if (frame.get(frame.position()) == Frames.HEARD) {
       monitored.heardAnswer();
+      useIfSetAside(monitored);
     } else {
       heard(monitored);
       transport.deliver(process, frame);
@@ -184,6 +208,7 @@ final class PeerChannel {
   /** The other process speaks by this one. */
   void heard(MonitoredConnection monitored) {
     monitored.heard(transport.now());
+    useIfSetAside(monitored);
     if (monitored != current && transport.follows(process)) {
       current = monitored; // both had opened one, and one is enough
     }
@@ -191,7 +216,11 @@ final class PeerChannel {
 
   void tick() {
     long now = transport.now();
-    removeIf(monitored -> monitored != current && monitored.isSilent(now));
+    if (current == null) {
+      removeIf(monitored -> monitored.isAbandoned(now));
+    } else {
+      removeIf(monitored -> monitored != current && monitored.isSilent(now));
+    }
     for (int i = 0; i < connections.size(); i++) {
       connections.get(i).answer();
     }
@@ -301,8 +330,10 @@ final class PeerChannel {
       if (attempt == this) {
         attempt = null;
         LOG.debug("{} at {}:{} for {}: {}", process, place.host(), place.port(), traffic, reason);
-        removeSilent();
-        transport.unreachable(process, "at " + place.host() + ":" + place.port() + ", " + reason);
+        setAsideIfSilent();
+        if (current == null) {
+          transport.unreachable(process, "at " + place.host() + ":" + place.port() + ", " + reason);
+        }
       }
       if (connection != null) {
         connection.close();

@@ -67,6 +67,7 @@ class TcpTransportSwarmTest {
         processes.forEach(this::checkNothingIsMalformed);
       }
       network.heal();
+      network.congest(0);
       network.slowDown(1_000_000, 1L << 40);
       processes.forEach(VirtualProcess::resume);
       forEachPair((one, other) -> one.heard.clear());
@@ -147,7 +148,7 @@ class TcpTransportSwarmTest {
       int which = random.nextInt(processes.size());
       VirtualProcess one = processes.get(which);
       VirtualProcess other = processes.get((which + 1 + random.nextInt(2)) % 3);
-      switch (random.nextInt(8)) {
+      switch (random.nextInt(9)) {
         case 0 -> network.cut(one.name, other.name);
         case 1 -> {
           network.cut(one.name, other.name);
@@ -159,6 +160,10 @@ class TcpTransportSwarmTest {
           network.silence(other.name, one.name);
         }
         case 5 -> network.slowDown(random.nextLong(1_000_000, PATIENCE / 2), 1L << 40);
+        case 7 -> {
+          network.congest(random.nextLong(2 * PATIENCE));
+          network.after(random.nextLong(4 * PATIENCE), () -> network.congest(0));
+        }
         case 6 -> {
           one.end(random.nextBoolean());
           processes.set(which, new VirtualProcess(network, one.name));

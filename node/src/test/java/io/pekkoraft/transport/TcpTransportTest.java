@@ -178,6 +178,7 @@ class TcpTransportTest {
     b.end(true);
     network.elapse(5 * PATIENCE);
     assertThat(a.isOpen("b")).isFalse();
+    network.elapse(8 * PATIENCE); // the wait for a late answer
     assertThat(network.connections()).isZero();
   }
 
@@ -275,6 +276,41 @@ class TcpTransportTest {
     network.silence("a", "b");
     network.silence("b", "a");
     assertThat(reaches(a, b)).isLessThan(PATIENCE * 3 / 2);
+  }
+
+  @Test
+  void a_connection_is_used_again_if_the_network_has_only_become_slow() {
+    connect();
+    network.congest(3 * PATIENCE);
+    talk(5 * PATIENCE / 2);
+    assertThat(a.isOpen("b")).isFalse();
+
+    talk(10 * PATIENCE);
+    b.heard.clear();
+    talk(20 * PATIENCE);
+    assertThat(b.heard).hasSizeBetween(199, 201);
+    assertThat(a.closed + b.closed).isZero();
+  }
+
+  @Test
+  void a_failed_attempt_is_no_obstacle_if_the_old_connection_answers_again() {
+    connect();
+    network.congest(3 * PATIENCE / 2);
+    talk(10 * PATIENCE);
+    assertThat(a.connects).isGreaterThan(1);
+    assertThat(a.obstacles).isEmpty();
+  }
+
+  @Test
+  void a_process_that_is_killed_while_its_connection_is_set_aside_refuses() {
+    a.kept.add("b");
+    connect();
+    b.pause();
+    network.elapse(4 * PATIENCE);
+    assertThat(a.isOpen("b")).isFalse();
+    b.end(false);
+    network.elapse(2 * PATIENCE);
+    assertThat(a.transport().refuses(VirtualProcess.address("b"))).isTrue();
   }
 
   @Test

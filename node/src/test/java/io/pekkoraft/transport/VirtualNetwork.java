@@ -36,6 +36,7 @@ final class VirtualNetwork {
   private final Map<String, VirtualProcess> running = new HashMap<>();
   private final Set<String> cuts = new HashSet<>();
   private final List<End> ends = new ArrayList<>();
+  private long standingNanos;
   private long mostDelayNanos = DELAY_NANOS;
   private long bytesPerSecond = 1L << 40;
   private long nowNanos;
@@ -100,6 +101,11 @@ final class VirtualNetwork {
     bytesPerSecond = bandwidth;
   }
 
+  /** Everything takes so much longer, as behind a standing queue. */
+  void congest(long nanos) {
+    standingNanos = nanos;
+  }
+
   /** Present connections carry nothing more from one to the other. */
   void silence(String from, String to) {
     for (End end : ends) {
@@ -157,7 +163,7 @@ final class VirtualNetwork {
   }
 
   private long delay() {
-    return random.nextLong(DELAY_NANOS / 2, mostDelayNanos + 1);
+    return standingNanos + random.nextLong(DELAY_NANOS / 2, mostDelayNanos + 1);
   }
 
   // --- connections
