@@ -41,6 +41,7 @@ final class ActorPorts implements NodePorts {
   private final RandomGenerator random;
   private final long features;
   private final long sleepAfterNanos;
+  private final boolean needsLease;
   private final boolean isReadAtFollowers;
   private final NodeObserver observer;
   private final RequestTracer tracer;
@@ -62,6 +63,7 @@ final class ActorPorts implements NodePorts {
       RandomGenerator random,
       long features,
       long sleepAfterNanos,
+      boolean needsLease,
       boolean isReadAtFollowers,
       NodeObserver observer,
       RequestTracer tracer,
@@ -80,6 +82,7 @@ final class ActorPorts implements NodePorts {
     this.random = random;
     this.features = features;
     this.sleepAfterNanos = sleepAfterNanos;
+    this.needsLease = needsLease;
     this.isReadAtFollowers = isReadAtFollowers;
     this.observer = observer;
     this.tracer = tracer;
@@ -96,6 +99,11 @@ final class ActorPorts implements NodePorts {
   @Override
   public long sleepAfterNanos() {
     return sleepAfterNanos;
+  }
+
+  @Override
+  public boolean needsLease() {
+    return needsLease;
   }
 
   @Override

@@ -388,6 +388,7 @@ public final class RaftNode {
             new SplittableRandom(time.random().nextLong()),
             features(context.getSystem(), settings),
             sleepAfterNanos(context.getSystem(), settings),
+            settings.stateMachine() instanceof StaysAwake,
             settings.stateMachine() instanceof ReadAtFollowers,
             NodeObservers.of(all, book),
             tracer(context.getSystem(), settings),

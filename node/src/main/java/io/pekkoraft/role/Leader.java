@@ -278,9 +278,13 @@ public final class Leader extends Role {
       return this;
     }
     quorum.beat();
+    parts.lateAnswers.beat();
     proveFreshness();
-    if (quorum.isLost()) {
+    if (quorum.isLost(parts.lateAnswers.wereQuick())) {
       return stepDown("no majority has answered for " + quorum.quietNanos() / 1_000_000 + " ms");
+    }
+    if (parts.lateAnswers.mustStepDown()) {
+      return stepDown("its round trips take more than an election timeout; check its network");
     }
     if (parts.transfer.mustStepDown()) {
       return stepDown(subsystems.stalls.trouble());

@@ -3,15 +3,19 @@ package io.pekkoraft.downing.actor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.downing.Expulsion;
 import io.pekkoraft.downing.NodeAgent.State;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import io.pekkoraft.testkit.fullstack.Flight;
+import io.pekkoraft.testkit.fullstack.Machine;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -73,10 +77,18 @@ class SlowLinksTest {
     return DowningStatus.of(cluster.system(name));
   }
 
-  private long term() {
-    RaftGroup member = member("a");
-    var status = cluster.on("a", system -> member.status());
-    return cluster.await("its status", Duration.ofSeconds(1), status).term();
+  private RaftStatus group() {
+    return group("a");
+  }
+
+  private RaftStatus group(String name) {
+    RaftGroup member = member(name);
+    var status = cluster.on(name, system -> member.status());
+    return cluster.await("its status", Duration.ofSeconds(1), status);
+  }
+
+  private String leader() {
+    return String.valueOf(group().leader());
   }
 
   private void untilAllRun(int seconds) {
@@ -87,26 +99,63 @@ class SlowLinksTest {
   }
 
   /** The delay grows in steps that are too small to cause an election. */
-  private void slowDown(int roundTripMillis) {
+  private void slowDown(Predicate<Flight> which, int roundTripMillis) {
     for (int millis = 0; millis < roundTripMillis; millis += 100) {
-      cluster.network().delay(flight -> true, Duration.ofMillis(50));
+      cluster.network().delay(which, Duration.ofMillis(50));
       cluster.elapse(Duration.ofMillis(200));
     }
   }
 
   @Test
   void nothing_pauses_while_all_round_trips_take_half_a_second() {
-    long term = term();
-    slowDown(500);
+    long term = group().term();
+    slowDown(flight -> true, 500);
     cluster.elapse(Duration.ofSeconds(30));
     assertThat(cluster.names()).allSatisfy(name -> assertThat(status(name).pauses()).isZero());
-    assertThat(term()).isEqualTo(term);
+    assertThat(group().term()).isEqualTo(term);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {700, 1500})
+  void a_leader_whose_own_link_is_slow_makes_way(int roundTripMillis) {
+    String slow = leader();
+    Machine machine = cluster.machine(slow);
+    slowDown(flight -> flight.from() == machine ^ flight.to() == machine, roundTripMillis);
+    cluster.elapse(Duration.ofSeconds(5));
+    assertThat(leader()).isNotEqualTo(slow).isIn(cluster.names());
+
+    List<DowningStatus> others =
+        cluster.names().stream().filter(name -> !name.equals(slow)).map(this::status).toList();
+    for (int i = 0; i < 100; i++) {
+      assertThat(others).allMatch(other -> other.state() == State.RUNNING);
+      cluster.elapse(Duration.ofMillis(100));
+    }
+  }
+
+  @Test
+  void a_leader_that_was_elected_on_a_slow_network_stays_until_it_is_cut_off() {
+    slowDown(flight -> true, 800);
+    cluster.elapse(Duration.ofSeconds(20));
+    assertThat(leader()).isIn(cluster.names());
+    long term = group().term();
+    String leader = leader();
+    cluster.elapse(Duration.ofSeconds(10));
+    cluster
+        .network()
+        .delay(flight -> true, Duration.ofMillis(350)); // a gap of 0.7 s in the answers
+    cluster.elapse(Duration.ofSeconds(10));
+    assertThat(group().term()).isEqualTo(term);
+    assertThat(leader()).isEqualTo(leader);
+
+    cluster.isolate(leader);
+    cluster.elapse(Duration.ofSeconds(6));
+    assertThat(group(leader).role()).isNotEqualTo(RaftStatus.Role.LEADER);
   }
 
   @ParameterizedTest
   @ValueSource(ints = {700, 2000})
   void nodes_only_pause_on_a_network_that_is_too_slow(int roundTripMillis) {
-    slowDown(roundTripMillis);
+    slowDown(flight -> true, roundTripMillis);
     cluster.elapse(Duration.ofSeconds(60));
 
     cluster.network().healAll();

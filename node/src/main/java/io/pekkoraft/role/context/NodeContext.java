@@ -255,6 +255,11 @@ public final class NodeContext {
     return ports.hasManyElections();
   }
 
+  /** {@link NodePorts#needsLease}. */
+  public boolean needsLease() {
+    return ports.needsLease();
+  }
+
   /** {@link NodePorts#isWatched}. */
   public boolean isWatched(NodeId peer) {
     return ports.isWatched(peer);

@@ -64,6 +64,11 @@ public interface NodePorts {
     return false;
   }
 
+  /** Whether the group's users wait while its leader holds no lease. */
+  default boolean needsLease() {
+    return false;
+  }
+
   /** For how long a group must be idle before this node, as its leader, lets it sleep; 0: never. */
   default long sleepAfterNanos() {
     return 0;

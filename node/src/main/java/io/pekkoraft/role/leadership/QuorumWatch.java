@@ -70,10 +70,15 @@ public final class QuorumWatch {
     return quietNanos() < node.settings().leaseNanos() || isMajorityExcused();
   }
 
-  /** Whether this leader has waited long enough for a majority, and has to step down. */
-  public boolean isLost() {
+  /**
+   * Whether this leader has waited long enough for a majority, and has to step down.
+   *
+   * @param wereQuick {@link LateAnswers#wereQuick}. A congested network delivers in bursts, so a
+   *     leader that was elected on one waits for all answers as long as for its first.
+   */
+  public boolean isLost(boolean wereQuick) {
     return quietNanos() >= node.settings().electionTimeoutNanos()
-        && ranNanos >= firstAnswersNanos
+        && (wereQuick ? ranNanos : quietNanos()) >= firstAnswersNanos
         && !isMajorityExcused();
   }
 
