@@ -173,6 +173,14 @@ final class ComparedCluster implements AutoCloseable {
     cluster.process(node).end();
   }
 
+  /** Delays what the nodes send for 40 s, which is longer than a node pauses before it gives up. */
+  void congest(Congestion congestion, List<String> nodes) throws IOException, InterruptedException {
+    if (nodes.size() < IDS.size()) {
+      struck.addAll(nodes);
+    }
+    congestion.play(network, nodes, Duration.ofSeconds(40));
+  }
+
   void freeze(int seconds, String node) {
     whileFrozen(node, () -> pass(seconds));
   }

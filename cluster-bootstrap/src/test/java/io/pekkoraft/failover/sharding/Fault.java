@@ -1,9 +1,12 @@
 package io.pekkoraft.failover.sharding;
 
 import static io.pekkoraft.failover.sharding.ComparedCluster.IDS;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
 
 import io.pekkoraft.failover.sharding.ComparedCluster.Script;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +21,15 @@ record Fault(String name, Script script, Map<Loss, Difference> differences) {
   enum Difference {
     /** Work pauses while the coordination group has no leader. */
     NO_LEADER("(1)", Long.MAX_VALUE),
+
+    /** A leader with a slow link waits 2 s before it steps down, and its last messages are late. */
+    SLOW_LEADER("(1)", 7_000),
+
+    /**
+     * A write can time out in the journal's election, on either side. A paused entity begins no
+     * second one.
+     */
+    OPEN_WRITES("(1)", ComparedCluster.SHARDS + 1),
 
     /** A silent node is removed from the Cluster after 45 s instead of 25 s. */
     LATER_REMOVAL("(3)", 20_000 / ComparedCluster.WRITE_EVERY_MILLIS);
@@ -89,6 +101,17 @@ record Fault(String name, Script script, Map<Loss, Difference> differences) {
         new Fault(
             "One direction between the followers stays cut",
             c -> c.cut(Cut.ONE_WAY, c.follower(), c.otherFollower())),
+        new Fault(
+                "The leader's round trips grow to 0.8 s, for 40 s",
+                c -> c.congest(new Congestion(ofMillis(800), ofSeconds(4)), List.of(c.leader())))
+            .except(Loss.WAIT, Difference.SLOW_LEADER)
+            .except(Loss.WAIT_ELSEWHERE, Difference.SLOW_LEADER),
+        new Fault(
+                "All round trips take 1.2 s, for 40 s",
+                c -> c.congest(new Congestion(ofMillis(600), Duration.ZERO), IDS))
+            .except(Loss.MESSAGES, Difference.OPEN_WRITES)
+            .except(Loss.WAIT, Difference.NO_LEADER)
+            .withoutLeader(),
         new Fault("A follower's disk is slow", c -> slowDisk(c, c.follower())),
         new Fault("The leader's disk is slow", c -> slowDisk(c, c.leader())),
         new Fault(

@@ -1,0 +1,60 @@
+package io.pekkoraft.failover.sharding;
+
+import io.pekkoraft.failover.torture.Namespaces;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Delays everything that some nodes send, and loses none of it. Each gets a standing queue behind a
+ * rate limit, which also works on a kernel without netem. Needs python3.
+ *
+ * @param delay the time that a packet waits in the queue
+ * @param rise the time in which the delay grows to that; a sudden delay causes an election
+ */
+record Congestion(Duration delay, Duration rise) {
+  private static final String FILL =
+      """
+      import array, fcntl, os, socket, sys, termios, time
+      host = sys.argv[1]
+      delay, rise, length = (int(millis) / 1000 for millis in sys.argv[2:])
+      assert os.system('tc qdisc add dev eth0 root tbf rate 8mbit burst 3k limit 20m') == 0
+      try:
+          filler = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+          filler.setsockopt(socket.SOL_SOCKET, 32, 1 << 24)  # SO_SNDBUFFORCE
+          queued = array.array('i', [0])
+          began = time.monotonic()
+          while (passed := time.monotonic() - began) < length:
+              wanted = delay * passed / rise if passed < rise else delay
+              fcntl.ioctl(filler, termios.TIOCOUTQ, queued)
+              # The kernel charges 2,304 bytes for a packet that takes 1.442 ms.
+              for _ in range(int(wanted / 0.001442) - queued[0] // 2304):
+                  filler.sendto(bytes(1400), (host, 9))
+              time.sleep(0.02)
+          time.sleep(1 + delay)
+      finally:
+          os.system('tc qdisc del dev eth0 root')
+      """;
+
+  /** Returns when the time is over and the queues are empty. */
+  void play(Namespaces network, List<String> nodes, Duration length)
+      throws IOException, InterruptedException {
+    List<Process> fillers = new ArrayList<>();
+    for (String node : nodes) {
+      List<String> command = new ArrayList<>(Objects.requireNonNull(network.around().get(node)));
+      command.addAll(List.of("python3", "-c", FILL, Namespaces.RESOURCE_HOST));
+      List.of(delay, rise, length).forEach(time -> command.add(Long.toString(time.toMillis())));
+      fillers.add(
+          new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start());
+    }
+    int failures = 0;
+    for (Process filler : fillers) {
+      failures += filler.waitFor() == 0 ? 0 : 1;
+    }
+    if (failures > 0) {
+      throw new IOException("The network could not be congested.");
+    }
+  }
+}
