@@ -140,9 +140,9 @@ class SlowLinksTest {
     long term = group().term();
     String leader = leader();
     cluster.elapse(Duration.ofSeconds(10));
-    cluster
-        .network()
-        .delay(flight -> true, Duration.ofMillis(350)); // a gap of 0.7 s in the answers
+    Machine machine = cluster.machine(leader);
+    // This leaves a gap in the answers that is longer than the election timeout.
+    cluster.network().delay(flight -> flight.to() == machine, Duration.ofMillis(700));
     cluster.elapse(Duration.ofSeconds(10));
     assertThat(group().term()).isEqualTo(term);
     assertThat(leader()).isEqualTo(leader);
