@@ -594,7 +594,8 @@ public sealed interface PeerMessage extends Carried {
   /**
    * The reply to a {@link ReadIndexRequest}.
    *
-   * @param round the value from the request; 0 if a leader tells a follower unasked that it resigns
+   * @param round the value from the request; 0 in a message that answers nothing: a leader tells a
+   *     follower that it resigns, or a follower asks its leader to
    * @param index a committed index that covers every write that was confirmed when the request
    *     arrived. It is 0 if the sender is no longer the leader or cannot reach a majority
    */

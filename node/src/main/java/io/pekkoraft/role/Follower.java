@@ -178,6 +178,7 @@ public final class Follower extends Role {
     if (heartbeat.provenNanos() != Heartbeat.NOTHING_PROVEN && PeerCheck.namesBootId(header)) {
       subsystems.reads.provenFresh(heartbeat.commitIndex(), heartbeat.provenNanos());
     }
+    subsystems.lateLeader.heard(from, heartbeat);
     subsystems.results.compare(from, heartbeat);
     subsystems.compaction.absent().allHave(heartbeat.sharedIndex());
     replies.answer(from, heartbeat, matched);

@@ -277,14 +277,10 @@ public final class Leader extends Role {
     if (timeout != Timeout.HEARTBEAT) {
       return this;
     }
-    quorum.beat();
-    parts.lateAnswers.beat();
+    quorum.beat(replication.quorumSentNanos(node.monotonicNanos()));
     proveFreshness();
-    if (quorum.isLost(parts.lateAnswers.wereQuick())) {
+    if (quorum.isLost()) {
       return stepDown("no majority has answered for " + quorum.quietNanos() / 1_000_000 + " ms");
-    }
-    if (parts.lateAnswers.mustStepDown()) {
-      return stepDown("its round trips take more than an election timeout; check its network");
     }
     if (parts.transfer.mustStepDown()) {
       return stepDown(subsystems.stalls.trouble());
@@ -306,6 +302,14 @@ public final class Leader extends Role {
   void onWoken() {
     sleep.wake();
     node.arm(Timeout.HEARTBEAT, node.settings().heartbeatInterval().toNanos());
+  }
+
+  /** A leader that holds its lease is quick enough by now. */
+  Role onAskedToResign(NodeId by) {
+    return leadership.holds()
+        ? this
+        : stepDown(
+            "its messages are late, and " + by + " reaches a majority sooner; check its network");
   }
 
   private Role stepDown(String reason) {

@@ -6,7 +6,6 @@ import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.role.apply.Applying;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.identity.PeerCheck;
-import io.pekkoraft.role.leadership.LateAnswers;
 import io.pekkoraft.role.leadership.LeadershipTransfer;
 import io.pekkoraft.role.leadership.PublishedLeadership;
 import io.pekkoraft.role.leadership.QuorumWatch;
@@ -44,7 +43,6 @@ final class LeaderParts {
 
   final PublishedLeadership leadership;
   final LeadershipTransfer transfer;
-  final LateAnswers lateAnswers;
   final StateFromLearners fromLearners;
   final LeaderReads reads;
 
@@ -100,7 +98,6 @@ final class LeaderParts {
             replication,
             leadership,
             resume);
-    lateAnswers = new LateAnswers(node, quorum, replication);
     fromLearners = new StateFromLearners(node, applying, subsystems.fetch, replication, leadership);
     reads = new LeaderReads(node, subsystems.reads, replication, leadership);
 

@@ -34,6 +34,7 @@ import io.pekkoraft.message.SnapshotWanted;
 import io.pekkoraft.role.identity.DuplicateProcesses;
 import io.pekkoraft.role.identity.OwnMembership;
 import io.pekkoraft.role.identity.StaleDiskCheck;
+import io.pekkoraft.role.leadership.LateLeaderWatch;
 import java.util.List;
 
 /**
@@ -168,6 +169,10 @@ record PeerDispatch(Role role, Header header) implements PeerMessage.Visitor<Rol
 
   @Override
   public Role onReadIndexReply(ReadIndexReply reply) {
+    if (role instanceof Leader leader) {
+      return LateLeaderWatch.asksToResign(reply) ? leader.onAskedToResign(from()) : role;
+    }
+    role.subsystems.lateLeader.answered(from(), reply);
     if (role instanceof Follower follower) {
       follower.onReadIndexReply(from(), reply);
     }

@@ -12,6 +12,7 @@ import io.pekkoraft.role.identity.OwnMembership;
 import io.pekkoraft.role.identity.PeerCheck;
 import io.pekkoraft.role.identity.StaleDiskCheck;
 import io.pekkoraft.role.leadership.ElectionRounds;
+import io.pekkoraft.role.leadership.LateLeaderWatch;
 import io.pekkoraft.role.leadership.LeaderStickiness;
 import io.pekkoraft.role.membership.Autopilot;
 import io.pekkoraft.role.read.Reads;
@@ -60,6 +61,7 @@ public final class Subsystems {
 
   final LeaderStickiness stickiness;
   final ElectionRounds rounds;
+  final LateLeaderWatch lateLeader;
   final Reads reads;
   final Autopilot autopilot;
   final Sleeping sleeping;
@@ -92,6 +94,8 @@ public final class Subsystems {
 
     stickiness = new LeaderStickiness(node, settings.electionTimeoutNanos());
     rounds = new ElectionRounds(node);
+    lateLeader =
+        new LateLeaderWatch(node, () -> ownMembership.mayStand() && stalls.canVoteInTime());
     reads = new Reads(node, ports, applying);
     autopilot = new Autopilot(node);
     sleeping = new Sleeping(node, reads);

@@ -14,7 +14,9 @@ import io.pekkoraft.testkit.fullstack.Machine;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -121,6 +123,28 @@ class SlowLinksTest {
     String slow = leader();
     Machine machine = cluster.machine(slow);
     slowDown(flight -> flight.from() == machine ^ flight.to() == machine, roundTripMillis);
+    othersTakeOverFrom(slow);
+  }
+
+  @Test
+  void a_leader_makes_way_when_the_network_recovers_except_for_its_link() {
+    Set<Machine> recovered = new HashSet<>();
+    cluster
+        .network()
+        .delay(
+            flight -> !recovered.containsAll(List.of(flight.from(), flight.to())),
+            Duration.ofMillis(600));
+    cluster.elapse(Duration.ofSeconds(20));
+    String slow = leader();
+    assertThat(slow).isIn(cluster.names());
+
+    cluster.names().stream()
+        .filter(name -> !name.equals(slow))
+        .forEach(name -> recovered.add(cluster.machine(name)));
+    othersTakeOverFrom(slow);
+  }
+
+  private void othersTakeOverFrom(String slow) {
     cluster.elapse(Duration.ofSeconds(5));
     assertThat(leader()).isNotEqualTo(slow).isIn(cluster.names());
 
@@ -133,8 +157,16 @@ class SlowLinksTest {
   }
 
   @Test
-  void a_leader_that_was_elected_on_a_slow_network_stays_until_it_is_cut_off() {
+  void a_network_that_is_slow_everywhere_keeps_its_leader() {
+    long term = group().term();
     slowDown(flight -> true, 800);
+    cluster.elapse(Duration.ofSeconds(10));
+    assertThat(group().term()).isEqualTo(term);
+  }
+
+  @Test
+  void a_leader_that_was_elected_on_a_slow_network_stays_until_it_is_cut_off() {
+    cluster.network().delay(flight -> true, Duration.ofMillis(600));
     cluster.elapse(Duration.ofSeconds(20));
     assertThat(leader()).isIn(cluster.names());
     long term = group().term();

@@ -22,7 +22,7 @@ record Fault(String name, Script script, Map<Loss, Difference> differences) {
     /** Work pauses while the coordination group has no leader. */
     NO_LEADER("(1)", Long.MAX_VALUE),
 
-    /** A leader with a slow link waits 2 s before it steps down, and its last messages are late. */
+    /** A leader with a slow link resigns after about 2 s, and its last messages are late. */
     SLOW_LEADER("(1)", 7_000),
 
     /**

@@ -21,6 +21,7 @@ public final class QuorumWatch {
   private final Map<NodeId, Long> heardNanos = new HashMap<>();
   private long beatAtNanos;
   private long ranNanos;
+  private boolean hadQuickAnswers;
 
   /**
    * @param firstAnswersNanos {@link ElectionRounds#firstAnswersNanos}
@@ -37,9 +38,14 @@ public final class QuorumWatch {
     return electedNanos;
   }
 
-  /** The heartbeat timer has fired. */
-  public void beat() {
+  /**
+   * The heartbeat timer has fired.
+   *
+   * @param quorumSentNanos the send time of the latest message that a majority has acknowledged
+   */
+  public void beat(long quorumSentNanos) {
     long now = node.monotonicNanos();
+    hadQuickAnswers |= now - quorumSentNanos < node.settings().electionTimeoutNanos() / 2;
     ranNanos += Math.min(now - beatAtNanos, longestBeatNanos);
     beatAtNanos = now;
   }
@@ -71,14 +77,13 @@ public final class QuorumWatch {
   }
 
   /**
-   * Whether this leader has waited long enough for a majority, and has to step down.
-   *
-   * @param wereQuick {@link LateAnswers#wereQuick}. A congested network delivers in bursts, so a
-   *     leader that was elected on one waits for all answers as long as for its first.
+   * Whether this leader has waited long enough for a majority, and has to step down. A congested
+   * network delivers in bursts, so a leader that was elected on one waits for all answers as long
+   * as for its first.
    */
-  public boolean isLost(boolean wereQuick) {
+  public boolean isLost() {
     return quietNanos() >= node.settings().electionTimeoutNanos()
-        && (wereQuick ? ranNanos : quietNanos()) >= firstAnswersNanos
+        && (hadQuickAnswers ? ranNanos : quietNanos()) >= firstAnswersNanos
         && !isMajorityExcused();
   }
 
