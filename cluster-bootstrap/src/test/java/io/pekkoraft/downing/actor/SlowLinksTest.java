@@ -157,6 +157,17 @@ class SlowLinksTest {
   }
 
   @Test
+  void a_leader_with_a_slow_link_to_one_follower_stays() {
+    long term = group().term();
+    String leader = leader();
+    String far = cluster.names().get(cluster.names().indexOf(leader) == 0 ? 1 : 0);
+    Set<Machine> ends = Set.of(cluster.machine(leader), cluster.machine(far));
+    slowDown(flight -> ends.equals(new HashSet<>(List.of(flight.from(), flight.to()))), 1200);
+    cluster.elapse(Duration.ofSeconds(10));
+    assertThat(group().term()).isEqualTo(term);
+  }
+
+  @Test
   void a_network_that_is_slow_everywhere_keeps_its_leader() {
     long term = group().term();
     slowDown(flight -> true, 800);
