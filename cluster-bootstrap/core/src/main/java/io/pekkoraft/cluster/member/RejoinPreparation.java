@@ -8,6 +8,7 @@ import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.persistence.JournalSettings;
 import io.pekkoraft.persistence.wal.WalStores;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -46,8 +47,15 @@ final class RejoinPreparation {
           data.path(),
           setAside);
     }
-    WalStores.get(Adapter.toClassic(system)).replaceDamaged(journal);
-    return declareUnused(system, journal, directory.identity()).thenApply(done -> directory);
+    WalStores stores = WalStores.get(Adapter.toClassic(system));
+    stores.replaceDamaged(journal);
+    Identity member = directory.identity();
+    List<String> ids = new ArrayList<>(persistenceIds(member, true));
+    // If the group is new, this member becomes a founder, whose log has an id without a suffix.
+    if (stores.isOnlySuspected(journal, logId(member))) {
+      ids.add(logId(member));
+    }
+    return declareUnused(system, journal, ids).thenApply(done -> directory);
   }
 
   /** Tells a log that has lost events of unknown ids that a new member's ids are not among them. */
@@ -70,10 +78,13 @@ final class RejoinPreparation {
    * @param hasOwnIds true if an earlier member of this name has used the journal
    */
   static List<String> persistenceIds(Identity member, boolean hasOwnIds) {
-    GroupIdentity group = new GroupIdentity(member.cluster(), member.group(), 0);
     return List.of(
         FormationActor.persistenceId(member, hasOwnIds),
-        JournalSettings.persistenceId(group, member.node())
-            + (hasOwnIds ? JournalSettings.suffix(member.incarnation()) : ""));
+        logId(member) + (hasOwnIds ? JournalSettings.suffix(member.incarnation()) : ""));
+  }
+
+  private static String logId(Identity member) {
+    GroupIdentity group = new GroupIdentity(member.cluster(), member.group(), 0);
+    return JournalSettings.persistenceId(group, member.node());
   }
 }

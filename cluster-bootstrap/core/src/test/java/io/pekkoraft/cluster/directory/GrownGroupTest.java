@@ -12,6 +12,7 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.structures.Structures;
 import io.pekkoraft.testkit.fullstack.Disk;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
@@ -70,6 +71,22 @@ class GrownGroupTest {
     RaftStatus restarted = startNewGroup();
     assertThat(restarted.role()).isEqualTo(RaftStatus.Role.LEADER);
     assertThat(restarted.group()).isEqualTo(formed.group());
+  }
+
+  @Test
+  void a_new_group_is_formed_although_the_logs_of_most_founders_were_damaged_before() {
+    group.form("a", "b", "c");
+    for (String name : List.of("b", "c")) {
+      group.restartWithoutLog(name);
+      group.elapse(10);
+      group.awaitVoter(name);
+    }
+
+    for (String name : List.of("b", "c")) {
+      group.cluster.on(name, system -> PekkoRaft.get(system).start("new", new Structures()));
+    }
+
+    assertThat(startNewGroup().leader()).isNotNull();
   }
 
   @Test
