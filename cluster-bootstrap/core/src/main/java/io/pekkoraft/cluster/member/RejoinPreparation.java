@@ -52,8 +52,9 @@ final class RejoinPreparation {
     Identity member = directory.identity();
     List<String> ids = new ArrayList<>(persistenceIds(member, true));
     // If the group is new, this member becomes a founder, whose log has an id without a suffix.
-    if (stores.isOnlySuspected(journal, logId(member))) {
-      ids.add(logId(member));
+    // That id comes first, because only a refused formation repeats this after a crash.
+    if (directory.mayBeFirst() && stores.isOnlySuspected(journal, logId(member))) {
+      ids.add(0, logId(member));
     }
     return declareUnused(system, journal, ids).thenApply(done -> directory);
   }

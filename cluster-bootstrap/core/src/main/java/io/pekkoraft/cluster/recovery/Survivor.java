@@ -281,7 +281,14 @@ public final class Survivor implements AutoCloseable {
 
   /** Such a member refuses to start, though its log is intact. */
   private static boolean hasLostFormation(StoredLog stored) {
-    return stored.hasLostFirstOf(FormationActor.persistenceIdsBeside(stored.persistenceId()));
+    // A founder's log has no suffix, but its formation has one if it came back before the founding.
+    Founded founded = stored.log().founded();
+    String withSuffix =
+        JournalSettings.persistenceId(founded.group(), founded.node())
+            + JournalSettings.suffix(founded.nodeIncarnation());
+    String id = stored.persistenceId();
+    return stored.hasLostFirstOf(
+        FormationActor.persistenceIdsBeside(id.contains("#") ? id : withSuffix));
   }
 
   private static List<LogEntry> entries(RecoveredLog log) {

@@ -2,21 +2,26 @@ package io.pekkoraft.cluster.directory;
 
 import static io.pekkoraft.cluster.OperatedGroup.JOIN;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.cluster.OperatedGroup;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.RaftMember;
+import io.pekkoraft.cluster.recovery.Survivor;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.structures.Structures;
 import io.pekkoraft.testkit.fullstack.Disk;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A group that has grown from one member, whose settings still list only itself. */
 class GrownGroupTest {
@@ -74,7 +79,8 @@ class GrownGroupTest {
   }
 
   @Test
-  void a_new_group_is_formed_although_the_logs_of_most_founders_were_damaged_before() {
+  void a_new_group_is_formed_although_the_logs_of_most_founders_were_damaged_before(
+      @TempDir Path copy) throws IOException {
     group.form("a", "b", "c");
     for (String name : List.of("b", "c")) {
       group.restartWithoutLog(name);
@@ -87,6 +93,17 @@ class GrownGroupTest {
     }
 
     assertThat(startNewGroup().leader()).isNotNull();
+
+    group.cluster.crash("b");
+    Disk disk = group.cluster.machine("b").disk();
+    disk.settle();
+    disk.copy().writeTo(copy);
+    try (Survivor survivor = Survivor.open(copy.resolve("data"), System.err)) {
+      assertThat(survivor.parts())
+          .extracting(part -> part.group().group(), Survivor.Part::whole)
+          .containsExactlyInAnyOrder(
+              tuple("new", true), tuple(group.status("a").group().group(), true));
+    }
   }
 
   @Test
