@@ -202,7 +202,7 @@ public final class ConductChecks {
     long quiet = elections.quietNanosAtBeat(node);
     boolean lost = quiet >= node.electionTimeoutNanos();
     invariants.check(
-        !(lost && node.isLeader()) || elections.isNewlyElected(node),
+        !(lost && node.isLeader()) || elections.isExcusedBySlowElection(node, quiet),
         "conduct: a leader without a majority gives up",
         node,
         () -> "none has answered for " + quiet / 1_000_000 + " ms");

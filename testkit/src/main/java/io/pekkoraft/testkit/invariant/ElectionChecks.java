@@ -54,6 +54,12 @@ public final class ElectionChecks {
     /** How long that was when each other answered last. */
     final long[] heardNanos;
 
+    /** The send time of the newest heartbeat that each other has answered. */
+    final long[] answeredBeatNanos;
+
+    /** Whether a majority has answered within half an election timeout, in this term. */
+    boolean hadQuickAnswers;
+
     final long[] provenNanos;
     // before the message that is being handled
     long term;
@@ -66,6 +72,7 @@ public final class ElectionChecks {
 
     Watched(int size) {
       heardNanos = new long[size];
+      answeredBeatNanos = new long[size];
       provenNanos = new long[size];
     }
   }
@@ -170,6 +177,9 @@ public final class ElectionChecks {
     if (sent != Long.MIN_VALUE) {
       w.heardNanos[from.index()] = w.ranNanos;
     }
+    if (message instanceof HeartbeatReply) {
+      w.answeredBeatNanos[from.index()] = sent;
+    }
     long promised = StickinessPromises.of(message);
     if (promised > 0) {
       long missing = Math.max(0, leader.electionTimeoutNanos() - promised);
@@ -188,6 +198,9 @@ public final class ElectionChecks {
     long interval = leader.settings().heartbeatInterval().toNanos();
     w.ranNanos += Math.min(now - w.beatAtNanos, 2 * interval);
     w.beatAtNanos = now;
+    w.hadQuickAnswers |=
+        now - byQuorum(leader, w.answeredBeatNanos, now) < leader.electionTimeoutNanos() / 2
+            && !simulation.network().copies().isAny(); // whose answers do not count
     return w.ranNanos - byQuorum(leader, w.heardNanos, w.ranNanos);
   }
 
@@ -219,10 +232,14 @@ public final class ElectionChecks {
     return watched[leader.index()].ranNanos;
   }
 
-  /** Whether it has led for less than twice the time of its election, and than eight timeouts. */
-  boolean isNewlyElected(SimulatedMember leader) {
+  /**
+   * Whether it has waited for less than twice the time of its election, and than eight timeouts.
+   * The wait counts from the election, or from the last answers if none has been quick yet.
+   */
+  boolean isExcusedBySlowElection(SimulatedMember leader, long quietNanos) {
     Watched w = watched[leader.index()];
-    return w.ranNanos < Math.min(2 * w.electionNanos, 8 * leader.electionTimeoutNanos());
+    return (w.hadQuickAnswers ? w.ranNanos : quietNanos)
+        < Math.min(2 * w.electionNanos, 8 * leader.electionTimeoutNanos());
   }
 
   void handled(SimulatedMember node, Envelope envelope, boolean dropped) {
@@ -390,6 +407,7 @@ public final class ElectionChecks {
         () -> Long.bitCount(w.votes) + " of others");
     w.electionNanos = node.localNanos() - w.stoodNanos;
     w.ranNanos = 0;
+    w.hadQuickAnswers = false;
     w.beatAtNanos = node.localNanos();
     Arrays.fill(w.heardNanos, 0);
     Arrays.fill(w.provenNanos, Long.MIN_VALUE);
