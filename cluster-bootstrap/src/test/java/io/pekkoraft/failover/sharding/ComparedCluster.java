@@ -174,7 +174,7 @@ final class ComparedCluster implements AutoCloseable {
   }
 
   /** Delays what the nodes send for 40 s, which is longer than a node pauses before it gives up. */
-  void congest(Congestion congestion, List<String> nodes) throws IOException, InterruptedException {
+  void congest(Congestion congestion, List<String> nodes) {
     if (nodes.size() < IDS.size()) {
       struck.addAll(nodes);
     }

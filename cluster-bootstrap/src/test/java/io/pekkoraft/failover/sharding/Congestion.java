@@ -1,7 +1,11 @@
 package io.pekkoraft.failover.sharding;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.pekkoraft.failover.torture.Namespaces;
-import java.io.IOException;
+import io.pekkoraft.testing.Program;
+import io.pekkoraft.testing.RunningProgram;
+import io.pekkoraft.testing.Waiting;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,22 +43,21 @@ record Congestion(Duration delay, Duration rise) {
       """;
 
   /** Returns when the time is over and the queues are empty. */
-  void play(Namespaces network, List<String> nodes, Duration length)
-      throws IOException, InterruptedException {
-    List<Process> fillers = new ArrayList<>();
-    for (String node : nodes) {
-      List<String> command = new ArrayList<>(Objects.requireNonNull(network.around().get(node)));
-      command.addAll(List.of("python3", "-c", FILL, Namespaces.RESOURCE_HOST));
-      List.of(delay, rise, length).forEach(time -> command.add(Long.toString(time.toMillis())));
-      fillers.add(
-          new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start());
-    }
-    int failures = 0;
-    for (Process filler : fillers) {
-      failures += filler.waitFor() == 0 ? 0 : 1;
-    }
-    if (failures > 0) {
-      throw new IOException("The network could not be congested.");
+  void play(Namespaces network, List<String> nodes, Duration length) {
+    List<RunningProgram> fillers = new ArrayList<>();
+    try {
+      for (String node : nodes) {
+        fillers.add(
+            Program.of("python3", "-c", FILL, Namespaces.RESOURCE_HOST)
+                .with(delay.toMillis(), rise.toMillis(), length.toMillis())
+                .under(Objects.requireNonNull(network.around().get(node)))
+                .start());
+      }
+      for (RunningProgram filler : fillers) {
+        assertThat(filler.awaitEnd(length.plus(Waiting.PATIENCE))).as(filler::output).isZero();
+      }
+    } finally {
+      fillers.forEach(RunningProgram::close);
     }
   }
 }
