@@ -1,6 +1,7 @@
 package io.pekkoraft.cluster.directory;
 
 import static io.pekkoraft.cluster.OperatedGroup.JOIN;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -14,6 +15,8 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.structures.Structures;
 import io.pekkoraft.testkit.fullstack.Disk;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -98,7 +101,8 @@ class GrownGroupTest {
     Disk disk = group.cluster.machine("b").disk();
     disk.settle();
     disk.copy().writeTo(copy);
-    try (Survivor survivor = Survivor.open(copy.resolve("data"), System.err)) {
+    PrintStream remarks = new PrintStream(OutputStream.nullOutputStream(), true, UTF_8);
+    try (Survivor survivor = Survivor.open(copy.resolve("data"), remarks)) {
       assertThat(survivor.parts())
           .extracting(part -> part.group().group(), Survivor.Part::whole)
           .containsExactlyInAnyOrder(
