@@ -410,6 +410,7 @@ public final class ElectionChecks {
     w.hadQuickAnswers = false;
     w.beatAtNanos = node.localNanos();
     Arrays.fill(w.heardNanos, 0);
+    Arrays.fill(w.answeredBeatNanos, node.localNanos() - node.electionTimeoutNanos());
     Arrays.fill(w.provenNanos, Long.MIN_VALUE);
     invariants.commits().elected(node);
   }
