@@ -40,6 +40,8 @@ class ArteryStreamsTest {
             loglevel = OFF
             actor.provider = remote
             remote.use-unsafe-remote-features-outside-cluster = on
+            # The test closes each connection as soon as it is open, so all heartbeats can be lost.
+            remote.watch-failure-detector.acceptable-heartbeat-pause = 1h
             remote.artery {
               canonical { hostname = "127.0.0.1", port = 0 }
               bind.bind-timeout = 30s
