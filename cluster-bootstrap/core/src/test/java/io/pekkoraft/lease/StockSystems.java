@@ -50,7 +50,11 @@ public final class StockSystems implements AutoCloseable {
           leader-actions-interval = 200ms
           unreachable-nodes-reaper-interval = 200ms
           periodic-tasks-initial-delay = 200ms
-          failure-detector { heartbeat-interval = 200ms, acceptable-heartbeat-pause = 2s }
+          failure-detector {
+            implementation-class = io.pekkoraft.lease.FaultDetector
+            heartbeat-interval = 200ms
+            acceptable-heartbeat-pause = 2s
+          }
           downing-provider-class = "org.apache.pekko.cluster.sbr.SplitBrainResolverProvider"
           split-brain-resolver { active-strategy = keep-majority, stable-after = 2s }
           distributed-data.durable.keys = []
@@ -160,6 +164,7 @@ public final class StockSystems implements AutoCloseable {
 
   /** The system ends without a word to anybody: nothing is handed over, nobody leaves. */
   void end(int i) {
+    systems.forEach(FaultDetector::expectFaults);
     get(i).terminate();
     until("system " + i + " has ended", () -> isTerminated(i));
   }
@@ -168,6 +173,7 @@ public final class StockSystems implements AutoCloseable {
 
   /** Whether anything passes between the two. */
   void link(int one, int other, boolean passes) {
+    systems.forEach(FaultDetector::expectFaults);
     link(get(one), get(other), passes);
   }
 

@@ -1,0 +1,35 @@
+package io.pekkoraft.lease;
+
+import com.typesafe.config.Config;
+import java.util.Collections;
+import java.util.Set;
+import java.util.WeakHashMap;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.event.EventStream;
+import org.apache.pekko.remote.PhiAccrualFailureDetector;
+
+/**
+ * Pekko's failure detector, except that it suspects no node until the test causes a fault. On a
+ * busy machine, the short times of {@link StockSystems} would otherwise down a node that starts.
+ */
+public final class FaultDetector extends PhiAccrualFailureDetector {
+  /** A detector knows its actor system only by the event stream. */
+  private static final Set<EventStream> WITH_FAULTS =
+      Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
+  private final EventStream events;
+
+  public FaultDetector(Config config, EventStream events) {
+    super(config, events);
+    this.events = events;
+  }
+
+  static void expectFaults(ActorSystem<?> system) {
+    WITH_FAULTS.add(system.classicSystem().eventStream());
+  }
+
+  @Override
+  public boolean isAvailable() {
+    return !WITH_FAULTS.contains(events) || super.isAvailable();
+  }
+}
