@@ -14,7 +14,9 @@ enum Loss {
 
   REPEATED_EVENTS("Events twice"),
 
-  /** Streams of the singleton that have run after its successor had begun. */
+  /**
+   * Streams of the singleton that have run, or were only stopped, after its successor had begun.
+   */
   STREAMS("Streams twice"),
 
   /** Instances that have ended without their stop message. */

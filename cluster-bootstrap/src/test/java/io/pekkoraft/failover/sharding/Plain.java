@@ -41,11 +41,18 @@ final class Plain {
         Behaviors.setup(
             context -> {
               long began = System.nanoTime();
+              Runnable report = () -> Report.say("ticked", began, System.nanoTime());
               Cancellable stream =
-                  Source.tick(Duration.ZERO, TICK, "ticked")
-                      .to(Sink.foreach(tick -> Report.say(tick, began, System.nanoTime())))
+                  Source.tick(Duration.ZERO, TICK, report)
+                      .to(Sink.foreach(Runnable::run))
                       .run(context.getSystem());
-              return answering(context.getSystem(), stream::cancel);
+              return answering(
+                  context.getSystem(),
+                  () -> {
+                    // After a freeze, chance decides whether a tick comes before the stop message.
+                    report.run();
+                    stream.cancel();
+                  });
             }));
   }
 

@@ -48,7 +48,7 @@ final class Trace {
 
   private final List<Route> routesOfEnded = new ArrayList<>();
 
-  /** The time of each stream's latest element, by the time of its start. */
+  /** The time of each stream's latest element or of its end, by the time of its start. */
   private final TreeMap<Long, Long> streams = new TreeMap<>();
 
   private final Set<String> frozen = new HashSet<>();
