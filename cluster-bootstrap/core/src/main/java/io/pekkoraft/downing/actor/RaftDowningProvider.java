@@ -30,10 +30,14 @@ public final class RaftDowningProvider extends DowningProvider {
     }
   }
 
-  /** The wait comes before the expulsion, so none is needed after it. */
+  /**
+   * Safety needs no margin, because the wait comes before the expulsion. But Sharding's replicator
+   * has to hear of the removal before the coordinator does, or its write waits for the removed
+   * node.
+   */
   @Override
   public FiniteDuration downRemovalMargin() {
-    return FiniteDuration.apply(0, TimeUnit.SECONDS);
+    return FiniteDuration.apply(100, TimeUnit.MILLISECONDS);
   }
 
   /** Without an actor, Pekko would log that nodes have to be downed by hand. */
