@@ -36,6 +36,12 @@ final class StateHistory {
   private final Map<String, Long> highestTried = new HashMap<>();
   private final Set<Revision> triedTombstones = new HashSet<>();
 
+  /** Only a recovery stores a state again, and only after a deletion has failed. */
+  private final Set<Revision> triedBeforeARecovery = new HashSet<>();
+
+  /** A recovery that is never reported stays open, because its writes can arrive at any time. */
+  private final Map<String, Integer> openRecoveries = new HashMap<>();
+
   /** The revisions of each id that were confirmed, recovered or delivered in this era. */
   private final Map<String, TreeMap<Long, Revision>> stored = new HashMap<>();
 
@@ -70,6 +76,15 @@ final class StateHistory {
     noteChange(base);
   }
 
+  void noteStartOfRecovery(String id) {
+    openRecoveries.merge(id, 1, Integer::sum);
+  }
+
+  void noteEndOfRecovery(String id) {
+    openRecoveries.merge(id, -1, Integer::sum);
+    triedTombstones.stream().filter(one -> one.id.equals(id)).forEach(triedBeforeARecovery::add);
+  }
+
   private void noteChange(Revision base) {
     highestTried.merge(base.id, base.revision + 1, Math::max);
   }
@@ -80,8 +95,10 @@ final class StateHistory {
   }
 
   private boolean mayBeStoredAgain(String id, long revision) {
-    return triedTombstones.contains(new Revision(id, revision, EMPTY))
-        || triedTombstones.contains(new Revision(id, revision + 1, EMPTY));
+    Set<Revision> tried =
+        openRecoveries.getOrDefault(id, 0) > 0 ? triedTombstones : triedBeforeARecovery;
+    return tried.contains(new Revision(id, revision, EMPTY))
+        || tried.contains(new Revision(id, revision + 1, EMPTY));
   }
 
   /** When the update began, or -1 for a deletion. */

@@ -57,6 +57,7 @@ final class StateInstance {
     this.onConfirmed = onConfirmed;
     era = run.journal.era();
     before = history.newest(id);
+    history.noteStartOfRecovery(id);
     entity =
         process.system.systemActorOf(
             Behaviors.setup(Profile::new), "state" + run.journal.nextMoment(), Props.empty());
@@ -87,6 +88,7 @@ final class StateInstance {
   }
 
   private void recovered(Revision state) {
+    history.noteEndOfRecovery(id);
     if (era == run.journal.era()) {
       run.require(
           state.revision() >= before.revision(),
