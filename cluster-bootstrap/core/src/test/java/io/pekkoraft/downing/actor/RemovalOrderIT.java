@@ -35,6 +35,7 @@ class RemovalOrderIT {
           pekko.cluster.sharding.rebalance-interval = 1h
           pekko.cluster.min-nr-of-members = 3
           pekko.actor.deployment."/sharding/replicator".mailbox = late-mailbox
+          # The line above hides the include's wildcard, and the start would be refused.
           pekko.actor.deployment."/sharding/replicator/*/*".mailbox = pekko-raft.downing.mailbox
           late-mailbox.mailbox-type = "io.pekkoraft.downing.actor.RemovalOrderIT$LateMailbox"
           """;
