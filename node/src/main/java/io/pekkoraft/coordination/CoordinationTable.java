@@ -1,12 +1,11 @@
 package io.pekkoraft.coordination;
 
-import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.coordination.TableCommand.Assign;
 import io.pekkoraft.coordination.TableResult.Status;
 import io.pekkoraft.layout.Limits;
 import io.pekkoraft.layout.MalformedBytesException;
-import io.pekkoraft.machine.KeepsItsLeader;
-import io.pekkoraft.machine.StaysAwake;
+import io.pekkoraft.machine.GroupPolicy;
+import io.pekkoraft.machine.SystemMachine;
 import io.pekkoraft.rules.FencingTokens;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #view} may be asked by any thread while commands are applied.
  */
 @InternalApi
-public final class CoordinationTable implements StateMachine, StaysAwake, KeepsItsLeader {
+public final class CoordinationTable implements SystemMachine {
   private final Object lock = new Object();
   private NavigableMap<String, TableEntry> entries = new TreeMap<>();
   private long appliedIndex;
@@ -32,6 +31,11 @@ public final class CoordinationTable implements StateMachine, StaysAwake, KeepsI
 
   /** Made when somebody asks: a member that catches up would make one per command in vain. */
   private @Nullable TableView view;
+
+  @Override
+  public GroupPolicy policy() {
+    return GroupPolicy.COORDINATION;
+  }
 
   /** At least as new as the last command that anybody was told the result of. */
   public TableView view() {

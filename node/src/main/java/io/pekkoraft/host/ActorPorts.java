@@ -5,6 +5,7 @@ import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.machine.GroupPolicy;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.NodeCommand;
@@ -41,8 +42,7 @@ final class ActorPorts implements NodePorts {
   private final RandomGenerator random;
   private final long features;
   private final long sleepAfterNanos;
-  private final boolean needsLease;
-  private final boolean isReadAtFollowers;
+  private final GroupPolicy policy;
   private final NodeObserver observer;
   private final RequestTracer tracer;
   private final AtomicReference<@Nullable Leadership> leadership;
@@ -63,8 +63,7 @@ final class ActorPorts implements NodePorts {
       RandomGenerator random,
       long features,
       long sleepAfterNanos,
-      boolean needsLease,
-      boolean isReadAtFollowers,
+      GroupPolicy policy,
       NodeObserver observer,
       RequestTracer tracer,
       AtomicReference<@Nullable Leadership> leadership,
@@ -82,8 +81,7 @@ final class ActorPorts implements NodePorts {
     this.random = random;
     this.features = features;
     this.sleepAfterNanos = sleepAfterNanos;
-    this.needsLease = needsLease;
-    this.isReadAtFollowers = isReadAtFollowers;
+    this.policy = policy;
     this.observer = observer;
     this.tracer = tracer;
     this.leadership = leadership;
@@ -102,8 +100,8 @@ final class ActorPorts implements NodePorts {
   }
 
   @Override
-  public boolean needsLease() {
-    return needsLease;
+  public GroupPolicy policy() {
+    return policy;
   }
 
   @Override
@@ -176,11 +174,6 @@ final class ActorPorts implements NodePorts {
   @Override
   public long monotonicNanos() {
     return time.monotonicNanos();
-  }
-
-  @Override
-  public boolean isReadAtFollowers() {
-    return isReadAtFollowers;
   }
 
   @Override

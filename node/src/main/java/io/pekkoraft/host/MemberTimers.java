@@ -24,7 +24,7 @@ record MemberTimers(
       ActorContext<NodeCommand> context,
       TimerScheduler<NodeCommand> timers,
       RaftNodeSettings settings) {
-    if (!Pacers.applyTo(settings.stateMachine())) {
+    if (!settings.policy().takesTurns()) {
       return new MemberTimers(timers, LongUnaryOperator.identity(), null);
     }
     Host host = Host.of(context.getSystem());

@@ -1,7 +1,5 @@
 package io.pekkoraft.host;
 
-import io.pekkoraft.api.StateMachine;
-import io.pekkoraft.machine.StaysAwake;
 import io.pekkoraft.transport.MemberActors;
 import java.time.Duration;
 import java.util.concurrent.Executor;
@@ -26,11 +24,6 @@ public record Pacers(Pacer starts, Pacer questions, Pacer checks, Pacer election
   private static final int STARTS_IN_BATCH = 4;
   private static final int QUESTIONS_IN_BATCH = 2;
   private static final int ELECTIONS_IN_BATCH = 24;
-
-  /** Whether a group takes turns. Leases and the journal must not wait for the other groups. */
-  public static boolean applyTo(StateMachine ofGroup) {
-    return !(ofGroup instanceof StaysAwake);
-  }
 
   static Pacers create(ActorSystem<?> system, LongSupplier clock) {
     BiConsumer<Duration, Runnable> scheduler =

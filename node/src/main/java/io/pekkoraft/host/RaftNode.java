@@ -15,8 +15,6 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.log.UnloadRule;
 import io.pekkoraft.machine.Applier;
-import io.pekkoraft.machine.ReadAtFollowers;
-import io.pekkoraft.machine.StaysAwake;
 import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.RequestTracer;
@@ -234,7 +232,7 @@ public final class RaftNode {
   }
 
   private static long sleepAfterNanos(ActorSystem<?> system, RaftNodeSettings settings) {
-    return settings.stateMachine() instanceof StaysAwake
+    return settings.policy().needsLease()
         ? 0
         : SettingsReader.sleepAfterNanos(system.settings().config(), settings.group().group());
   }
@@ -388,8 +386,7 @@ public final class RaftNode {
             new SplittableRandom(time.random().nextLong()),
             features(context.getSystem(), settings),
             sleepAfterNanos(context.getSystem(), settings),
-            settings.stateMachine() instanceof StaysAwake,
-            settings.stateMachine() instanceof ReadAtFollowers,
+            settings.policy(),
             NodeObservers.of(all, book),
             tracer(context.getSystem(), settings),
             cleanup.leadership(),

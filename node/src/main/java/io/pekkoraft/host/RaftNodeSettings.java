@@ -4,6 +4,7 @@ import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.machine.GroupPolicy;
 import io.pekkoraft.role.NodeSettings;
 import java.nio.file.Path;
 
@@ -42,6 +43,11 @@ public record RaftNodeSettings(
     boolean witness,
     boolean followsDeleted) {
 
+  /** Keeps only that part of the autopilot which the group's policy allows. */
+  public RaftNodeSettings {
+    protocol = protocol.with(GroupPolicy.of(stateMachine).autopilot(protocol.autopilot()));
+  }
+
   /** Of one of the members that the group was formed with. */
   public RaftNodeSettings(
       GroupIdentity group,
@@ -69,5 +75,9 @@ public record RaftNodeSettings(
         maxRequests,
         members.isWitness(self),
         false);
+  }
+
+  GroupPolicy policy() {
+    return GroupPolicy.of(stateMachine);
   }
 }

@@ -1,7 +1,6 @@
 package io.pekkoraft.host;
 
-import io.pekkoraft.machine.KeepsItsLeader;
-import io.pekkoraft.machine.StaysAwake;
+import io.pekkoraft.machine.GroupPolicy.LeaderChoice;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.node.NodeObservers;
 import io.pekkoraft.role.NodeObserver;
@@ -9,15 +8,11 @@ import io.pekkoraft.spread.LeaderSpreader;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
-/** Decides which members take part in the spreading of leaders. */
+/** Connects a member to the {@link LeaderSpreader}, if that owns the leadership of its group. */
 final class Spreading {
   private Spreading() {}
 
-  /**
-   * Adds a starting member to the {@link LeaderSpreader}, and returns its observer. Preferred
-   * leaders take precedence. The coordination group is left alone, because all singletons and
-   * leases depend on its leader. The other groups that stay awake are those of the journal.
-   */
+  /** Returns the observer of a starting member, joined with that of the spreader. */
   static NodeObserver join(
       ActorContext<NodeCommand> member,
       RaftNodeSettings settings,
@@ -25,14 +20,13 @@ final class Spreading {
       NodeObserver observer) {
     LeaderSpreader spreader = LeaderSpreader.of(member.getSystem());
     String group = settings.group().group();
-    if (!spreader.spreads(group)
-        || settings.witness()
-        || settings.stateMachine() instanceof KeepsItsLeader
-        || !settings.protocol().autopilot().preferredLeaders().isEmpty()) {
+    LeaderChoice choice =
+        settings.policy().leaderChoice(settings.protocol().autopilot(), spreader.spreads(group));
+    boolean isOfJournal = choice == LeaderChoice.SPREAD_WITH_JOURNAL;
+    if (settings.witness() || !(isOfJournal || choice == LeaderChoice.SPREAD_WITH_APPLICATION)) {
       return observer;
     }
-    boolean isPartition = settings.stateMachine() instanceof StaysAwake;
     return NodeObservers.both(
-        observer, spreader.add(group, settings.self(), isPartition, member.getSelf(), ended));
+        observer, spreader.add(group, settings.self(), isOfJournal, member.getSelf(), ended));
   }
 }

@@ -5,6 +5,7 @@ import io.pekkoraft.log.HardState;
 import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.machine.GroupPolicy;
 import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.Header;
 import io.pekkoraft.message.NodeCommand.Envelope;
@@ -71,8 +72,8 @@ public final class NodeContext {
     return identity.witness();
   }
 
-  public boolean isReadAtFollowers() {
-    return ports.isReadAtFollowers();
+  public GroupPolicy policy() {
+    return ports.policy();
   }
 
   public NodeSettings settings() {
@@ -253,11 +254,6 @@ public final class NodeContext {
   /** {@link NodePorts#hasManyElections}. */
   public boolean hasManyElections() {
     return ports.hasManyElections();
-  }
-
-  /** {@link NodePorts#needsLease}. */
-  public boolean needsLease() {
-    return ports.needsLease();
   }
 
   /** {@link NodePorts#isWatched}. */

@@ -7,6 +7,7 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.machine.Applier;
+import io.pekkoraft.machine.GroupPolicy;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.Feature;
@@ -64,9 +65,8 @@ public interface NodePorts {
     return false;
   }
 
-  /** Whether the group's users wait while its leader holds no lease. */
-  default boolean needsLease() {
-    return false;
+  default GroupPolicy policy() {
+    return GroupPolicy.APPLICATION;
   }
 
   /** For how long a group must be idle before this node, as its leader, lets it sleep; 0: never. */
@@ -144,11 +144,6 @@ public interface NodePorts {
   /** {@link Applier#storedBytes}. */
   default long storedBytes() {
     return 0;
-  }
-
-  /** Whether the state machine is marked as {@link io.pekkoraft.machine.ReadAtFollowers}. */
-  default boolean isReadAtFollowers() {
-    return false;
   }
 
   /** Which features it may use, one bit each, as {@link Feature} has them. */

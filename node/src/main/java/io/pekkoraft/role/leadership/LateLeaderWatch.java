@@ -43,7 +43,7 @@ public final class LateLeaderWatch {
   }
 
   public void heard(NodeId leader, Heartbeat heartbeat) {
-    if (!node.needsLease()) {
+    if (!node.policy().needsLease()) {
       return;
     }
     long now = node.monotonicNanos();

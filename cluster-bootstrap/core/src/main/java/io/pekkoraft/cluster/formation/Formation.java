@@ -5,6 +5,7 @@ import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.rules.AutopilotSettings;
 import io.pekkoraft.transport.AddressBook;
 import io.pekkoraft.transport.Transport;
 import java.time.Duration;
@@ -58,12 +59,8 @@ public final class Formation {
   /** The members by the node's own log. */
   record MembersAre(Configuration members) implements Command {}
 
-  /**
-   * These members are committed.
-   *
-   * @param standsBy true if enough others vote, so that this node would be a standby
-   */
-  record Committed(Configuration members, boolean standsBy) implements Command {}
+  /** These members are committed. */
+  record Committed(Configuration members) implements Command {}
 
   /** A reply has come from a process that is not where its teller is known to be. */
   record SaidElsewhere(String process, MembersReply reply) implements Command {}
@@ -103,6 +100,7 @@ public final class Formation {
    * @param hasNamedFounders true if the list comes from the application, so that the book may lack
    *     the address of a founder
    * @param takesTurns false if the group never waits for the other groups of the process
+   * @param autopilot decides whether a node that joins is to vote
    * @param former those that were removed, as far as this process has seen
    */
   public record Settings(
@@ -121,6 +119,7 @@ public final class Formation {
       boolean mayForm,
       boolean hasNamedFounders,
       boolean takesTurns,
+      AutopilotSettings autopilot,
       FormerMembers former) {
 
     /** Whether the node has yet to find the group that it is to join, or to come back to. */
@@ -202,13 +201,9 @@ public final class Formation {
     tell(new MembersAre(members));
   }
 
-  /**
-   * These members are committed.
-   *
-   * @param standsBy true if enough others vote, so that this node would be a standby
-   */
-  public void committed(Configuration members, boolean standsBy) {
-    tell(new Committed(members, standsBy));
+  /** These members are committed. */
+  public void committed(Configuration members) {
+    tell(new Committed(members));
   }
 
   /**

@@ -29,6 +29,7 @@ import io.pekkoraft.observe.GroupLogs;
 import io.pekkoraft.persistence.JournalSettings;
 import io.pekkoraft.persistence.Readmission;
 import io.pekkoraft.persistence.wal.WalStores;
+import io.pekkoraft.rules.AutopilotRule;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -500,10 +501,11 @@ public final class FormationActor
    */
   private Effect<FormationEvent, FormationState> onCommitted(FormationState state, Committed now) {
     Identity self = settings.identity();
+    boolean standsBy = AutopilotRule.standsBy(settings.autopilot(), now.members(), self.node());
     boolean staysLearner =
         state.step() == FormationState.Step.LEARNS
             || now.members().onlyLearns(self.node())
-            || (now.standsBy() && state.step() == FormationState.Step.JOINS);
+            || (standsBy && state.step() == FormationState.Step.JOINS);
     if (state.step().isJoining()
         && staysLearner
         && now.members().has(self.node(), self.incarnation())) {

@@ -16,7 +16,6 @@ import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.time.TimeAndChance;
 import java.util.List;
 import java.util.function.Predicate;
@@ -68,12 +67,11 @@ final class FormationHandler implements FormationListener {
     this.formation = formation;
     this.rejoin = rejoin;
     this.runs = runs;
-    NodeSettings protocol = here.configuration().protocol();
     this.newcomers =
         new Newcomers(
             line -> lifecycle.log(Level.INFO, line),
-            protocol.autopilot(),
-            protocol.electionTimeout(),
+            membership.autopilot(),
+            here.configuration().protocol().electionTimeout(),
             membership.former(),
             formation::answer);
     this.secondGroup =

@@ -21,11 +21,11 @@ import io.pekkoraft.downing.actor.DowningStatus;
 import io.pekkoraft.host.EventStreams;
 import io.pekkoraft.host.HostedMember;
 import io.pekkoraft.host.Listeners;
-import io.pekkoraft.host.Pacers;
 import io.pekkoraft.host.RaftNode;
 import io.pekkoraft.host.RaftNodeSettings;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.machine.GroupPolicy;
 import io.pekkoraft.transport.Transport;
 import java.io.IOException;
 import java.time.Duration;
@@ -72,7 +72,7 @@ public final class LocalMember extends MemberRequests {
     this.here = here;
     this.stateMachine = stateMachine;
     this.membership =
-        new LocalMembership(here, data, group, participation, Pacers.applyTo(stateMachine));
+        new LocalMembership(here, data, group, participation, GroupPolicy.of(stateMachine));
     this.listeners = Listeners.in(here.system());
     this.lifecycle = new MemberLifecycle(here, group, formation, listeners, onFailure);
     this.rejoin = new Rejoin(here, data, lifecycle, membership, stateMachine);

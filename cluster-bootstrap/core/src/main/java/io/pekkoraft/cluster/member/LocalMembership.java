@@ -13,7 +13,9 @@ import io.pekkoraft.host.RaftNodeSettings;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.machine.GroupPolicy;
 import io.pekkoraft.observe.GroupLogs;
+import io.pekkoraft.rules.AutopilotSettings;
 import io.pekkoraft.time.TimeAndChance;
 import java.io.IOException;
 import java.util.List;
@@ -33,7 +35,7 @@ final class LocalMembership {
 
   private final ProcessContext here;
   private final Participation participation;
-  private final boolean takesTurns;
+  private final GroupPolicy policy;
   private final GrowthMark growth;
   private final FormerMembers former = new FormerMembers();
 
@@ -53,8 +55,8 @@ final class LocalMembership {
       DataDirectory data,
       String group,
       Participation participation,
-      boolean takesTurns) {
-    this.takesTurns = takesTurns;
+      GroupPolicy policy) {
+    this.policy = policy;
     this.participation = participation;
     this.here = here;
     this.directory = data.group(group);
@@ -77,6 +79,11 @@ final class LocalMembership {
 
   FormerMembers former() {
     return former;
+  }
+
+  /** The part of the process's autopilot that applies to this group. */
+  AutopilotSettings autopilot() {
+    return policy.autopilot(here.configuration().protocol().autopilot());
   }
 
   boolean isAsConfigured() {
@@ -158,7 +165,8 @@ final class LocalMembership {
         directory.isLater() || directory.followsDeleted(),
         directory.mayBeFirst() && !here.joins() && !listsOnlyItself(),
         participation instanceof Participation.Forms,
-        takesTurns,
+        policy.takesTurns(),
+        autopilot(),
         former);
   }
 

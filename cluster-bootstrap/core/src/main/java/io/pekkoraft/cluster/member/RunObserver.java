@@ -12,7 +12,6 @@ import io.pekkoraft.persistence.JournalRefusedException;
 import io.pekkoraft.persistence.Readmission;
 import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.role.identity.DuplicateProcessException;
-import io.pekkoraft.rules.AutopilotRule;
 import io.pekkoraft.rules.IdentityRule;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -74,10 +73,7 @@ final class RunObserver implements NodeObserver {
   @Override
   public void membersCommitted(Configuration members) {
     membership.former().committed(members);
-    formation.committed(
-        members,
-        AutopilotRule.standsBy(
-            here.configuration().protocol().autopilot(), members, membership.identity().node()));
+    formation.committed(members);
   }
 
   @Override

@@ -28,6 +28,7 @@ import io.pekkoraft.journal.store.OrderedStore;
 import io.pekkoraft.journal.store.RocksStore;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.machine.GroupPolicy;
 import io.pekkoraft.node.NodeObservers;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageProvider;
@@ -213,7 +214,8 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
     MemberStore store =
         new MemberStore(() -> open(data.store(name())), () -> setAside(data.store(name())));
     data.beforeReplacing(name(), store::release);
-    JournalMachine machine = new JournalMachine(store, settings.partitioning().count());
+    GroupPolicy policy = isPlaced() ? GroupPolicy.PLACED_PARTITION : GroupPolicy.PARTITION;
+    JournalMachine machine = new JournalMachine(store, settings.partitioning().count(), policy);
     LocalMember member = groups.start(options.apply(RaftGroupSetup.of(name(), machine)));
     hosted = new Hosted(member, store);
     return member;

@@ -4,7 +4,6 @@ import io.pekkoraft.api.CapturedFiles;
 import io.pekkoraft.api.CapturedState;
 import io.pekkoraft.api.FileBackedState;
 import io.pekkoraft.api.PreparedCommit;
-import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.journal.protocol.JournalBatch;
 import io.pekkoraft.journal.protocol.JournalOperation;
 import io.pekkoraft.journal.protocol.MigrationOperation;
@@ -12,10 +11,10 @@ import io.pekkoraft.journal.protocol.OperationResult;
 import io.pekkoraft.journal.protocol.PageQuery;
 import io.pekkoraft.journal.store.OrderedStore;
 import io.pekkoraft.journal.store.StoreView;
-import io.pekkoraft.machine.ReadAtFollowers;
+import io.pekkoraft.machine.GroupPolicy;
 import io.pekkoraft.machine.ReplaceableStore;
 import io.pekkoraft.machine.SlowQueries;
-import io.pekkoraft.machine.StaysAwake;
+import io.pekkoraft.machine.SystemMachine;
 import io.pekkoraft.persistence.file.StateFile;
 import java.io.IOException;
 import java.io.InputStream;
@@ -34,12 +33,7 @@ import org.jspecify.annotations.Nullable;
  * member, so it must stop the member and never become a result.
  */
 public final class JournalMachine
-    implements StateMachine,
-        ReadAtFollowers,
-        SlowQueries,
-        ReplaceableStore,
-        FileBackedState,
-        StaysAwake {
+    implements SystemMachine, SlowQueries, ReplaceableStore, FileBackedState {
 
   /**
    * The sizes that tests make small.
@@ -59,6 +53,7 @@ public final class JournalMachine
   }
 
   private final OrderedStore store;
+  private final GroupPolicy policy;
   private final int deletionUnits;
   private final int scannedKeys;
   private final JournalCounters counters = new JournalCounters();
@@ -74,16 +69,21 @@ public final class JournalMachine
 
   /** The store is not used before {@link #rollback}, and the caller has to close it. */
   public JournalMachine(OrderedStore store) {
-    this(store, 1);
+    this(store, Bounds.DEFAULT);
   }
 
   /** For one of several partitions, which divide the cached heads among them. */
-  public JournalMachine(OrderedStore store, int partitions) {
-    this(store, Bounds.DEFAULT.dividedAmong(partitions));
+  public JournalMachine(OrderedStore store, int partitions, GroupPolicy policy) {
+    this(store, Bounds.DEFAULT.dividedAmong(partitions), policy);
   }
 
   JournalMachine(OrderedStore store, Bounds bounds) {
+    this(store, bounds, GroupPolicy.PARTITION);
+  }
+
+  private JournalMachine(OrderedStore store, Bounds bounds, GroupPolicy policy) {
     this.store = store;
+    this.policy = policy;
     this.deletionUnits = bounds.deletionUnits;
     this.scannedKeys = bounds.scannedKeys;
     this.heads = new HeadTable(store, bounds.cachedHeads);
@@ -92,6 +92,11 @@ public final class JournalMachine
     this.snapshots = new EntitySnapshotTable(store, uploads);
     this.states = new StateTable(store, counters);
     this.migration = new MigrationWrites(store, counters, heads, events, states);
+  }
+
+  @Override
+  public GroupPolicy policy() {
+    return policy;
   }
 
   @Override

@@ -1,7 +1,7 @@
 package io.pekkoraft.journal.placement;
 
-import io.pekkoraft.api.StateMachine;
-import io.pekkoraft.machine.StaysAwake;
+import io.pekkoraft.machine.GroupPolicy;
+import io.pekkoraft.machine.SystemMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -13,13 +13,18 @@ import java.util.Arrays;
  * expected one. The rules run outside, so members of different versions cannot disagree on the
  * state.
  */
-public final class PlacementMachine implements StateMachine, StaysAwake {
+public final class PlacementMachine implements SystemMachine {
   private byte[] table = TableFormat.encode(PlacementTable.EMPTY);
 
   static byte[] replace(PlacementTable expected, PlacementTable next) {
     byte[] before = TableFormat.encode(expected);
     byte[] after = TableFormat.encode(next);
     return ByteBuffer.allocate(before.length + after.length).put(before).put(after).array();
+  }
+
+  @Override
+  public GroupPolicy policy() {
+    return GroupPolicy.PLACEMENT;
   }
 
   /** Returns one byte, which is 1 if the table was replaced. */

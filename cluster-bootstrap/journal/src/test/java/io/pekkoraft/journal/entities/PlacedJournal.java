@@ -37,10 +37,18 @@ final class PlacedJournal implements AutoCloseable {
    * @param ofFounders further settings of a, b and c
    */
   PlacedJournal(int partitions, String ofFounders) {
+    this(partitions, ofFounders, "");
+  }
+
+  /**
+   * @param ofAll further settings of all processes
+   */
+  PlacedJournal(int partitions, String ofFounders, String ofAll) {
     this.partitions = partitions;
     ApplicationTestKit kit =
         SimulatedEntities.KIT
             .processes(7)
+            .config(ofAll)
             .config(
                 "pekko-raft { heartbeat-interval = 100 ms, journal.partitions = "
                     + partitions

@@ -1,0 +1,10 @@
+package io.pekkoraft.machine;
+
+import io.pekkoraft.api.StateMachine;
+
+/** The state machine of one of the library's own groups, which have their own policies. */
+public interface SystemMachine extends StateMachine {
+
+  /** Always returns the same policy. Any thread may ask. */
+  GroupPolicy policy();
+}
