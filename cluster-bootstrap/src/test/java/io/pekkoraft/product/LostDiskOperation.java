@@ -29,6 +29,25 @@ final class LostDiskOperation implements Operation {
     run.deployment.start(node);
     if (node.listed.size() == 1) {
       run.service.await(); // cut off, it could not tell this from the first start of a group
+    } else if (run.mix.hasAutopilot() && run.mix.stream(name() + run.now()).nextBoolean()) {
+      interruptReturn(run, node);
     }
+  }
+
+  /** The member is switched off once it has lost its vote, until a standby has taken its place. */
+  private static void interruptReturn(Run run, Node node) {
+    AppProcess other = run.deployment.anyFullBut(node).process();
+    for (int waited = 0;
+        waited < 5_000 && other.status(Group.LEDGER).configuration().isVoter(node.id);
+        waited += 20) {
+      run.elapse(20);
+    }
+    run.story.tell(node + " is switched off during its return");
+    run.deployment.kill(node);
+    node.isAway = true;
+    run.service.await();
+    run.story.tell(node + " is switched on");
+    node.isAway = false;
+    run.deployment.start(node);
   }
 }

@@ -60,7 +60,7 @@ final class NodeConfig {
   private String ofMix(Mix mix) {
     StringBuilder text = new StringBuilder();
     if (mix.hasAutopilot()) {
-      text.append("autopilot { replace-after = 5 s, demote-extra-voters = on }\n");
+      text.append("autopilot.replace-after = 5 s\n");
     }
     if (mix.groups.contains(Group.COORDINATION)) {
       text.append("coordination.start = at-once\n");

@@ -86,6 +86,16 @@ public final class AutopilotRule {
         && members.hasVoters(settings.voters());
   }
 
+  /**
+   * Whether a voter that has lost its data votes again, whatever happens until it has caught up.
+   * Otherwise it returns like any newcomer, and stands by if a standby has taken its place. In a
+   * group with more voters than are wanted, that would take a vote away which nobody has replaced.
+   */
+  public static boolean keepsVote(AutopilotSettings settings, Configuration members, NodeId lost) {
+    return members.isVoter(lost)
+        && (settings.replaceAfter() == null || members.voterCount() > settings.voters());
+  }
+
   /** A member that has kept the leadership for so long may have it as if for the first time. */
   public static Duration longestWait(AutopilotSettings settings) {
     return waitOf(settings.preferAfter(), MOST_DOUBLINGS);

@@ -222,6 +222,18 @@ class AutopilotRuleTest {
   }
 
   @Test
+  void a_lost_voter_keeps_its_vote_unless_a_standby_may_take_its_place() {
+    AutopilotSettings replaces =
+        new AutopilotSettings(
+            Duration.ofSeconds(60), null, 3, Duration.ZERO, List.of(), Duration.ZERO);
+    NodeId lost = NodeId.of("c");
+    assertThat(AutopilotRule.keepsVote(replaces, configuration("abc+d"), lost)).isFalse();
+    assertThat(AutopilotRule.keepsVote(replaces, configuration("abcd"), lost)).isTrue();
+    assertThat(AutopilotRule.keepsVote(replaces, configuration("abde+c"), lost)).isFalse();
+    assertThat(AutopilotRule.keepsVote(AutopilotSettings.OFF, configuration("abc"), lost)).isTrue();
+  }
+
+  @Test
   void one_thing_is_done_at_a_time_and_who_is_gone_comes_first() {
     AutopilotSettings settings =
         new AutopilotSettings(

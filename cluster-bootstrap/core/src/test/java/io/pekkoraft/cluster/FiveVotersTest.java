@@ -14,4 +14,16 @@ class FiveVotersTest {
       assertThat(group.members("a")).isEqualTo("a, b, c, d, e");
     }
   }
+
+  @Test
+  void voters_that_lose_their_disks_together_vote_again() {
+    try (OperatedGroup group = new OperatedGroup(5, "pekko-raft.autopilot.replace-after = 5 s")) {
+      group.form("a", "b", "c", "d", "e");
+      group.restartOnEmptyDisk("d");
+      group.restartOnEmptyDisk("e");
+      group.awaitVoter("d");
+      group.awaitVoter("e");
+      assertThat(group.members("e")).isEqualTo("a, b, c, d, e");
+    }
+  }
 }

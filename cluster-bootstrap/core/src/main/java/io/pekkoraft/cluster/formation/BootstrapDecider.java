@@ -13,6 +13,8 @@ import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.rules.AutopilotRule;
+import io.pekkoraft.rules.AutopilotSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -106,7 +108,12 @@ public final class BootstrapDecider {
    * @param learner true if it is to learn only, unless it votes already
    * @param returns true if it was a member, and comes back as a new one in that one's place
    */
-  public Decision join(MembersReply reply, boolean newcomer, boolean learner, boolean returns) {
+  public Decision join(
+      MembersReply reply,
+      boolean newcomer,
+      boolean learner,
+      boolean returns,
+      AutopilotSettings autopilot) {
     if (!reply.teller().sameGroup(self)) {
       return new KeepProbing(List.of(otherGroup(reply.teller())));
     }
@@ -117,9 +124,9 @@ public final class BootstrapDecider {
             : returns && known.incarnation() != self.incarnation();
     boolean learnt = known != null && !reply.awaited();
     boolean learns = (learner || learnt) && !reply.members().isVoter(self.node());
-    boolean voted = reply.members().isVoter(self.node());
+    boolean keepsVote = AutopilotRule.keepsVote(autopilot, reply.members(), self.node());
     return mayJoin
-        ? new Join(reply.proposal(), learns ? Step.LEARNS : voted ? Step.RETURNS : Step.JOINS)
+        ? new Join(reply.proposal(), learns ? Step.LEARNS : keepsVote ? Step.RETURNS : Step.JOINS)
         : refuse(
             null, new Proposal(reply.proposal().group(), reply.members()), reply.teller().node());
   }

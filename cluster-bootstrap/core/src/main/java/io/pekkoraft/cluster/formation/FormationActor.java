@@ -445,7 +445,12 @@ public final class FormationActor
     boolean isKnown = reply.members().member(settings.identity().node()) != null;
     if (isNew && (settings.isToJoin(state) || isKnown || mayHaveJoined)) {
       Decision decision =
-          decider.join(reply, settings.joins(), settings.learner(), settings.returns());
+          decider.join(
+              reply,
+              settings.joins(),
+              settings.learner(),
+              settings.returns(),
+              settings.autopilot());
       if (decision instanceof Join join) {
         discovery.learnAddresses(reply);
         return keep(new Joins(join.proposal(), join.as()));

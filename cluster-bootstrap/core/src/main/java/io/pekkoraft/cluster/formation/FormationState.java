@@ -29,7 +29,7 @@ public record FormationState(Step step, @Nullable Proposal proposal) {
     JOINED(5),
     /** As {@link #JOINS}, but it is not to vote. */
     LEARNS(6),
-    /** As {@link #JOINS}, in the place of a voter that it was. */
+    /** As {@link #JOINS}, but it has voted before, and never becomes a standby. */
     RETURNS(7);
 
     private final byte code;

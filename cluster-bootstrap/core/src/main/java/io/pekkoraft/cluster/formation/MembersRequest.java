@@ -10,7 +10,7 @@ import org.apache.pekko.annotation.InternalApi;
  * @param address where its actor system is: the answer goes there
  * @param joins true if it knows the group, and is to be made a member
  * @param learns true if it is not to vote then
- * @param returns true if it voted before it lost its data directory
+ * @param returns true if it voted before it lost its data directory, and keeps that vote
  * @param witness true if it keeps neither commands nor a state
  */
 @InternalApi

@@ -72,7 +72,7 @@ final class Newcomers {
    * Returns at once.
    *
    * @param learns true if it is not to vote, unless somebody says so
-   * @param returns true if it voted before it lost its data directory: then it is no standby
+   * @param returns true if it {@linkplain AutopilotRule#keepsVote keeps its vote}
    */
   void admit(RaftGroup group, Member newcomer, boolean learns, boolean returns) {
     if (group.leadership() == null || !asking.add(newcomer.id())) {

@@ -13,6 +13,7 @@ import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.rules.AutopilotSettings;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -93,7 +94,7 @@ class BootstrapDeciderTest {
         .isInstanceOf(Decision.AskMembers.class);
     MembersReply reply =
         new MembersReply(identity("a", 1), PROPOSAL, PROPOSAL.configuration(), false);
-    assertThat(reason(x.join(reply, false, false, false)))
+    assertThat(reason(x.join(reply, false, false, false, AutopilotSettings.OFF)))
         .contains("exists already")
         .contains("'x' is not a member of it");
   }
