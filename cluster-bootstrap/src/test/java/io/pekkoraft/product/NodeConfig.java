@@ -90,10 +90,13 @@ final class NodeConfig {
     return text.toString();
   }
 
-  private static String ofNode(Node node) {
+  private String ofNode(Node node) {
     String members = node.listed.stream().map(NodeConfig::entry).collect(Collectors.joining(", "));
     if (node.kind == Node.Kind.CLIENT) {
-      return "node.members = [%s]\n".formatted(members);
+      String shared =
+          "node { id = %s, data-dir = /data, join = true, unlisted = client }\n".formatted(node);
+      return "node.members = [%s]\n".formatted(members)
+          + (run.mix.stream("shared configuration").nextBoolean() ? shared : "");
     }
     return "total-retained-log-bytes = %s\n".formatted(node.totalLogBytes)
         + "node { id = %s, data-dir = /data, members = [%s], join = %b, learner = %b, witness = %b }\n"

@@ -191,7 +191,8 @@ public final class LocalGroups {
             + (configuration.id() == null ? ", so this process is not one of" : "")
             + " pekko-raft.node.members: "
             + listed
-            + ". Only members host groups.");
+            + ". Only members host groups. Where PekkoRaft.isMember() is false, connect to the"
+            + " group instead.");
   }
 
   /**

@@ -19,6 +19,7 @@ import io.pekkoraft.cluster.config.NodeConfiguration.ListedMember;
 import io.pekkoraft.cluster.config.OwnAddress;
 import io.pekkoraft.cluster.config.RemotingRequirements;
 import io.pekkoraft.cluster.directory.AddressFile;
+import io.pekkoraft.cluster.directory.ClientDirectory;
 import io.pekkoraft.cluster.directory.DataDirectory;
 import io.pekkoraft.cluster.directory.LocalNode;
 import io.pekkoraft.cluster.directory.Ownership;
@@ -167,12 +168,16 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
   private static @Nullable DataDirectory open(
       ActorSystem<?> system, NodeConfiguration configuration) {
     ListedMember self = configuration.self();
-    if (self == null || configuration.dataDirectory() == null) {
+    if (configuration.dataDirectory() == null) {
       return null;
     }
     StorageProvider provider =
         StorageProvider.named(
             system.settings().config().getString(STORAGE), system.dynamicAccess().classLoader());
+    if (self == null) {
+      ClientDirectory.requireNoMember(provider, configuration.dataDirectory());
+      return null;
+    }
     boolean hasOthers = configuration.members().size() > 1 || joins(system);
     return DataDirectory.open(
         provider,
@@ -289,6 +294,11 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
   }
 
   // --- groups
+
+  @Override
+  public boolean isMember() {
+    return data != null;
+  }
 
   @Override
   @Deprecated

@@ -83,6 +83,20 @@ public abstract class PekkoRaft implements Extension {
   }
 
   /**
+   * Returns true if this process is a member, and false if it is a client. The answer does not
+   * change while the process runs. With {@code pekko-raft.node.unlisted = client}, one program uses
+   * it to serve as both:
+   *
+   * <pre>{@code
+   * ReplicatedRef<Accounts> bank =
+   *     raft.isMember() ? raft.start(new Bank()) : raft.connect(new Bank());
+   * }</pre>
+   */
+  public boolean isMember() {
+    return true;
+  }
+
+  /**
    * Starts this process's member of a group. If the group does not exist yet, the member forms it
    * together with the others. Call this method with the same name in every member process. It
    * returns at once, without waiting for the group to form.

@@ -79,7 +79,10 @@ final class ConfigurationLoader {
     for (String key : List.of("id", "data-dir", "cluster", "group", "members")) {
       requireSet(NODE + key);
     }
-    NodeConfiguration node = NodeConfiguration.of(config);
+    // The library's own refusal would advise a client.
+    NodeConfiguration node =
+        NodeConfiguration.of(
+            config.withValue(NODE + "unlisted", ConfigValueFactory.fromAnyRef("client")));
     ListedMember self = node.self();
     Path dataDirectory = node.dataDirectory();
     if (self == null || dataDirectory == null) {
@@ -87,13 +90,12 @@ final class ConfigurationLoader {
           NODE
               + "id is '"
               + node.id()
-              + "', which is not in "
+              + "', which is not one of "
               + MEMBERS
-              + ": "
+              + " = "
               + node.members().stream().map(ListedMember::id).toList()
-              + ". To join them as a new node, run bin/run-node "
-              + node.id()
-              + " --join, or add it to that list and set pekko-raft.node.join = true.");
+              + ". The runnable node is always a member, so correct the id. To add it as a new"
+              + " voter, add it to that list and set pekko-raft.node.join = true.");
     }
     if (node.addresses().from() != From.CONFIGURATION) {
       throw OperatorException.configuration(

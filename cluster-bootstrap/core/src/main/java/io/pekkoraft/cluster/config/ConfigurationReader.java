@@ -33,6 +33,7 @@ public final class ConfigurationReader {
   private static final String ID = "pekko-raft.node.id";
   private static final String MEMBERS = "pekko-raft.node.members";
   public static final String JOIN = "pekko-raft.node.join";
+  private static final String UNLISTED = "pekko-raft.node.unlisted";
   private static final String LEARNER = "pekko-raft.node.learner";
   private static final String WITNESS = "pekko-raft.node.witness";
   private static final String ADDRESSES = "pekko-raft.addresses.";
@@ -67,7 +68,10 @@ public final class ConfigurationReader {
     AddressSettings addresses = addresses();
     List<ListedMember> members = members(addresses.from());
     boolean member = members.stream().anyMatch(listed -> listed.id().equals(id));
-    refuseUnlisted(given, member, members);
+    boolean hasDirectory = !config.getString(StoreDirectories.DATA_DIR).isBlank();
+    if (!valid(UNLISTED, ConfigurationReader::isClient) && !member && hasDirectory) {
+      throw notListed(given, members);
+    }
     boolean namesNobody = member && members.size() == 1;
     if (config.getBoolean(JOIN) && namesNobody && addresses.from() == From.CONFIGURATION) {
       throw OperatorException.configuration(
@@ -86,7 +90,9 @@ public final class ConfigurationReader {
     return new NodeConfiguration(
         id,
         valid("pekko-raft.node.cluster", name -> NameRules.check("it", name)),
-        member ? valid(StoreDirectories.DATA_DIR, ConfigurationReader::directory) : null,
+        member || hasDirectory
+            ? valid(StoreDirectories.DATA_DIR, ConfigurationReader::directory)
+            : null,
         members,
         addresses,
         askAgainAfter(),
@@ -108,11 +114,8 @@ public final class ConfigurationReader {
   }
 
   /** A process with a data directory means to be a member: as a client it would wait in silence. */
-  private void refuseUnlisted(String id, boolean member, List<ListedMember> members) {
-    if (member || members.isEmpty() || config.getString(StoreDirectories.DATA_DIR).isBlank()) {
-      return;
-    }
-    throw OperatorException.configuration(
+  private static OperatorException notListed(String id, List<ListedMember> members) {
+    return OperatorException.configuration(
         ID
             + (id.isEmpty() ? " is not set; it must be" : " is '" + id + "', which is not")
             + " one of "
@@ -120,7 +123,9 @@ public final class ConfigurationReader {
             + " = "
             + members.stream().map(ListedMember::id).toList()
             + ": give this process the id that it has there, or add it to the list on all nodes. If"
-            + " it should only be a client, do not set "
+            + " it should only be a client, set "
+            + UNLISTED
+            + " = client, or do not set "
             + StoreDirectories.DATA_DIR
             + ".");
   }
@@ -184,6 +189,14 @@ public final class ConfigurationReader {
       case "at-once" -> true;
       case "when-used" -> false;
       default -> throw new IllegalArgumentException("must be at-once or when-used");
+    };
+  }
+
+  private static boolean isClient(String text) {
+    return switch (text) {
+      case "client" -> true;
+      case "refuse" -> false;
+      default -> throw new IllegalArgumentException("must be refuse or client");
     };
   }
 

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id this node; null if it is not configured
  * @param cluster name of the cluster
- * @param dataDirectory where a member keeps what it must not forget; null only for a client
+ * @param dataDirectory where a member keeps what it must not forget. A client stores nothing there,
+ *     and null means that it has none
  * @param members whom groups are formed of
  * @param askAgainAfter pause between two rounds of asking those who have not answered yet
  * @param coordinationGroup name of the group behind singletons and leases
