@@ -15,7 +15,9 @@ import io.pekkoraft.server.members.Members;
 import io.pekkoraft.server.members.WhyBody;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -33,6 +35,7 @@ final class ArteryAdmin implements Admin {
   private final String process;
   private final String group;
   private final Duration timeout;
+  private final SilentProcesses silent;
   private final DistantMember member;
   private final Members members;
 
@@ -40,7 +43,13 @@ final class ArteryAdmin implements Admin {
    * @param process the Artery address of the member's actor system
    * @param patience no request takes longer
    */
-  ArteryAdmin(ActorSystem<?> system, String process, String group, Duration patience) {
+  ArteryAdmin(
+      ActorSystem<?> system,
+      String process,
+      String group,
+      Duration patience,
+      SilentProcesses silent) {
+    this.silent = silent;
     this.system = system;
     this.process = process;
     this.group = group;
@@ -87,14 +96,29 @@ final class ArteryAdmin implements Admin {
 
   @Override
   public Optional<Admin> at(NodeStatus.Peer peer) {
-    return peer.address().isEmpty()
+    return peer.address().isEmpty() || silent.contains(peer.address())
         ? Optional.empty()
-        : Optional.of(new ArteryAdmin(system, peer.address(), group, timeout));
+        : Optional.of(new ArteryAdmin(system, peer.address(), group, timeout, silent));
   }
 
   @Override
   public NodeStatus status() {
-    return NodeStatus.of(await(member.status(group, timeout)));
+    silent.onAsked(process);
+    return NodeStatus.of(
+        await(
+            member
+                .status(group, timeout)
+                .whenComplete(
+                    (status, failure) -> {
+                      if (failure == null || failure.getCause() instanceof NoSuchElementException) {
+                        silent.onAnswered(process);
+                      }
+                    })));
+  }
+
+  /** Returns the names of all groups that have a member in this member's process. */
+  List<String> groupsOfProcess() {
+    return await(member.groups(timeout));
   }
 
   @Override
@@ -126,9 +150,17 @@ final class ArteryAdmin implements Admin {
     return Membership.of(body(members.change(Map.of("id", id, "votes", votes))));
   }
 
+  /** The group has to confirm that it lacks the member, because its removal may be uncommitted. */
   @Override
   public Membership remove(String id) {
-    return Membership.of(body(members.remove(id)));
+    try {
+      return Membership.of(body(members.remove(id)));
+    } catch (RequestFailedException failed) {
+      if (failed.is("NotFound")) {
+        body(members.confirmWithout(id));
+      }
+      throw failed;
+    }
   }
 
   @Override

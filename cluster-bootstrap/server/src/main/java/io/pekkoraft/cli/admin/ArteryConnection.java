@@ -8,7 +8,6 @@ import io.pekkoraft.cluster.DistantMember;
 import io.pekkoraft.cluster.remote.RemoteAdmin;
 import io.pekkoraft.cluster.remote.RemoteAnswer;
 import io.pekkoraft.cluster.remote.RemoteQuestion;
-import io.pekkoraft.observe.GroupNames;
 import io.pekkoraft.observe.GroupsSummary;
 import io.pekkoraft.server.ConfigurationFile;
 import java.io.IOException;
@@ -44,9 +43,6 @@ public final class ArteryConnection implements AutoCloseable {
   private static final Duration CONNECTS_WITHIN = Duration.ofSeconds(3);
   private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(10);
   private static final Duration ENDS_WITHIN = Duration.ofSeconds(3);
-
-  /** Few enough for the queues of Artery. */
-  private static final int ASKED_AT_ONCE = 20;
 
   /** What {@code run-cluster} and the runnable node call theirs. */
   private static final String USUAL_SYSTEM = "pekko-raft";
@@ -173,14 +169,22 @@ public final class ArteryConnection implements AutoCloseable {
   // --- who is there
 
   /**
-   * Returns the group's member in the process.
+   * Returns the groups that have a member in the process.
    *
    * @param member as for {@link #open}
-   * @param group empty for the only one of the application
+   * @param grace as for a {@link Group}
    */
-  public Admin find(String member, String group) {
+  public ProcessGroups groups(String member, Duration grace) {
     Located found = locate(member);
-    return new ArteryAdmin(system, found.process(), choose(found.groups(), group), patience);
+    if (found.groups().all().isEmpty()) {
+      throw notFound("the process at " + hostAndPort + " is a member of no group");
+    }
+    SilentProcesses silent = new SilentProcesses(grace);
+    return new ProcessGroups(
+        found.process(),
+        found.groups(),
+        (process, group) -> new ArteryAdmin(system, process, group, patience, silent),
+        grace);
   }
 
   /**
@@ -193,10 +197,10 @@ public final class ArteryConnection implements AutoCloseable {
     DistantMember process = DistantMember.at(system, found.process());
     List<String> names = found.groups().all();
     List<GroupsSummary.Row> rows = new ArrayList<>();
-    for (int from = 0; from < names.size(); from += ASKED_AT_ONCE) {
+    for (int from = 0; from < names.size(); from += ProcessGroups.AT_ONCE) {
       names.stream()
           .skip(from)
-          .limit(ASKED_AT_ONCE)
+          .limit(ProcessGroups.AT_ONCE)
           .map(name -> row(process, name))
           .toList()
           .forEach(answer -> await(answer).ifPresent(rows::add));
@@ -290,28 +294,6 @@ public final class ArteryConnection implements AutoCloseable {
         + " give its configuration: --config FILE. If it does not tell the name of its actor"
         + " system, give that too: --member NAME@"
         + hostAndPort;
-  }
-
-  private String choose(RemoteAnswer.Groups there, String wanted) {
-    List<String> names = there.names().isEmpty() ? there.all() : there.names();
-    if (wanted.isEmpty() && names.size() == 1) {
-      return names.get(0);
-    }
-    if (there.all().contains(wanted)) {
-      return wanted;
-    }
-    if (there.all().isEmpty()) {
-      throw notFound("the process at " + hostAndPort + " is a member of no group");
-    }
-    String known =
-        GroupNames.brief(there.all())
-            + (there.all().size() > GroupNames.FEW
-                ? ". raft groups shows which need attention"
-                : "");
-    throw new IllegalArgumentException(
-        wanted.isEmpty()
-            ? "say which group, by --group NAME; there are " + known
-            : "there is no group " + wanted + ", but " + known);
   }
 
   private static RequestFailedException notFound(String detail) {

@@ -5,58 +5,100 @@ import io.pekkoraft.cli.admin.Group;
 import io.pekkoraft.cli.admin.Membership;
 import io.pekkoraft.cli.admin.Node;
 import io.pekkoraft.cli.admin.NodeStatus;
+import io.pekkoraft.cli.admin.ProcessGroups;
 import io.pekkoraft.cli.admin.RequestFailedException;
 import io.pekkoraft.cli.admin.Survey;
 import io.pekkoraft.cli.command.Console;
 import io.pekkoraft.cli.command.Subcommand;
+import io.pekkoraft.cluster.membership.MembersResponse;
+import io.pekkoraft.observe.GroupNames;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/** Repeats a change of the members or the leader until it is done, refused or out of time. */
+/**
+ * Repeats a change of the members or the leader in each of its groups, until it is done, refused or
+ * out of time.
+ */
 final class Change {
+  /** The name of a group that is the only one of a command. The output does not mention it. */
+  static final String UNNAMED = "";
+
   private final Console console;
-  private final Group group;
+  private final Map<String, Group> groups;
   private final Deadline deadline;
 
   Change(Console console, Group group, Deadline deadline) {
+    this(console, Map.of(UNNAMED, group), deadline);
+  }
+
+  /**
+   * @param groups at least one, by name
+   */
+  Change(Console console, Map<String, Group> groups, Deadline deadline) {
     this.console = console;
-    this.group = group;
+    this.groups = groups;
     this.deadline = deadline;
   }
 
   int add(String id, boolean learner) {
     return until(
         id,
-        (node, earlier) -> {
-          boolean joined =
-              node.admin()
-                  .add(id, !learner)
-                  .member(id)
-                  .filter(member -> !member.address().isEmpty())
-                  .isPresent();
-          console.result(
+        (node, mayBeDone) ->
+            node.admin()
+                .add(id, !learner)
+                .member(id)
+                .filter(member -> !member.address().isEmpty())
+                .isPresent(),
+        hasJoined -> {
+          boolean joined = !hasJoined.containsValue(false);
+          return report(
+              hasJoined.keySet(),
               Map.of("added", id, "votes", !learner, "joined", joined),
               id + (!learner ? " votes" : joined ? " learns" : " will learn"));
         });
   }
 
+  /** Skips the groups that lack the member, and fails if all do. */
   int remove(String id) {
     return until(
         "",
         (node, mayBeDone) -> {
           try {
             node.admin().remove(id);
+            return true;
           } catch (RequestFailedException failed) {
-            if (!mayBeDone || !failed.is("NotFound")) {
+            if (!failed.is("NotFound") || (!mayBeDone && isUnnamed())) {
               throw failed;
             }
+            return mayBeDone;
           }
-          console.result(Map.of("removed", id), id + " is no member any more");
+        },
+        wasMember -> {
+          wasMember.values().removeIf(was -> !was);
+          return wasMember.isEmpty()
+              ? giveUp("not done", noMember(id, groups.keySet()))
+              : report(wasMember.keySet(), Map.of("removed", id), id + " is no member any more");
         });
   }
 
+  static RequestFailedException noMember(String id, Collection<String> groups) {
+    return RequestFailedException.refused(
+        "NotFound",
+        groups.contains(UNNAMED)
+            ? id + " is no member; see raft members"
+            : id + " is no member of any of the groups [" + GroupNames.brief(groups) + "]");
+  }
+
+  /** For one group. */
   int transfer(String to) {
     Set<String> formerLeaders = new HashSet<>();
     return until(
@@ -69,76 +111,198 @@ final class Change {
           if (!mayBeDone) {
             formerLeaders.add(node.status().orElseThrow().leader());
           }
-          String leader = leadsAlready ? node.id() : node.admin().transfer(to);
-          console.result(Map.of("leader", leader), leader + " leads");
+          return leadsAlready ? node.id() : node.admin().transfer(to);
+        },
+        leaders -> {
+          String leader = leaders.values().iterator().next();
+          return report(leaders.keySet(), Map.of("leader", leader), leader + " leads");
         });
   }
 
-  private interface Attempt {
+  private interface Attempt<T> {
     /**
      * @param mayBeDone whether an earlier attempt may have had its effect
      */
-    void at(Node node, boolean mayBeDone);
+    T at(Node node, boolean mayBeDone);
   }
 
   /**
+   * Each round makes one attempt in every group that is left, so a group without a leader does not
+   * keep the others waiting until the deadline.
+   *
    * @param newcomer the member whose progress is shown; empty for none
+   * @param whenDone gets the result of each group, and returns the exit code
    */
-  private int until(String newcomer, Attempt attempt) {
-    RequestFailedException failure = null;
+  private <T> int until(
+      String newcomer, Attempt<T> attempt, ToIntFunction<Map<String, T>> whenDone) {
+    Map<String, InGroup<T>> all = new LinkedHashMap<>();
+    groups.forEach((name, group) -> all.put(name, new InGroup<>(group, newcomer, attempt)));
+    Map<String, InGroup<T>> left = new LinkedHashMap<>(all);
     do {
-      Survey survey = group.survey();
-      if (survey.answering().isEmpty()) {
-        failure = survey.briefNoAnswer().after(failure);
+      // As with one group, these get an attempt however short the time is.
+      List<String> first = left.keySet().stream().limit(ProcessGroups.AT_ONCE).toList();
+      ProcessGroups.inEach(
+              left,
+              (name, group) -> (first.contains(name) || !deadline.hasPassed()) && group.tryToEnd())
+          .forEach(
+              (name, hasEnded) -> {
+                if (hasEnded) {
+                  left.remove(name);
+                }
+              });
+      if (left.isEmpty()) {
+        Map<String, T> results = results(all);
+        return results.size() == all.size()
+            ? whenDone.applyAsInt(results)
+            : giveUp("not done", failureOf(all));
       }
-      for (Node node : survey.leaderFirst()) {
-        try {
-          attempt.at(node, failure != null && failure.mayBeDone());
-          return Subcommand.DONE;
-        } catch (RequestFailedException failed) {
-          failure = explained(failed, node, newcomer).after(failure);
-          // A leader on another machine may forbid it, while a member on this one passes it on.
-          if (!failed.is("Forbidden") && !failed.is(RequestFailedException.NO_ANSWER)) {
-            break;
-          }
-        }
-      }
-      if (!Objects.requireNonNull(failure).isTemporary()) {
-        return giveUp("not done", failure);
-      }
-      console.progress("waiting: " + failure.detail() + progressOf(newcomer, survey));
+      Map.Entry<String, InGroup<T>> next = left.entrySet().iterator().next();
+      InGroup<T> waiting = next.getValue();
+      console.progress(
+          "waiting: "
+              + named(List.of(next.getKey()), waiting.failure().detail())
+              + waiting.progressOfNewcomer());
     } while (deadline.pause());
+    RequestFailedException failure = failureOf(all);
     return giveUp(
         "not done in time",
         failure.withDetail(
             failure.detail() + ". To wait longer, repeat it, or give --wait SECONDS"));
   }
 
-  private static RequestFailedException explained(
-      RequestFailedException failure, Node node, String newcomer) {
-    if (failure.is("UnknownMember")) {
-      return failure.withDetail(
-          newcomer
-              + " has not asked to join: start it with --join, an application with"
-              + " pekko-raft.node.join = true; if it was a member before, on an empty data"
-              + " directory");
+  /** The change in one group. It is used by one thread at a time. */
+  private static final class InGroup<T> {
+    private final Group group;
+    private final String newcomer;
+    private final Attempt<T> attempt;
+    private Survey survey = new Survey(List.of());
+    private @Nullable RequestFailedException failure;
+    private @Nullable T result;
+
+    InGroup(Group group, String newcomer, Attempt<T> attempt) {
+      this.group = group;
+      this.newcomer = newcomer;
+      this.attempt = attempt;
     }
-    return failure.at(node);
+
+    /** Makes one attempt, and returns whether the change is done or refused for good. */
+    boolean tryToEnd() {
+      survey = group.survey();
+      if (survey.answering().isEmpty()) {
+        failure = survey.briefNoAnswer().after(failure);
+      }
+      for (Node node : survey.leaderFirst()) {
+        try {
+          result = attempt.at(node, failure != null && failure.mayBeDone());
+          return true;
+        } catch (RequestFailedException failed) {
+          failure = explained(failed, node).after(failure);
+          // A leader on another machine may forbid it, while a member on this one passes it on.
+          if (!failed.is("Forbidden") && !failed.is(RequestFailedException.NO_ANSWER)) {
+            break;
+          }
+        }
+      }
+      return !failure().isTemporary();
+    }
+
+    RequestFailedException failure() {
+      return Objects.requireNonNullElse(
+          failure, RequestFailedException.refused("TimedOut", "not asked yet"));
+    }
+
+    private RequestFailedException explained(RequestFailedException failed, Node node) {
+      if (failed.is("UnknownMember")) {
+        return failed.withDetail(
+            newcomer
+                + " has not asked to join: start it with --join, an application with"
+                + " pekko-raft.node.join = true; if it was a member before, on an empty data"
+                + " directory");
+      }
+      return failed.at(node);
+    }
+
+    String progressOfNewcomer() {
+      return newcomer.isEmpty()
+          ? ""
+          : survey
+              .members()
+              .flatMap(members -> members.member(newcomer))
+              .map(Membership.Entry::progress)
+              .map(progress -> " (" + newcomer + ": " + progress.inWords() + ")")
+              .orElse("");
+    }
+  }
+
+  // --- telling the result
+
+  private boolean isUnnamed() {
+    return groups.containsKey(UNNAMED);
+  }
+
+  private String named(Collection<String> names, String text) {
+    return isUnnamed() ? text : GroupNames.brief(names) + ": " + text;
+  }
+
+  private static <T> Map<String, T> results(Map<String, InGroup<T>> all) {
+    Map<String, T> results = new LinkedHashMap<>();
+    all.forEach(
+        (name, group) -> {
+          if (group.result != null) {
+            results.put(name, group.result);
+          }
+        });
+    return results;
+  }
+
+  /** The line that is the same for any number of groups comes last, where scripts look for it. */
+  private int report(Collection<String> changed, Map<String, Object> json, String line) {
+    if (isUnnamed()) {
+      console.result(json, line);
+    } else {
+      Map<String, Object> withGroups = new LinkedHashMap<>(json);
+      withGroups.put("groups", List.copyOf(changed));
+      console.result(withGroups, List.of("groups: " + GroupNames.brief(changed), line));
+    }
+    return Subcommand.DONE;
+  }
+
+  /** Joins the failures of the groups, and names those in which the change is done. */
+  private <T> RequestFailedException failureOf(Map<String, InGroup<T>> all) {
+    Set<String> done = results(all).keySet();
+    List<RequestFailedException> failures = new ArrayList<>();
+    Map<String, List<String>> namesByDetail = new LinkedHashMap<>();
+    all.forEach(
+        (name, group) -> {
+          if (!done.contains(name)) {
+            failures.add(group.failure());
+            namesByDetail
+                .computeIfAbsent(group.failure().detail(), any -> new ArrayList<>())
+                .add(name);
+          }
+        });
+    String details =
+        namesByDetail.entrySet().stream()
+            .limit(GroupNames.FEW)
+            .map(same -> named(same.getValue(), same.getKey()))
+            .collect(
+                Collectors.joining(
+                    "; ", "", namesByDetail.size() > GroupNames.FEW ? "; and further groups" : ""));
+    RequestFailedException worst =
+        failures.stream()
+            .filter(RequestFailedException::mayBeDone)
+            .findFirst()
+            .orElse(failures.get(0));
+    return done.isEmpty()
+        ? worst.withDetail(details)
+        : new RequestFailedException(
+            worst.outcome(),
+            worst.mayBeDone() ? worst.done() : MembersResponse.PARTLY_DONE,
+            details + ". It is done in [" + GroupNames.brief(done) + "]");
   }
 
   private int giveUp(String verdict, RequestFailedException failure) {
     return console.fail(
         failure.mayBeDone() ? "outcome unknown (see raft members)" : verdict, failure);
-  }
-
-  private static String progressOf(String id, Survey survey) {
-    return id.isEmpty()
-        ? ""
-        : survey
-            .members()
-            .flatMap(members -> members.member(id))
-            .map(Membership.Entry::progress)
-            .map(progress -> " (" + id + ": " + progress.inWords() + ")")
-            .orElse("");
   }
 }

@@ -3,6 +3,7 @@ package io.pekkoraft.cli.group;
 import io.pekkoraft.cli.admin.ArteryConnection;
 import io.pekkoraft.cli.admin.Group;
 import io.pekkoraft.cli.admin.Node;
+import io.pekkoraft.cli.admin.ProcessGroups;
 import io.pekkoraft.cli.admin.RequestFailedException;
 import io.pekkoraft.cli.admin.Survey;
 import io.pekkoraft.cli.command.Console;
@@ -36,8 +37,8 @@ abstract class GroupCommand extends Subcommand {
       order = 53,
       paramLabel = "NAME",
       description =
-          "With --member: the group, if there are several. The group behind singletons and leases"
-              + " is \"coordination\".")
+          "With --member: the group, if there are several. Without it, health, remove and replace"
+              + " cover all of them. The group behind singletons and leases is \"coordination\".")
   String groupName = "";
 
   @Option(
@@ -65,9 +66,16 @@ abstract class GroupCommand extends Subcommand {
       return run(console, nodes.group(console, usualTimeout()));
     }
     try (ArteryConnection connection = ArteryConnection.open(member, config, wait)) {
-      Node named = new Node("", connection.find(member, groupName), true);
-      return run(console, new Group(List.of(named), nodes.timeout(ARTERY_TIMEOUT)));
+      ProcessGroups groups = connection.groups(member, nodes.timeout(ARTERY_TIMEOUT));
+      return groupName.isEmpty() && groups.areSeveral()
+          ? runWithSeveral(console, groups)
+          : run(console, groups.one(groupName));
     }
+  }
+
+  /** Runs if the process has several groups, and the user has named none of them. */
+  int runWithSeveral(Console console, ProcessGroups groups) throws IOException {
+    return run(console, groups.one(""));
   }
 
   /** Returns how long the other nodes have after the first has answered over HTTP. */

@@ -2,10 +2,15 @@ package io.pekkoraft.cli.group;
 
 import io.pekkoraft.cli.admin.Group;
 import io.pekkoraft.cli.admin.Health;
+import io.pekkoraft.cli.admin.ProcessGroups;
 import io.pekkoraft.cli.command.Console;
+import io.pekkoraft.observe.GroupNames;
+import io.pekkoraft.server.health.HealthVerdict;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Command;
 
@@ -15,7 +20,8 @@ import picocli.CommandLine.Command;
     description = {
       "Say whether the group can take writes.",
       "The exit code is 0 if a write can succeed, even while a member is missing, and 1 if none"
-          + " can."
+          + " can.",
+      "With --member, it judges all groups of that process, and the worst one decides."
     },
     footer = {
       "  raft health --node 10.0.0.1:8080,10.0.0.2:8080",
@@ -26,14 +32,74 @@ public final class HealthCommand extends GroupCommand {
   @Override
   int run(Console console, Group group) {
     Health health = Health.of(group.survey());
-    List<String> lines = new ArrayList<>(List.of(health.verdict().sentence()));
-    health
-        .problems()
-        .forEach(
-            problem ->
-                lines.add("  " + String.join(", ", problem.members()) + ": " + problem.text()));
-    console.result(json(health), lines);
+    console.result(json(health), lines("", health));
     return health.verdict().writable() ? DONE : NOT_DONE;
+  }
+
+  @Override
+  int runWithSeveral(Console console, ProcessGroups process) {
+    Map<String, Group> groups = new LinkedHashMap<>(process.all());
+    groups.putAll(process.placedElsewhere());
+    return report(
+        console, ProcessGroups.inEach(groups, (name, group) -> Health.of(group.survey())));
+  }
+
+  /** The first line and the JSON have the form of one group's, with the worst group's headline. */
+  static int report(Console console, Map<String, Health> groups) {
+    List<Map.Entry<String, Health>> worstFirst = new ArrayList<>(groups.entrySet());
+    worstFirst.sort(
+        Comparator.comparing(
+            group -> group.getValue().verdict().level(), Comparator.reverseOrder()));
+    HealthVerdict verdict = summary(worstFirst);
+
+    List<String> lines = new ArrayList<>(List.of(verdict.sentence()));
+    worstFirst.stream()
+        .limit(GroupNames.FEW)
+        .forEach(group -> lines.addAll(lines(group.getKey() + ": ", group.getValue())));
+    if (groups.size() > GroupNames.FEW) {
+      lines.add("and " + (groups.size() - GroupNames.FEW) + " more; --json lists every group");
+    }
+
+    List<Health.Problem> problems = new ArrayList<>();
+    Map<String, Object> byName = new LinkedHashMap<>();
+    groups.forEach(
+        (name, health) -> {
+          byName.put(name, json(health));
+          for (Health.Problem problem : health.problems()) {
+            problems.add(new Health.Problem(problem.members(), name + ": " + problem.text()));
+          }
+        });
+    Map<String, Object> json = json(new Health(verdict, problems));
+    json.put("groups", byName);
+    console.result(json, lines);
+    return verdict.writable() ? DONE : NOT_DONE;
+  }
+
+  private static HealthVerdict summary(List<Map.Entry<String, Health>> worstFirst) {
+    HealthVerdict worst = worstFirst.get(0).getValue().verdict();
+    List<String> names =
+        worstFirst.stream()
+            .filter(group -> group.getValue().verdict().level() == worst.level())
+            .map(Map.Entry::getKey)
+            .toList();
+    return new HealthVerdict(
+        worst.level(),
+        worst.headline(),
+        "%s of %s groups %s %s: %s."
+            .formatted(
+                names.size(),
+                worstFirst.size(),
+                names.size() == 1 ? "is" : "are",
+                worst.level().name().toLowerCase(Locale.ROOT),
+                GroupNames.brief(names)));
+  }
+
+  private static List<String> lines(String prefix, Health health) {
+    List<String> lines = new ArrayList<>(List.of(prefix + health.verdict().sentence()));
+    for (Health.Problem problem : health.problems()) {
+      lines.add("  " + String.join(", ", problem.members()) + ": " + problem.text());
+    }
+    return lines;
   }
 
   /** Returns the fields of {@code GET /health}. */

@@ -2,8 +2,13 @@ package io.pekkoraft.cli.group;
 
 import io.pekkoraft.cli.admin.Deadline;
 import io.pekkoraft.cli.admin.Group;
+import io.pekkoraft.cli.admin.ProcessGroups;
 import io.pekkoraft.cli.admin.RequestFailedException;
 import io.pekkoraft.cli.command.Console;
+import io.pekkoraft.observe.GroupNames;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -17,6 +22,32 @@ public final class MemberChanges {
           + " It need not have joined yet.";
 
   private MemberChanges() {}
+
+  /** Returns the groups that have this member, or do not say who their members are. */
+  private static Map<String, Group> mayHave(String id, Map<String, Group> groups) {
+    Map<String, Group> found = new LinkedHashMap<>(groups);
+    ProcessGroups.inEach(groups, (name, group) -> group.survey().members())
+        .forEach(
+            (name, members) -> {
+              if (members.filter(present -> present.member(id).isEmpty()).isPresent()) {
+                found.remove(name);
+              }
+            });
+    return found;
+  }
+
+  /** As {@code PekkoRaft.removeMember}: the node would stay a voter of those partitions. */
+  private static void requireNoPartitionElsewhere(String id, ProcessGroups groups) {
+    Set<String> stored = mayHave(id, groups.placedElsewhere()).keySet();
+    if (!stored.isEmpty()) {
+      throw RequestFailedException.refused(
+          "Refused",
+          ("%s still stores the partitions [%s], or their members do not answer, so no group was"
+                  + " changed. Call RaftJournal.retire, wait until the placement is settled, and"
+                  + " then repeat this")
+              .formatted(id, GroupNames.brief(stored)));
+    }
+  }
 
   abstract static class ChangeCommand extends GroupCommand {
     @Override
@@ -44,13 +75,28 @@ public final class MemberChanges {
     int run(Console console, Group group) {
       return new Change(console, group, Deadline.in(wait)).add(id, learner);
     }
+
+    /** Only the application knows which of its groups the node is meant for. */
+    @Override
+    int runWithSeveral(Console console, ProcessGroups groups) {
+      Group chosen = groups.one("");
+      if (!groups.coordination().isEmpty()) {
+        console.note(
+            "The group %s is left as it is. To change it too, repeat this with --group %<s."
+                .formatted(groups.coordination()));
+      }
+      return run(console, chosen);
+    }
   }
 
   /** {@code raft remove}. */
   @Command(
       name = "remove",
-      description = "Remove a member from the group.",
-      footer = "  raft remove d")
+      description = {
+        "Remove a member from the group.",
+        "With --member, it is removed from all groups of that process."
+      },
+      footer = {"  raft remove d", "  raft remove d --member 10.0.0.1:2551"})
   public static final class Remove extends ChangeCommand {
     @Parameters(paramLabel = "ID", description = "The member.")
     String id = "";
@@ -59,12 +105,21 @@ public final class MemberChanges {
     int run(Console console, Group group) {
       return new Change(console, group, Deadline.in(wait)).remove(id);
     }
+
+    @Override
+    int runWithSeveral(Console console, ProcessGroups groups) {
+      requireNoPartitionElsewhere(id, groups);
+      return new Change(console, groups.all(), Deadline.in(wait)).remove(id);
+    }
   }
 
   /** {@code raft replace}. */
   @Command(
       name = "replace",
-      description = "Wait until a new member votes, then remove an old one.",
+      description = {
+        "Wait until a new member votes, then remove an old one.",
+        "With --member, this covers all groups of that process that have the old member."
+      },
       footer = "  raft replace a e")
   public static final class Replace extends ChangeCommand {
     @Parameters(index = "0", paramLabel = "OLD", description = "The member to remove.")
@@ -78,13 +133,25 @@ public final class MemberChanges {
 
     @Override
     int run(Console console, Group group) {
+      return replace(console, Map.of(Change.UNNAMED, group));
+    }
+
+    @Override
+    int runWithSeveral(Console console, ProcessGroups groups) {
+      requireNoPartitionElsewhere(old, groups);
+      return replace(console, groups.all());
+    }
+
+    /** The old member stays in all groups until the new one is in all of them. */
+    private int replace(Console console, Map<String, Group> groups) {
       if (old.equals(next)) {
         throw new IllegalArgumentException("replace takes two members, not one twice");
       }
-      if (group.survey().members().filter(present -> present.member(old).isEmpty()).isPresent()) {
-        throw RequestFailedException.refused("NotFound", old + " is no member; see raft members");
+      Map<String, Group> concerned = mayHave(old, groups);
+      if (concerned.isEmpty()) {
+        throw Change.noMember(old, groups.keySet());
       }
-      Change change = new Change(console, group, Deadline.in(wait));
+      Change change = new Change(console, concerned, Deadline.in(wait));
       int added = change.add(next, learner);
       return added == DONE ? change.remove(old) : added;
     }

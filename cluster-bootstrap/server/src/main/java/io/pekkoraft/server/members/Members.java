@@ -122,6 +122,11 @@ public final class Members {
         });
   }
 
+  /** Succeeds once the group has committed members that do not include this one. */
+  public CompletionStage<MembersResponse> confirmWithout(String id) {
+    return change(present -> present.without(NodeId.of(id)));
+  }
+
   private CompletionStage<MembersResponse> change(UnaryOperator<Configuration> wanted) {
     return group.status().thenCompose(status -> change(status, wanted));
   }

@@ -1,0 +1,36 @@
+package io.pekkoraft.cli.admin;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Remembers the processes that have never answered, so that a command for a thousand groups does
+ * not wait for a dead one in each of them. Safe to use from any thread.
+ */
+final class SilentProcesses {
+  private final Duration grace;
+  private final Map<String, Deadline> asked = new ConcurrentHashMap<>();
+  private final Set<String> answered = ConcurrentHashMap.newKeySet();
+
+  /**
+   * @param grace how long a process has for its first answer
+   */
+  SilentProcesses(Duration grace) {
+    this.grace = grace;
+  }
+
+  void onAsked(String process) {
+    asked.putIfAbsent(process, Deadline.in(grace));
+  }
+
+  void onAnswered(String process) {
+    answered.add(process);
+  }
+
+  boolean contains(String process) {
+    Deadline due = asked.get(process);
+    return due != null && due.hasPassed() && !answered.contains(process);
+  }
+}

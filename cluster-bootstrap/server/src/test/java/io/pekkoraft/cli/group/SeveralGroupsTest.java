@@ -1,0 +1,201 @@
+package io.pekkoraft.cli.group;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.cli.admin.Admin;
+import io.pekkoraft.cli.admin.Deadline;
+import io.pekkoraft.cli.admin.Group;
+import io.pekkoraft.cli.admin.Health;
+import io.pekkoraft.cli.admin.Membership;
+import io.pekkoraft.cli.admin.Node;
+import io.pekkoraft.cli.admin.NodeStatus;
+import io.pekkoraft.cli.admin.RequestFailedException;
+import io.pekkoraft.cli.admin.Why;
+import io.pekkoraft.cli.command.Console;
+import io.pekkoraft.persistence.snapshot.BackupHeader;
+import io.pekkoraft.server.health.HealthVerdict;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+/**
+ * What the commands make of the answers of several groups. {@code AllGroupsToolTest} has real ones.
+ */
+class SeveralGroupsTest {
+  private static final Duration PATIENT = Duration.ofMinutes(1);
+  private static final RequestFailedException NOT_FOUND =
+      RequestFailedException.refused("NotFound", "'d' is no member of the group");
+  private static final RequestFailedException NO_LEADER =
+      RequestFailedException.refused("NoLeader", "no leader is known");
+  private static final RequestFailedException NO_MAJORITY =
+      RequestFailedException.refused("NoLiveMajority", "too few answer");
+  private static final RequestFailedException UNKNOWN =
+      new RequestFailedException("Indeterminate", "unknown", "no answer in time");
+
+  private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+  private final Console console = new Console(Map.of(), InputStream.nullInputStream(), out, out);
+  private final Map<String, Group> groups = new LinkedHashMap<>();
+
+  @Test
+  void a_removal_names_the_groups_that_had_the_member() {
+    group("journal", UNKNOWN, NOT_FOUND);
+    group("orders", NOT_FOUND);
+    group("coordination", NO_LEADER);
+    assertThat(remove(PATIENT)).isZero();
+    assertThat(lines()).endsWith("groups: journal, coordination", "d is no member any more");
+  }
+
+  @Test
+  void a_removal_fails_if_no_group_has_the_member() {
+    group("journal", NOT_FOUND);
+    group("coordination", NOT_FOUND);
+    assertThat(remove(PATIENT)).isEqualTo(1);
+    assertThat(lines())
+        .containsExactly("not done: d is no member of any of the groups [journal, coordination]");
+  }
+
+  @Test
+  void one_group_that_refuses_fails_the_removal_while_the_others_go_on() {
+    group("journal", NO_LEADER);
+    group("coordination", NO_MAJORITY);
+    assertThat(remove(PATIENT)).isEqualTo(1);
+    assertThat(lines()).endsWith("not done: coordination: too few answer. It is done in [journal]");
+  }
+
+  @Test
+  void an_unknown_outcome_in_one_group_makes_the_whole_outcome_unknown() {
+    group("journal", NO_MAJORITY);
+    group("coordination", UNKNOWN);
+    assertThat(remove(Duration.ZERO)).isEqualTo(1);
+    assertThat(lines())
+        .last()
+        .asString()
+        .startsWith("outcome unknown")
+        .contains("journal: too few answer; coordination: no answer in time");
+  }
+
+  @Test
+  void the_groups_for_which_no_time_was_left_are_not_done() {
+    for (int i = 0; i < 22; i++) {
+      group("g" + i);
+    }
+    assertThat(remove(Duration.ZERO)).isEqualTo(1);
+    assertThat(lines()).last().asString().startsWith("not done in time: g20, g21: not asked yet");
+  }
+
+  @Test
+  void the_worst_group_decides_the_health_and_comes_first() {
+    Map<String, Health> health = new LinkedHashMap<>();
+    health.put(
+        "journal",
+        new Health(
+            new HealthVerdict(HealthVerdict.Level.HEALTHY, "Healthy", "a leads."), List.of()));
+    health.put(
+        "coordination",
+        new Health(
+            new HealthVerdict(HealthVerdict.Level.FAILING, "No leader: writes fail", "3 are down."),
+            List.of(new Health.Problem(List.of("a"), "an election needs a majority"))));
+    assertThat(HealthCommand.report(console, health)).isEqualTo(1);
+    assertThat(lines())
+        .containsExactly(
+            "No leader: writes fail. 1 of 2 groups is failing: coordination.",
+            "coordination: No leader: writes fail. 3 are down.",
+            "  a: an election needs a majority",
+            "journal: Healthy. a leads.");
+  }
+
+  private void group(String name, RequestFailedException... firstAnswers) {
+    Admin leader = new Leader(new ArrayDeque<>(List.of(firstAnswers)));
+    groups.put(name, new Group(List.of(new Node("a", leader, true)), PATIENT));
+  }
+
+  private int remove(Duration wait) {
+    return new Change(console, groups, Deadline.in(wait)).remove("d");
+  }
+
+  private List<String> lines() {
+    return out.toString(UTF_8).lines().toList();
+  }
+
+  /** Answers removals with the given failures, and then with success. */
+  private record Leader(Queue<RequestFailedException> failures) implements Admin {
+    @Override
+    public NodeStatus status() {
+      return new NodeStatus(
+          "a", "1", "", 0, "leader", false, 1, "a", 1, 1, "", false, false, List.of());
+    }
+
+    @Override
+    public Membership remove(String id) {
+      if (!failures.isEmpty()) {
+        throw failures.remove();
+      }
+      return members();
+    }
+
+    @Override
+    public Membership members() {
+      return new Membership(List.of(), false, "");
+    }
+
+    @Override
+    public String address() {
+      return "a";
+    }
+
+    @Override
+    public Optional<Admin> at(NodeStatus.Peer peer) {
+      return Optional.empty();
+    }
+
+    @Override
+    public Optional<Health> health() {
+      return Optional.empty();
+    }
+
+    @Override
+    public Why why() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Report report() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public String record() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Membership add(String id, boolean votes) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public String transfer(String to) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public long snapshot() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public BackupHeader backup(Path file, boolean stale, AtomicLong received) {
+      throw new UnsupportedOperationException();
+    }
+  }
+}

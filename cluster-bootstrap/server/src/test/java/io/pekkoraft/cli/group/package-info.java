@@ -1,0 +1,4 @@
+@NullMarked
+package io.pekkoraft.cli.group;
+
+import org.jspecify.annotations.NullMarked;
