@@ -264,6 +264,18 @@ final class AppProcess {
     served.merge(kind, beganNanos, Math::max);
   }
 
+  /** The kinds of which a request that began since then was served. */
+  List<String> servedSince(long since) {
+    return served.keySet().stream()
+        .filter(kind -> served.getOrDefault(kind, -1L) >= since)
+        .toList();
+  }
+
+  /** The same, for one group. */
+  List<String> servedSince(long since, Group group) {
+    return servedSince(since).stream().filter(kind -> groups.get(kind) == group).toList();
+  }
+
   List<String> missing(long since) {
     return served.entrySet().stream()
         .filter(kind -> kind.getValue() < since)

@@ -58,6 +58,7 @@ final class Catalog {
           new MoveOperation(),
           new UpgradeOperation(),
           new RecoveryOperation(),
+          new ReplacedMembersOperation(),
           new RestoreOperation(),
           new SecondFormationOperation(),
           new PoisonOperation(),

@@ -28,6 +28,8 @@ enum Invariant {
   PROJECTION_RESUMES("a projection continues after its stored offset"),
   LOG_IS_KEPT("an absent member fetches only what it missed"),
   ONE_GROUP("there is one group"),
+  NEVER_BACK("no client goes back to a replaced group"),
+  JOURNAL_STAYS("the journal never changes to an unrelated group"),
   REMOVED_STAYS_OUT("a removed member stays out"),
   DELETED_STAYS_DELETED("a deleted group stays deleted"),
   STOP_IS_NO_FAILURE("a stopped group leaves its process alive but not ready"),

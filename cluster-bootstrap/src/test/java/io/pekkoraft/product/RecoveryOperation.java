@@ -42,6 +42,15 @@ final class RecoveryOperation implements Operation {
    */
   static void recover(Run run, List<Node> survivors, Consumer<List<String>> checkPlan)
       throws IOException {
+    if (recoverOffline(run, survivors, checkPlan)) {
+      Node first = survivors.get(0);
+      NewGroup.begin(run, first, run.chance(0.3) ? run.deployment.anyMemberBut(first) : null);
+    }
+  }
+
+  /** Returns true with all members stopped, or false with all running if the tool refuses. */
+  static boolean recoverOffline(Run run, List<Node> survivors, Consumer<List<String>> checkPlan)
+      throws IOException {
     Node first = survivors.get(0);
     run.service.disturb();
     Runnable heal = NetworkFaults.isolate(run, first);
@@ -66,7 +75,7 @@ final class RecoveryOperation implements Operation {
     } catch (OperatorException refused) {
       run.story.tell("recover from " + survivors + " is refused: " + refused.getMessage());
       serveWith(run, survivors);
-      return;
+      return false;
     }
     run.story.reached(Situation.RECOVERED);
     if (run.chance(0.25)) {
@@ -77,7 +86,7 @@ final class RecoveryOperation implements Operation {
     // Another survivor's log may begin after the last entry of this store. The manual then has the
     // operator replace the store.
     first.store.isForeign = survivors.size() > 1 && run.mix.has(Mix.Feature.DURABLE_STATE);
-    NewGroup.begin(run, first, run.chance(0.3) ? run.deployment.anyMemberBut(first) : null);
+    return true;
   }
 
   /** The plan is written for people, and this is how a person would read it. */

@@ -24,6 +24,9 @@ final class SecondFormationOperation implements Operation {
     run.deployment.members().forEach(node -> run.deployment.wipe(node, false));
     run.deployment.configureFirstStart();
     run.deployment.members().forEach(run.deployment::start);
+    if (run.mix.has(Mix.Feature.JOURNAL)) {
+      run.deployment.select(node -> node.kind == Node.Kind.CLIENT).forEach(z -> restart(run, z));
+    }
     run.service.await();
     if (!backups.isEmpty()) {
       run.elapse(4_000);
@@ -33,5 +36,19 @@ final class SecondFormationOperation implements Operation {
           Invariant.BACKUPS_SURVIVE,
           () -> "the empty group has deleted backups of the lost one");
     }
+  }
+
+  /** The client's journal refuses the empty group, and tells the operator to restart it. */
+  private static void restart(Run run, Node client) {
+    AppProcess process = client.process();
+    long formed = run.now();
+    if (!process.servedSince(0, Group.JOURNAL).isEmpty()) {
+      run.elapse(5_000);
+      List<String> served = process.servedSince(formed, Group.JOURNAL);
+      run.require(
+          served.isEmpty(), Invariant.JOURNAL_STAYS, () -> client + " was served " + served);
+    }
+    run.story.tell("the operator restarts " + client);
+    run.deployment.restart(client);
   }
 }

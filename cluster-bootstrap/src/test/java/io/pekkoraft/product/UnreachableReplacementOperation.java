@@ -17,18 +17,10 @@ final class UnreachableReplacementOperation implements Operation {
     return "unreachable replacement";
   }
 
-  /**
-   * A second group must not be the first to write to the directory of the scheduled backups.
-   *
-   * <p>A second group is also kept from placement, because of a known fault of the product: after a
-   * placed partition has returned to the first group, the process can still send a request in the
-   * epoch of the second one, which fails an entity. This run shows it: seed 3 with {@code
-   * GROWN_FROM_ONE,NO_FOURTH,JOURNAL,commands,entities,placement,pause,unreachable replacement}.
-   */
+  /** A second group must not be the first to write to the directory of the scheduled backups. */
   @Override
   public boolean fits(Mix mix) {
-    return mix.founders != Mix.Founders.GROWN_FROM_ONE
-        || !(mix.has(Mix.Feature.SCHEDULED_BACKUPS) || mix.hasPlacement());
+    return mix.founders != Mix.Founders.GROWN_FROM_ONE || !mix.has(Mix.Feature.SCHEDULED_BACKUPS);
   }
 
   @Override

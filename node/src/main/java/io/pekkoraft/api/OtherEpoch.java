@@ -1,6 +1,6 @@
 package io.pekkoraft.api;
 
-import io.pekkoraft.client.EpochBinding;
+import io.pekkoraft.message.Refusal;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -16,7 +16,7 @@ record OtherEpoch(RaftClient client, long epoch) implements RaftClient {
 
   @Override
   public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
-    return CompletableFuture.completedFuture(EpochBinding.refusal(client.epoch()));
+    return CompletableFuture.completedFuture(Refusal.otherEpoch(client.epoch()));
   }
 
   @Override

@@ -155,9 +155,13 @@ final class ClientEndpoint {
         look.waiting().stream().filter(id -> !caller.waiting.contains(id)).toList();
     ServedMember member = clients.member(look.group());
     ServedMember withheld = clients.withheldMember(look.group());
-    if (withheld != null) { // it takes no requests, but a MemberLookup needs the addresses
+    if (withheld != null) { // it takes no requests, but answers a MemberLookup
       withheld.look(
-          view -> say(caller, new View(0, 0, "", nobody(look.group()), addresses(view), unknown)));
+          view ->
+              say(
+                  caller,
+                  new View(
+                      0, 0, "", nobody(look.group()), addresses(view), unknown, view.epoch())));
     } else if (member == null) {
       List<String> others = clients.otherPlacesFor(look.group());
       say(caller, new View(0, 0, "", nobody(look.group()), others, unknown));

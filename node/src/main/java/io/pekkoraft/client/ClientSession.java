@@ -3,6 +3,7 @@ package io.pekkoraft.client;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.layout.SessionRequest;
+import io.pekkoraft.message.Refusal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -187,7 +188,7 @@ public final class ClientSession implements RaftSession {
     return present -> {
       boolean isOwn = own.admits(present);
       if (!isOwn) {
-        over = EpochBinding.refusal(present);
+        over = Refusal.otherEpoch(present);
       }
       return isOwn;
     };

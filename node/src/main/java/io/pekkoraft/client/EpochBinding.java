@@ -1,6 +1,5 @@
 package io.pekkoraft.client;
 
-import io.pekkoraft.api.Outcome;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.annotation.InternalApi;
 
@@ -38,14 +37,5 @@ public final class EpochBinding {
         || present == 0
         || epoch.get() == present
         || epoch.updateAndGet(bound -> bound == 0 ? present : bound) == present;
-  }
-
-  /** The answer to a request that the present epoch must not serve. */
-  public static Outcome refusal(long present) {
-    return new Outcome.Rejected(
-        ("this request belongs to another epoch than %x: the group was recovered, restored or"
-                + " formed again. Discard its sessions, indexes and revisions, and read the state"
-                + " again")
-            .formatted(present));
   }
 }

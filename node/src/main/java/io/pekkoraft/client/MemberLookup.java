@@ -8,19 +8,26 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
  * Keeps track of where a group's members are, for a process whose configured list may be out of
- * date. It asks processes that it knows, and they name the leader and the members. Used by one
- * actor; {@link #addresses} may be called by any thread.
+ * date. It asks processes that it knows, and they name the leader, the members and their epoch.
+ * Used by one actor; {@link #addresses} and {@link #mayBeCurrent} may be called by any thread.
  */
 public final class MemberLookup {
   private final String group;
   private final Supplier<? extends Collection<String>> configured;
   private final Clients clients;
+  private final KnownEpochs epochs = KnownEpochs.ofAnyFormation();
+
+  /** The processes whose member is of a version that names no epoch here. */
+  private final Set<String> withoutEpoch = ConcurrentHashMap.newKeySet();
+
   private long number;
   private volatile Set<String> learned = Set.of();
 
@@ -73,8 +80,24 @@ public final class MemberLookup {
         || !addresses().contains(answer.process())) {
       return;
     }
+    epochs.heard(view.epoch(), false, false);
+    if (view.epoch() == 0) {
+      withoutEpoch.add(answer.process());
+    } else {
+      withoutEpoch.remove(answer.process());
+    }
     Set<String> next = new TreeSet<>(answer.process().equals(leader) ? Set.of(leader) : learned);
     next.addAll(view.members());
     learned = next;
+  }
+
+  /**
+   * Whether a message may be from an epoch that is not known to be replaced. One from a new epoch
+   * is believed when a member of that epoch has answered a question.
+   *
+   * @param isOf tells whether the message is of an epoch
+   */
+  public boolean mayBeCurrent(String sender, LongPredicate isOf) {
+    return epochs.present() == 0 || epochs.hasUnreplaced(isOf) || withoutEpoch.contains(sender);
   }
 }

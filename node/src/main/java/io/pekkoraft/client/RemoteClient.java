@@ -8,6 +8,7 @@ import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.log.NameRules;
+import io.pekkoraft.message.Refusal;
 import io.pekkoraft.observe.RequestTracers;
 import io.pekkoraft.time.Deadlines;
 import java.time.Duration;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * it needs. A state machine can see when a session ends, so the client closes those that are
  * {@linkplain IdleCheck idle} only with {@code pekko-raft.sleep.clients}.
  */
-public final class RemoteClient implements RaftClient, AutoCloseable {
+public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCloseable {
   /** Room in the queue for opening, keeping alive and closing sessions. */
   private static final int SPARE_REQUESTS = 64;
 
@@ -68,7 +69,8 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
       String group,
       Supplier<? extends CompletionStage<Set<String>>> candidates,
       Duration timeToLive,
-      WeakReads weakReads) {
+      WeakReads weakReads,
+      KnownEpochs epochs) {
     NameRules.check("a group's name", group);
     this.scheduler = ClientScheduler.of(system);
     this.timeToLive = timeToLive;
@@ -96,6 +98,7 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
             maxRequests,
             candidates,
             weakReads,
+            epochs,
             new RemoteClientActor.Listener() {
               @Override
               public void polled(@Nullable String reason) {
@@ -131,8 +134,7 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
   private <R> CompletionStage<R> admitted(
       ResultType<R> type, Supplier<CompletionStage<R>> request) {
     if (retries.isClosed()) {
-      return CompletableFuture.completedFuture(
-          type.failed(new Outcome.Rejected("this client was closed")));
+      return CompletableFuture.completedFuture(type.failed(Refusal.CLIENT_CLOSED));
     }
     if (waiting.incrementAndGet() > maxRequests || !credits.take()) {
       waiting.decrementAndGet();
@@ -226,6 +228,27 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
   }
 
   @Override
+  public CompletionStage<Outcome> proposeIn(EpochBinding epoch, byte[] command, Duration timeout) {
+    Function<Duration, CompletionStage<Outcome>> attempt =
+        left -> queue.submit(command, left, epoch::admits);
+    return admitted(ResultType.COMMAND, () -> retries.retryWhileNotDone(timeout, attempt));
+  }
+
+  @Override
+  public CompletionStage<ReadOutcome> readIn(
+      EpochBinding epoch, byte[] query, ReadConsistency consistency, Duration timeout) {
+    Function<Duration, CompletionStage<ReadOutcome>> attempt =
+        left -> queue.submitRead(query, consistency, left, epoch::admits);
+    // A read has no effect, so nothing about it is indeterminate.
+    UnaryOperator<Outcome> definite =
+        failure ->
+            failure instanceof Outcome.Indeterminate ? new Outcome.TimedOut(timeout) : failure;
+    return admitted(
+            ResultType.READ, () -> retries.retryIdempotent(ResultType.READ, timeout, attempt))
+        .thenApply(result -> ResultType.READ.mapFailure(result, definite));
+  }
+
+  @Override
   public RaftSession session(Duration ofTimeToLive) {
     return unbound.session(ofTimeToLive);
   }
@@ -298,12 +321,9 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
     public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
       Objects.requireNonNull(command, "command");
       Objects.requireNonNull(timeout, "timeout");
-      if (bySession) {
-        return admitted(ResultType.COMMAND, () -> proposed(command, timeout, epoch));
-      }
-      Function<Duration, CompletionStage<Outcome>> attempt =
-          left -> queue.submit(command, left, epoch::admits);
-      return admitted(ResultType.COMMAND, () -> retries.retryWhileNotDone(timeout, attempt));
+      return bySession
+          ? admitted(ResultType.COMMAND, () -> proposed(command, timeout, epoch))
+          : proposeIn(epoch, command, timeout);
     }
 
     @Override
@@ -312,15 +332,7 @@ public final class RemoteClient implements RaftClient, AutoCloseable {
       Objects.requireNonNull(query, "query");
       Objects.requireNonNull(consistency, "consistency");
       Objects.requireNonNull(timeout, "timeout");
-      Function<Duration, CompletionStage<ReadOutcome>> attempt =
-          left -> queue.submitRead(query, consistency, left, epoch::admits);
-      // A read has no effect, so nothing about it is indeterminate.
-      UnaryOperator<Outcome> definite =
-          failure ->
-              failure instanceof Outcome.Indeterminate ? new Outcome.TimedOut(timeout) : failure;
-      return admitted(
-              ResultType.READ, () -> retries.retryIdempotent(ResultType.READ, timeout, attempt))
-          .thenApply(result -> ResultType.READ.mapFailure(result, definite));
+      return readIn(epoch, query, consistency, timeout);
     }
 
     @Override

@@ -4,13 +4,13 @@ import static io.pekkoraft.client.PollTimer.IDLE_ROUNDS;
 import static io.pekkoraft.client.RemoteMember.POLLS_UNTIL_LOST;
 import static io.pekkoraft.client.RemoteMember.POLLS_UNTIL_SUSPECTED;
 
-import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.message.ClientEnvelope;
 import io.pekkoraft.message.ClientMessage;
 import io.pekkoraft.message.ClientMessage.Outcomes;
 import io.pekkoraft.message.ClientMessage.Part;
 import io.pekkoraft.message.ClientMessage.View;
+import io.pekkoraft.message.Refusal;
 import io.pekkoraft.time.TimeAndChance;
 import io.pekkoraft.transport.MemberActors;
 import io.pekkoraft.transport.Transport;
@@ -122,6 +122,7 @@ final class RemoteClientActor {
       int maxSent,
       Supplier<? extends CompletionStage<Set<String>>> candidates,
       WeakReads weakReads,
+      KnownEpochs epochs,
       Listener listener) {
     this.self = self;
     this.clients = Clients.of(system);
@@ -131,7 +132,8 @@ final class RemoteClientActor {
     this.number = clients.add(self);
     this.time = TimeAndChance.of(system);
     this.group =
-        new RemoteGroup(groupName, system.address().toString(), weakReads, queue, this::endpoint);
+        new RemoteGroup(
+            groupName, system.address().toString(), weakReads, epochs, queue, this::endpoint);
     this.window =
         new SendWindow(
             maxSent, time::monotonicNanos, pause -> timers.startSingleTimer(Signal.RESUME, pause));
@@ -157,6 +159,7 @@ final class RemoteClientActor {
       int maxSent,
       Supplier<? extends CompletionStage<Set<String>>> candidates,
       WeakReads weakReads,
+      KnownEpochs epochs,
       Listener listener) {
     ActorRef<Object> started =
         system.systemActorOf(
@@ -173,6 +176,7 @@ final class RemoteClientActor {
                                     maxSent,
                                     candidates,
                                     weakReads,
+                                    epochs,
                                     listener)
                                 .behavior())),
             actorName,
@@ -411,7 +415,7 @@ final class RemoteClientActor {
   private Behavior<Object> onStopped() {
     polls.remove();
     clients.remove(number);
-    queue.close(new Outcome.NoLeader("this client has ended"));
+    queue.close(Refusal.CLIENT_ENDED);
     listener.ended();
     return Behaviors.same();
   }

@@ -25,6 +25,7 @@ final class RemoteGroup {
   private final String name;
   private final String ownProcess;
   private final WeakReads weakReads;
+  private final KnownEpochs epochs;
   private final RequestQueue queue;
   private final Function<String, Consumer<ClientMessage>> endpoints;
 
@@ -55,11 +56,13 @@ final class RemoteGroup {
       String name,
       String ownProcess,
       WeakReads weakReads,
+      KnownEpochs epochs,
       RequestQueue queue,
       Function<String, Consumer<ClientMessage>> endpoints) {
     this.name = name;
     this.ownProcess = ownProcess;
     this.weakReads = weakReads;
+    this.epochs = epochs;
     this.queue = queue;
     this.endpoints = endpoints;
   }
@@ -168,39 +171,44 @@ final class RemoteGroup {
     contact.isOutdated = false;
     contact.trouble = view.reason().isEmpty() ? "knows no leader" : view.reason();
     contact.epoch = view.epoch();
-    followEpochOf(contact);
+    epochs.heard(
+        contact.epoch,
+        contact.knowsLeader,
+        contacts.values().stream().anyMatch(this::hasLeaderOfEpoch));
+    enterPresentEpoch();
     if (isOfEpoch(contact)) {
       learnLeader(contact, view);
       learnMembers(view);
     } else {
-      contact.trouble = "has a member of another epoch, and " + contact.trouble;
+      contact.trouble = epochs.whyNotUsed(contact.epoch);
       forgetIfLeader(contact);
       // It may be removed or cut off, while one of its group knows the new epoch's leader.
       view.members().forEach(this::add);
     }
   }
 
-  /**
-   * Changes to the epoch of this contact if that has a leader and the present one has none. So a
-   * member that is left over from an earlier epoch ends nobody's session.
-   */
-  private void followEpochOf(RemoteMember contact) {
-    if (queue.epoch() == 0) {
-      queue.enterEpoch(contact.epoch);
-    } else if (!isOfEpoch(contact)
-        && contact.knowsLeader
-        && contacts.values().stream().noneMatch(this::hasLeaderOfEpoch)) {
+  /** Catches up with the {@link KnownEpochs}, which others than this client may have told. */
+  void enterPresentEpoch() {
+    long before = queue.epoch();
+    long present = epochs.present();
+    if (before == 0) {
+      queue.enterEpoch(present);
+    } else if (before != present) {
       LOG.warn(
           "{}: the group was recovered, restored or formed again, and is in epoch {} now; the"
               + " sessions of this client are over",
           name,
-          Long.toHexString(contact.epoch));
-      queue.enterEpoch(contact.epoch);
+          Long.toHexString(present));
+      queue.enterEpoch(present);
       term = 0; // terms and indexes of two epochs cannot be compared
       leader = "";
       membersTerm = 0;
       membersIndex = 0;
     }
+  }
+
+  boolean hasLeft(long epoch) {
+    return epoch != 0 && epoch != epochs.present();
   }
 
   /** An outdated answer counts, or the first process to answer after a rest would decide. */

@@ -11,6 +11,7 @@ import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.CommandRequest;
 import io.pekkoraft.message.PeerMessage.Answered;
 import io.pekkoraft.message.ReadRequest;
+import io.pekkoraft.message.Refusal;
 import io.pekkoraft.transport.Transport;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -74,6 +75,7 @@ final class RequestSender {
 
   /** Sends all that can be sent now, in as few messages as possible. */
   void send() {
+    group.enterPresentEpoch();
     Map<RemoteMember, List<Request>> leaving = new LinkedHashMap<>();
     RemoteMember leader = forLeader.isEmpty() ? null : group.routeToLeader();
     while (leader != null && window.hasRoom() && !forLeader.isEmpty()) {
@@ -102,7 +104,7 @@ final class RequestSender {
       return;
     }
     if (!request.admitsEpoch(queue.epoch())) {
-      request.complete(EpochBinding.refusal(queue.epoch()));
+      request.complete(Refusal.otherEpoch(queue.epoch()));
       return;
     }
     Bytes command = new Bytes(request.command());
@@ -121,7 +123,8 @@ final class RequestSender {
             request.consistency(),
             leftNanos,
             request.trace().context());
-    SentRequest sent = new SentRequest(request, message.carriedBytes(), group.round());
+    SentRequest sent =
+        new SentRequest(request, message.carriedBytes(), group.round(), queue.epoch());
     to.sent.put(message.id(), sent);
     window.add(sent);
     leaving.computeIfAbsent(to, first -> new ArrayList<>()).add(message);
@@ -145,8 +148,7 @@ final class RequestSender {
     if (outcome instanceof Outcome.NoLeader || outcome instanceof Outcome.NotLeader) {
       group.doesNotLead(from);
     }
-    forget(from, answered.requestId(), sent);
-    sent.request.complete(outcome);
+    end(from, answered.requestId(), sent, outcome);
   }
 
   void onPart(RemoteMember from, Part part) {
@@ -156,8 +158,17 @@ final class RequestSender {
     }
     byte[] answer = sent.add(part);
     if (answer != null) {
-      forget(from, part.requestId(), sent);
-      sent.request.complete(new Outcome.Committed(part.index(), answer));
+      end(from, part.requestId(), sent, new Outcome.Committed(part.index(), answer));
+    }
+  }
+
+  /** A confirmation does not count if the client has left its epoch while it was on its way. */
+  private void end(RemoteMember from, long id, SentRequest sent, Outcome outcome) {
+    forget(from, id, sent);
+    if (outcome.isAnswered() && group.hasLeft(sent.epoch)) {
+      sent.giveUp(from.process + " has answered for an epoch that is over");
+    } else {
+      sent.request.complete(outcome);
     }
   }
 

@@ -16,13 +16,16 @@ public final class ResultType<R> {
   /** The result of a command. */
   public static final ResultType<Outcome> COMMAND =
       new ResultType<>(
-          outcome -> outcome instanceof Outcome.Committed ? null : outcome, failure -> failure);
+          outcome -> outcome instanceof Outcome.Committed ? null : outcome,
+          failure -> failure,
+          Outcome.Indeterminate::new);
 
   /** The result of a read. */
   public static final ResultType<ReadOutcome> READ =
       new ResultType<>(
           outcome -> outcome instanceof ReadOutcome.Refused refused ? refused.why() : null,
-          ReadOutcome.Refused::new);
+          ReadOutcome.Refused::new,
+          Outcome.NoLeader::new);
 
   private interface FailureOf<R> {
     @Nullable Outcome in(R result);
@@ -30,10 +33,13 @@ public final class ResultType<R> {
 
   private final FailureOf<R> failureOf;
   private final Function<Outcome, R> failed;
+  private final Function<String, Outcome> unanswered;
 
-  private ResultType(FailureOf<R> failureOf, Function<Outcome, R> failed) {
+  private ResultType(
+      FailureOf<R> failureOf, Function<Outcome, R> failed, Function<String, Outcome> unanswered) {
     this.failureOf = failureOf;
     this.failed = failed;
+    this.unanswered = unanswered;
   }
 
   /** Why the request failed; null if it succeeded. */
@@ -44,6 +50,11 @@ public final class ResultType<R> {
   /** The result of a request that failed for this reason. */
   R failed(Outcome failure) {
     return failed.apply(failure);
+  }
+
+  /** The result if no answer will come. A command may have taken effect; a read has none. */
+  R unanswered(String why) {
+    return failed(unanswered.apply(why));
   }
 
   /** Replaces the reason of a failure, and leaves a success as it is. */

@@ -3,9 +3,11 @@ package io.pekkoraft.client;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.layout.SessionRequest;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,11 +41,17 @@ public final class RetryingClient {
     return new ClientSession(this, scheduler, channel, timeToLive, epoch);
   }
 
-  /** Sends a request that the group deduplicates, such as a command with a key, until it ends. */
+  /**
+   * Sends a command with a key until it ends. Another epoch may have lost the key, so the command
+   * stays in the epoch of the first attempt that may have taken effect.
+   */
   public CompletionStage<Outcome> submitOnce(
       SessionRequest request, Duration timeout, EpochBinding epoch) {
-    return retryIdempotent(
-        ResultType.COMMAND, timeout, left -> channel.submitOnce(request, left, epoch::admits));
+    Function<Duration, CompletionStage<Outcome>> attempt =
+        epoch == EpochBinding.NONE && channel.isRemote()
+            ? new KeyedAttempts(request)
+            : left -> channel.submitOnce(request, left, epoch::admits);
+    return retryIdempotent(ResultType.COMMAND, timeout, attempt);
   }
 
   /**
@@ -77,6 +85,39 @@ public final class RetryingClient {
   /** Whether a request waits for its next attempt. The channel does not know such requests. */
   boolean hasPausedRequests() {
     return paused.get() > 0;
+  }
+
+  /** The attempts of one command with a key, which follow each other. */
+  private final class KeyedAttempts
+      implements Function<Duration, CompletionStage<Outcome>>, LongPredicate {
+    private final SessionRequest request;
+    private volatile @Nullable CompletableFuture<Outcome> previous;
+    private volatile long sentIn;
+    private volatile boolean isBound;
+
+    KeyedAttempts(SessionRequest request) {
+      this.request = request;
+    }
+
+    @Override
+    public CompletionStage<Outcome> apply(Duration left) {
+      CompletableFuture<Outcome> before = previous;
+      if (before != null && before.join().mayBeDone()) {
+        isBound = true;
+      }
+      CompletableFuture<Outcome> next =
+          channel.submitOnce(request, left, this).toCompletableFuture();
+      previous = next;
+      return next;
+    }
+
+    @Override
+    public boolean test(long present) {
+      if (!isBound || sentIn == 0) {
+        sentIn = present;
+      }
+      return sentIn == present;
+    }
   }
 
   /** Retries after each failure that may pass, and backs off while the group is overloaded. */

@@ -16,16 +16,20 @@ final class SentRequest {
   /** The round of polls in which it was sent. */
   final long round;
 
+  /** The epoch in which it was sent; 0 if the members name none. */
+  final long epoch;
+
   /** How often the member has said that it does not know the request. */
   int timesUnknown;
 
   private byte @Nullable [] answer;
   private int missingBytes;
 
-  SentRequest(ClientRequest request, int bytes, long round) {
+  SentRequest(ClientRequest request, int bytes, long round, long epoch) {
     this.request = request;
     this.bytes = bytes;
     this.round = round;
+    this.epoch = epoch;
   }
 
   /**

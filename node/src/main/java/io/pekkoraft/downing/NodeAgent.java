@@ -3,6 +3,8 @@ package io.pekkoraft.downing;
 import io.pekkoraft.downing.DowningMessage.Report;
 import io.pekkoraft.downing.DowningMessage.Verdict;
 import io.pekkoraft.downing.Expulsion.Cause;
+import io.pekkoraft.rules.EpochRule;
+import io.pekkoraft.rules.EpochRule.Relation;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -21,8 +23,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A node is bound for life to one epoch of the coordination group: that of its process's member,
  * or else that of its first verdict. It takes neither leases nor expulsions from any other, which
- * may have forgotten that this node was expelled. When only another epoch answers, the node ends,
- * so that its process restarts as a new node. {@link Arbiter} has the rest of the safety argument.
+ * may have forgotten that this node was expelled. When a successor answers, or only an unrelated
+ * epoch, the node ends, so that its process restarts as a new node. {@link Arbiter} has the rest of
+ * the safety argument.
  *
  * <p>A node that could never learn of its expulsion ends by itself: when it has stopped on the side
  * of a cut that the Split Brain Resolver would end, or when most arbiters have quarantined it. The
@@ -64,6 +67,9 @@ public final class NodeAgent {
   private volatile @Nullable Cause resigned;
   private State state = State.WAITING;
   private long epoch;
+
+  /** Whether a successor of that epoch has answered. */
+  private boolean isReplaced;
 
   /** What the latest verdict has said. */
   private boolean isPatient;
@@ -268,8 +274,8 @@ public final class NodeAgent {
     if (epoch() == 0) {
       epoch = verdict.epoch();
     }
-    if (verdict.epoch() != epoch) {
-      onOtherEpoch(nowNanos);
+    if (verdict.epoch() != epoch || isReplaced) {
+      onOtherEpoch(EpochRule.relate(epoch, verdict.epoch()), nowNanos);
       return;
     }
     answeredNanos = nowNanos;
@@ -309,13 +315,16 @@ public final class NodeAgent {
   }
 
   /**
-   * Epochs have no order, so the other one may be a leftover. It must not end a node during a mere
-   * election, nor a process with a member of the node's epoch, which that group may need.
+   * A node follows another epoch by ending. An unrelated one may be a leftover, and must not end it
+   * during a mere election. No epoch ends a process with a member of the node's epoch, because that
+   * group may need the member, and the restart would change nothing.
    */
-  private void onOtherEpoch(long nowNanos) {
+  private void onOtherEpoch(Relation other, long nowNanos) {
+    isReplaced |= other == Relation.SUCCESSOR;
     boolean isAbandoned =
         nowNanos - answeredNanos >= times().electionNanos() + times().shortWaitNanos();
-    if (isAbandoned && memberEpoch.getAsLong() != epoch && resigned == null) {
+    boolean follows = EpochRule.follows(other, true, !isAbandoned);
+    if (follows && memberEpoch.getAsLong() != epoch && resigned == null) {
       end(Cause.EPOCH);
     }
   }

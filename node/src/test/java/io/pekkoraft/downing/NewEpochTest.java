@@ -14,6 +14,9 @@ import org.junit.jupiter.api.Test;
 
 /** The coordination group is restored, recovered or formed again while nodes keep running. */
 class NewEpochTest {
+  /** From an epoch to its successor. */
+  private static final long RECOVERY = 1L << 32;
+
   private final DowningWorld world = new DowningWorld();
   private final List<Node> old = world.cluster("a", "d", "e");
   private final Node a = old.get(0);
@@ -26,9 +29,13 @@ class NewEpochTest {
 
   /** A leader of another epoch grants a lease, and says that e is expelled. */
   private void answerFromLeftover(Node node) {
+    answerFrom(99, node);
+  }
+
+  private void answerFrom(long epoch, Node node) {
     List<Expulsion> expelled = List.of(new Expulsion(e.id, Cause.SILENT));
     node.agent.onVerdict(
-        new Verdict(node.id, 99, world.now, 400 * MILLI_IN_NANOS, "", expelled, true, false),
+        new Verdict(node.id, epoch, world.now, 400 * MILLI_IN_NANOS, "", expelled, true, false),
         world.now);
   }
 
@@ -180,5 +187,29 @@ class NewEpochTest {
       world.elapse(3000);
     }
     assertThat(old).allMatch(node -> node.runs() && node.stops == 0);
+  }
+
+  @Test
+  void a_replaced_group_does_not_end_a_node_however_long_the_present_one_is_away() {
+    world.hasMajority = false;
+    world.elapse(10_000);
+
+    answerFrom(world.epoch - RECOVERY, d);
+
+    assertThat(d.agent.resigned()).isNull();
+    assertThat(d.runs()).isFalse();
+  }
+
+  @Test
+  void a_node_that_has_heard_of_a_successor_takes_no_further_lease_from_its_own_epoch() {
+    a.memberEpoch = world.epoch;
+
+    answerFrom(world.epoch + RECOVERY, a);
+    answerFrom(world.epoch + RECOVERY, d);
+    assertThat(d.agent.resigned()).isEqualTo(Cause.EPOCH);
+    world.elapse(1500);
+
+    assertThat(a.runs()).isFalse();
+    assertThat(e.runs()).isTrue();
   }
 }

@@ -72,12 +72,16 @@ public record GroupIdentity(String cluster, String group, long incarnation) {
     return cluster.equals(other.cluster) && group.equals(other.group);
   }
 
-  /** Whether the other one took the place of this one; the upper half may have run over. */
+  /** Whether the other one took the place of this one. */
   @InternalApi
   public boolean isReplacedBy(GroupIdentity other) {
-    return hasSameNames(other)
-        && (int) incarnation == (int) other.incarnation
-        && (int) (other.incarnation >>> UPPER) - (int) (incarnation >>> UPPER) > 0;
+    return hasSameNames(other) && replaces(other.incarnation, incarnation);
+  }
+
+  /** Whether one incarnation took the place of another; the upper half may have run over. */
+  @InternalApi
+  public static boolean replaces(long later, long earlier) {
+    return (int) earlier == (int) later && (int) (later >>> UPPER) - (int) (earlier >>> UPPER) > 0;
   }
 
   @Override

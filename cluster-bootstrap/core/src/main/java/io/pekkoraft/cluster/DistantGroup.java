@@ -5,6 +5,7 @@ import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.client.KnownEpochs;
 import io.pekkoraft.client.RemoteClient;
 import io.pekkoraft.client.WeakReads;
 import io.pekkoraft.cluster.address.Candidates;
@@ -73,20 +74,31 @@ public final class DistantGroup implements RaftClient, AutoCloseable {
    *     message says what to set
    */
   public static DistantGroup at(ActorSystem<?> system, String group, String... processes) {
-    return at(system, group, List.of(processes), WeakReads.IN_TURN);
+    return over(system, group, listed(system, List.of(processes)));
   }
 
-  private static DistantGroup at(
-      ActorSystem<?> system, String group, Collection<String> processes, WeakReads weakReads) {
+  private static DistantGroup over(ActorSystem<?> system, String group, Candidates candidates) {
+    return new DistantGroup(
+        connect(system, group, candidates, WeakReads.IN_TURN, KnownEpochs.ofAnyFormation()));
+  }
+
+  static RemoteClient connect(
+      ActorSystem<?> system,
+      String group,
+      Candidates candidates,
+      WeakReads weakReads,
+      KnownEpochs epochs) {
+    return new RemoteClient(system, group, candidates::look, SESSION, weakReads, epochs);
+  }
+
+  private static Candidates listed(ActorSystem<?> system, Collection<String> processes) {
     RemotingCheck.check(system);
     Set<String> addresses = new TreeSet<>(processes);
     if (addresses.isEmpty()) {
       throw new IllegalArgumentException("give the address of at least one member");
     }
     addresses.forEach(DistantGroup::checkAddress);
-    return new DistantGroup(
-        new RemoteClient(
-            system, group, () -> CompletableFuture.completedFuture(addresses), SESSION, weakReads));
+    return () -> CompletableFuture.completedFuture(addresses);
   }
 
   private static void checkAddress(String process) {
@@ -110,10 +122,10 @@ public final class DistantGroup implements RaftClient, AutoCloseable {
    * @throws OperatorException if the configuration is wrong; the message names the setting
    */
   public static DistantGroup find(ActorSystem<?> system, String group) {
-    return find(system, group, WeakReads.IN_TURN);
+    return over(system, group, configured(system, group));
   }
 
-  static DistantGroup find(ActorSystem<?> system, String group, WeakReads weakReads) {
+  static Candidates configured(ActorSystem<?> system, String group) {
     NodeConfiguration configuration = ClientConfiguration.of(system);
     OwnAddress own = OwnAddress.of(system);
     if (configuration.addresses().from() == AddressSettings.From.CONFIGURATION) {
@@ -125,11 +137,10 @@ public final class DistantGroup implements RaftClient, AutoCloseable {
                 + group
                 + "' cannot be found.");
       }
-      return at(system, group, listed, weakReads);
+      return listed(system, listed);
     }
     RemotingCheck.check(system);
-    Candidates candidates = ContactPoints.of(system, configuration.addresses(), own.text());
-    return new DistantGroup(new RemoteClient(system, group, candidates::look, SESSION, weakReads));
+    return ContactPoints.of(system, configuration.addresses(), own.text());
   }
 
   /**

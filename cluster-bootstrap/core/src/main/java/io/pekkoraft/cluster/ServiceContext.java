@@ -1,11 +1,14 @@
 package io.pekkoraft.cluster;
 
+import io.pekkoraft.client.KnownEpochs;
+import io.pekkoraft.client.RemoteClient;
 import io.pekkoraft.client.WeakReads;
 import io.pekkoraft.cluster.MembershipReport.GroupResult;
 import io.pekkoraft.cluster.MembershipReport.Status;
 import io.pekkoraft.cluster.member.ProcessContext;
 import java.util.Map;
 import java.util.TreeMap;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
@@ -18,9 +21,11 @@ import org.jspecify.annotations.Nullable;
 public record ServiceContext(
     ProcessContext here, LocalGroups groups, @Nullable AwaitedGroups awaited) {
 
-  /** As {@link DistantGroup#find}, with a choice of the members that answer weak reads. */
-  public DistantGroup findMembers(String group, WeakReads weakReads) {
-    return DistantGroup.find(here.system(), group, weakReads);
+  /** As {@link DistantGroup#find}, with a choice of the epochs and of who answers weak reads. */
+  public RemoteClient findMembers(String group, WeakReads weakReads, KnownEpochs epochs) {
+    ActorSystem<?> system = here.system();
+    return DistantGroup.connect(
+        system, group, DistantGroup.configured(system, group), weakReads, epochs);
   }
 
   /** Returns the report of a change of members that was not made, for these reasons by group. */

@@ -13,7 +13,9 @@ import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.cluster.DistantGroup;
 import io.pekkoraft.message.ClientEnvelope;
 import io.pekkoraft.message.ClientMessage;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +23,7 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Clients outlive their group, whose successor uses the same log indexes again. */
 @ExtendWith(QuietLog.class)
@@ -103,6 +106,68 @@ class EpochTest {
     assertThat(tallies.cluster.await("its end", PATIENCE, unanswered))
         .isInstanceOf(Outcome.Indeterminate.class);
     assertThat(count(add(client))).isEqualTo(1);
+  }
+
+  @Test
+  void a_pending_command_with_a_key_is_not_applied_again_in_a_new_epoch() {
+    DistantGroup client = tallies.client();
+    assertThat(count(add(client))).isEqualTo(1);
+    tallies
+        .cluster
+        .network()
+        .hold(
+            flight ->
+                flight.message() instanceof ClientEnvelope envelope
+                    && envelope.message() instanceof ClientMessage.Outcomes);
+    CompletionStage<Outcome> unanswered =
+        tallies.cluster.on("d", system -> client.proposeOnce("key", MINUTE, ADD, PATIENCE));
+    tallies.cluster.elapse(Duration.ofMillis(100));
+    tallies.cluster.network().dropHeld();
+    tallies.cluster.network().holdNothing();
+
+    tallies.formAgain();
+
+    assertThat(tallies.cluster.await("its end", PATIENCE, unanswered))
+        .isInstanceOf(Outcome.Indeterminate.class);
+    assertThat(count(add(client))).isEqualTo(1);
+  }
+
+  @Test
+  void a_command_with_a_key_that_the_earlier_epoch_never_got_is_applied_in_the_new_one() {
+    DistantGroup client = tallies.client();
+    assertThat(count(add(client))).isEqualTo(1);
+    tallies.cluster.pause("d");
+    tallies.deleteAndFormAgain();
+    tallies.cluster.resume("d");
+
+    assertThat(count(tallies.in("d", () -> client.proposeOnce("key", MINUTE, ADD, PATIENCE))))
+        .isEqualTo(1);
+  }
+
+  @Test
+  void a_client_does_not_go_back_to_the_group_that_a_restore_has_replaced(@TempDir Path files) {
+    ApplicationCluster cluster = tallies.cluster;
+    DistantGroup client = tallies.client();
+    assertThat(count(add(client))).isEqualTo(1);
+    Backup backup = new Backup(cluster, "a", tallies.member("a"), files);
+    Tallies.MEMBERS.forEach(cluster::crash);
+    backup.restoreAt("a");
+    cluster.start("a");
+    cluster.elapse(Duration.ofSeconds(3)); // the client finds the new group
+    assertThat(count(add(client))).isEqualTo(2);
+    assertThat(count(add(client))).isEqualTo(3);
+
+    cluster.crash("a");
+    List.of("b", "c").forEach(cluster::start);
+    tallies.leader();
+    cluster.elapse(Duration.ofSeconds(2));
+
+    assertThat(tallies.in("d", () -> client.propose(ADD, Duration.ofSeconds(3))))
+        .isInstanceOfSatisfying(
+            Outcome.NoLeader.class,
+            none -> assertThat(none.reason()).contains("a recovery or restore has replaced"));
+    cluster.start("a");
+    assertThat(count(add(client))).isEqualTo(4);
   }
 
   @Test

@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.client.KnownEpochs;
 import io.pekkoraft.client.RemoteClient;
 import io.pekkoraft.client.WeakReads;
 import io.pekkoraft.host.RaftNode;
@@ -194,7 +195,8 @@ final class SharedSwarm {
               GROUP.group(),
               () -> CompletableFuture.completedFuture(known),
               Duration.ofMinutes(1),
-              WeakReads.IN_TURN);
+              WeakReads.IN_TURN,
+              KnownEpochs.ofAnyFormation());
       structures = RaftStructures.of(system, client, TIME_TO_LIVE);
     }
     clients.put(

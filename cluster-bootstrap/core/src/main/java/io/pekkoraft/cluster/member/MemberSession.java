@@ -4,6 +4,7 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.client.EpochBinding;
+import io.pekkoraft.message.Refusal;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -62,7 +63,7 @@ final class MemberSession implements RaftSession {
         return refused(member.withoutGroup());
       }
       if (!ofView.admits(running.epoch())) {
-        return refused(EpochBinding.refusal(running.epoch()));
+        return refused(Refusal.otherEpoch(running.epoch()));
       }
       if (session == null || running != openedIn) {
         openedIn = running;

@@ -89,7 +89,9 @@ public final class Coordination {
                 DispatcherSelector.fromConfig(DISPATCHER),
                 CoordinatorReply.class,
                 reply ->
-                    members.addresses().contains(reply.from()) && own.mayHaveSent(reply)
+                    members.addresses().contains(reply.from())
+                            && own.mayHaveSent(reply)
+                            && members.mayBeCurrent(reply.from(), reply.pong()::showsEpoch)
                         ? reply.from()
                         : null);
     actor.set(speaking);

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
  */
 public record OwnGroup(LongSupplier epoch, Predicate<String> isMemberAt) {
 
-  /** For a process without a member, which cannot tell groups apart. */
+  /** For a process without a member. */
   static final OwnGroup UNKNOWN = new OwnGroup(() -> 0, address -> false);
 
   /** A coordinator of an earlier release shows no epoch, so members are always believed. */

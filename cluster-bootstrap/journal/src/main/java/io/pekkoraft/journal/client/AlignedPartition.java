@@ -1,9 +1,10 @@
 package io.pekkoraft.journal.client;
 
 import io.pekkoraft.api.Outcome;
-import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.client.EpochBinding;
+import io.pekkoraft.client.Route;
 import io.pekkoraft.journal.protocol.FieldInput;
 import io.pekkoraft.journal.protocol.JournalBatch;
 import io.pekkoraft.journal.protocol.JournalOperation;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A partition's group, whose first command in each epoch moves its clock to the latest clock of the
@@ -29,21 +31,21 @@ import java.util.concurrent.CompletionStage;
  * present epoch. So only the first client needs the other partitions. A change of the lock stores
  * no item, and is sent at once. Thread-safe.
  */
-final class AlignedPartition implements RaftClient {
+final class AlignedPartition implements Route {
   private static final byte[] LAST_EPOCH = new PageQuery.LastEpoch().encode();
   private static final byte[] LAST_STAMP = new PageQuery.LastStamp().encode();
 
-  private final RaftClient own;
-  private final Map<String, RaftClient> all;
+  private final Route own;
+  private final Map<String, Route> all;
   private final TimeAndChance time;
-  private volatile boolean isAligned;
+
+  /** The binding of the latest epoch that is aligned. */
+  private volatile @Nullable EpochBinding aligned;
 
   /**
-   * Send commands only through the results of {@link #inEpoch}.
-   *
    * @param all the groups of all partitions, by their names
    */
-  AlignedPartition(RaftClient own, Map<String, RaftClient> all, TimeAndChance time) {
+  AlignedPartition(Route own, Map<String, Route> all, TimeAndChance time) {
     this.own = own;
     this.all = all;
     this.time = time;
@@ -55,37 +57,34 @@ final class AlignedPartition implements RaftClient {
   }
 
   @Override
-  public RaftClient inEpoch(long epoch) {
-    return new AlignedPartition(own.inEpoch(epoch), all, time);
+  public CompletionStage<ReadOutcome> readIn(
+      EpochBinding epoch, byte[] query, ReadConsistency consistency, Duration timeout) {
+    return own.readIn(epoch, query, consistency, timeout);
   }
 
   @Override
-  public CompletionStage<ReadOutcome> read(
-      byte[] query, ReadConsistency consistency, Duration timeout) {
-    return own.read(query, consistency, timeout);
-  }
-
-  @Override
-  public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
-    if (isAligned) {
-      return own.propose(command, timeout);
+  public CompletionStage<Outcome> proposeIn(EpochBinding epoch, byte[] command, Duration timeout) {
+    if (epoch == aligned) {
+      return own.proposeIn(epoch, command, timeout);
     }
     JournalBatch batch = JournalBatch.decode(command);
     if (batch.operations().stream().allMatch(ChangeLock.class::isInstance)) {
       // No clock may move until an import has all locks, or queries would pass its old stamps.
-      return own.propose(batch.withoutTime().encode(), timeout);
+      return own.proposeIn(epoch, batch.withoutTime().encode(), timeout);
     }
-    Attempt attempt = new Attempt(command, time.monotonicNanos() + timeout.toNanos());
-    return own.read(LAST_EPOCH, ReadConsistency.linearizable(), timeout)
+    Attempt attempt = new Attempt(epoch, command, time.monotonicNanos() + timeout.toNanos());
+    return own.readIn(epoch, LAST_EPOCH, ReadConsistency.linearizable(), timeout)
         .thenCompose(attempt::onLastEpoch);
   }
 
   /** A command that waits for the alignment. If that fails, the command is certainly not done. */
   private final class Attempt {
+    private final EpochBinding epoch;
     private final byte[] command;
     private final long deadline;
 
-    Attempt(byte[] command, long deadline) {
+    Attempt(EpochBinding epoch, byte[] command, long deadline) {
+      this.epoch = epoch;
       this.command = command;
       this.deadline = deadline;
     }
@@ -93,9 +92,9 @@ final class AlignedPartition implements RaftClient {
     CompletionStage<Outcome> onLastEpoch(ReadOutcome outcome) {
       if (outcome instanceof ReadOutcome.Refused refused) {
         return CompletableFuture.completedFuture(refused.why());
-      } else if (own.epoch() == 0) {
+      } else if (epoch.epoch() == 0) {
         return notYet("its epoch is not known");
-      } else if (last(outcome) == own.epoch()) {
+      } else if (last(outcome) == epoch.epoch()) {
         return send();
       }
       CompletionStage<Map<String, ReadOutcome>> clocks =
@@ -103,7 +102,10 @@ final class AlignedPartition implements RaftClient {
       for (var group : all.entrySet()) {
         clocks =
             clocks.thenCombine(
-                group.getValue().read(LAST_STAMP, ReadConsistency.linearizable(), timeLeft()),
+                group
+                    .getValue()
+                    .readIn(
+                        EpochBinding.NONE, LAST_STAMP, ReadConsistency.linearizable(), timeLeft()),
                 (known, clock) -> {
                   known.put(group.getKey(), clock);
                   return known;
@@ -122,15 +124,15 @@ final class AlignedPartition implements RaftClient {
         latest = Math.max(latest, last(outcome));
       }
       List<JournalOperation> close = List.of(new JournalOperation.Close(Stamps.micros(latest)));
-      JournalBatch first = new JournalBatch(1, time.timeOfDayMicros(), own.epoch(), 0, close);
-      return own.propose(first.encode(), timeLeft())
+      JournalBatch first = new JournalBatch(1, time.timeOfDayMicros(), epoch.epoch(), 0, close);
+      return own.proposeIn(epoch, first.encode(), timeLeft())
           .thenCompose(
               outcome -> outcome.isAnswered() ? send() : notYet("the outcome was " + outcome));
     }
 
     private CompletionStage<Outcome> send() {
-      isAligned = true;
-      return own.propose(command, timeLeft());
+      aligned = epoch;
+      return own.proposeIn(epoch, command, timeLeft());
     }
 
     private Duration timeLeft() {

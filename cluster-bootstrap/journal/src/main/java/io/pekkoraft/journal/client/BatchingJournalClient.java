@@ -1,8 +1,8 @@
 package io.pekkoraft.journal.client;
 
-import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.client.ClientScheduler;
+import io.pekkoraft.client.Route;
 import io.pekkoraft.journal.client.PendingChange.Kind;
 import io.pekkoraft.journal.protocol.EntityEvent;
 import io.pekkoraft.journal.protocol.EntitySnapshot;
@@ -48,18 +48,14 @@ public final class BatchingJournalClient implements JournalClient {
   /**
    * Creates a client, which sends nothing until it is used.
    *
-   * @param group the journal's group. It needs no session, because repetitions are harmless
+   * @param group the way to the partition's group
    */
-  public BatchingJournalClient(
-      ActorSystem<?> system, RaftClient group, JournalClientSettings settings) {
+  public BatchingJournalClient(ActorSystem<?> system, Route group, JournalClientSettings settings) {
     this(group, TimeAndChance.of(system), ClientScheduler.of(system), settings);
   }
 
   BatchingJournalClient(
-      RaftClient group,
-      TimeAndChance time,
-      ClientScheduler scheduler,
-      JournalClientSettings settings) {
+      Route group, TimeAndChance time, ClientScheduler scheduler, JournalClientSettings settings) {
     this.settings = settings;
     this.link = new GroupLink(group, time, scheduler, settings.timeout());
     this.sender = new ChangeSender(link, settings, time.newBootId());

@@ -6,6 +6,7 @@ import io.pekkoraft.journal.protocol.JournalBatch;
 import io.pekkoraft.journal.protocol.JournalLimits;
 import io.pekkoraft.journal.protocol.JournalOperation;
 import io.pekkoraft.journal.protocol.OperationResult;
+import io.pekkoraft.message.Refusal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -174,7 +175,7 @@ final class ChangeSender {
               bootId, link.timeOfDayMicros(), epoch.number(), epoch.firstCount(), operations);
       CompletionStage<Outcome> outcome;
       try {
-        outcome = epoch.view().propose(command, link.attemptTimeout(deadline));
+        outcome = link.route().proposeIn(epoch.binding(), command, link.attemptTimeout(deadline));
       } catch (RuntimeException e) {
         outcome = CompletableFuture.failedFuture(e);
       }
@@ -200,7 +201,9 @@ final class ChangeSender {
         outcome = new Outcome.Indeterminate("the result is unreadable: " + e.getMessage());
       }
     }
-    boolean isEpochOver = outcome instanceof Outcome.Rejected && link.isOver(epoch);
+    if (Refusal.OTHER_EPOCH.isCauseOf(outcome)) {
+      link.leave(epoch);
+    }
     List<Runnable> completions = new ArrayList<>(batch.size());
     boolean pauses = false;
     synchronized (this) {
@@ -215,7 +218,7 @@ final class ChangeSender {
         }
         if (results != null) {
           answered(change, results.get(i), completions);
-        } else if (!refused(change, outcome, isEpochOver, completions)) {
+        } else if (!refused(change, outcome, completions)) {
           retries.add(change);
         }
         if (change.hasEnded) {
@@ -286,27 +289,30 @@ final class ChangeSender {
   }
 
   /** Ends a change whose command had no results, unless another attempt can help. */
-  private boolean refused(
-      PendingChange change, Outcome outcome, boolean isEpochOver, List<Runnable> completions) {
-    JournalRequestException failure;
-    if (isEpochOver) {
-      failure = epochChanged(change);
-    } else if (outcome instanceof Outcome.Committed) {
+  private boolean refused(PendingChange change, Outcome outcome, List<Runnable> completions) {
+    if (!outcome.isAnswered() && GroupLink.retries(Refusal.of(outcome))) {
+      change.mayBeDone |= outcome.mayBeDone();
+      return false;
+    }
+    fail(change, failureAfter(change, outcome), completions);
+    return true;
+  }
+
+  private static JournalRequestException failureAfter(PendingChange change, Outcome outcome) {
+    if (outcome instanceof Outcome.Committed) {
       String why = "The members cannot read it. They may run an older release.";
-      failure = failure(change, Reason.INVALID, why);
+      return failure(change, Reason.INVALID, why);
     } else if (outcome instanceof Outcome.TooLarge limit) {
       String why =
           "The members take commands of %d bytes. Set the same max-command-bytes everywhere."
               .formatted(limit.limitBytes());
-      failure = failure(change, Reason.TOO_LARGE, why);
-    } else if (outcome instanceof Outcome.Rejected rejected) {
-      failure = failure(change, Reason.UNAVAILABLE, "It was rejected: " + rejected.reason() + ".");
-    } else {
-      change.mayBeDone |= outcome.mayBeDone();
-      return false;
+      return failure(change, Reason.TOO_LARGE, why);
     }
-    fail(change, failure, completions);
-    return true;
+    return switch (Refusal.of(outcome)) {
+      case OTHER_EPOCH -> epochChanged(change);
+      case CLOSED -> GroupLink.closedFailure(change.mayBeDone);
+      default -> failure(change, Reason.UNAVAILABLE, "It was refused: " + outcome + ".");
+    };
   }
 
   private void resume() {

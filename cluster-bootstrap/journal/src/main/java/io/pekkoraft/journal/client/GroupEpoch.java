@@ -1,6 +1,6 @@
 package io.pekkoraft.journal.client;
 
-import io.pekkoraft.api.RaftClient;
+import io.pekkoraft.client.EpochBinding;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -13,26 +13,28 @@ final class GroupEpoch {
   /** An entity whose id is forgotten fails at its next write, and recovers. */
   private static final int MAX_KNOWN = 100_000;
 
-  private final RaftClient view;
+  private final EpochBinding binding;
   private final long firstCount;
   private final AtomicLong seenIndex = new AtomicLong();
 
   /** The ids that were read or written in this epoch, the most recent last. */
   private final Set<PendingChange.Lane> known = new LinkedHashSet<>();
 
-  GroupEpoch(RaftClient view, long firstCount) {
-    this.view = view;
+  /**
+   * @param number 0 for the epoch that serves the first request
+   */
+  GroupEpoch(long number, long firstCount) {
+    this.binding = new EpochBinding(number);
     this.firstCount = firstCount;
   }
 
-  /** The group, which rejects requests once it is in another epoch. */
-  RaftClient view() {
-    return view;
+  EpochBinding binding() {
+    return binding;
   }
 
   /** The epoch, or 0 until a request was served. */
   long number() {
-    return view.epoch();
+    return binding.epoch();
   }
 
   /** The client's count when this epoch replaced another one, or 0 if it is the first. */

@@ -1,9 +1,11 @@
 package io.pekkoraft.journal.client;
 
 import io.pekkoraft.api.Outcome;
-import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.client.ClientScheduler;
+import io.pekkoraft.client.RetryPolicy;
+import io.pekkoraft.client.Route;
 import io.pekkoraft.journal.protocol.Partitioning;
+import io.pekkoraft.message.Refusal;
 import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
@@ -17,7 +19,7 @@ final class GroupLink {
   /** A request that has had no answer for this long may be lost, and is sent again. */
   private static final Duration ATTEMPT = Duration.ofSeconds(5);
 
-  private final RaftClient group;
+  private final Route group;
   private final TimeAndChance time;
   private final ClientScheduler scheduler;
   private final Duration timeout;
@@ -25,12 +27,12 @@ final class GroupLink {
   private volatile GroupEpoch epoch;
   private volatile boolean closed;
 
-  GroupLink(RaftClient group, TimeAndChance time, ClientScheduler scheduler, Duration timeout) {
+  GroupLink(Route group, TimeAndChance time, ClientScheduler scheduler, Duration timeout) {
     this.group = group;
     this.time = time;
     this.scheduler = scheduler;
     this.timeout = timeout;
-    this.epoch = new GroupEpoch(group.inEpoch(0), 0);
+    this.epoch = new GroupEpoch(0, 0);
   }
 
   long nextCount() {
@@ -41,13 +43,20 @@ final class GroupLink {
     return epoch;
   }
 
-  /** Call it after a rejection. If the epoch is over, later requests go to the new one. */
-  synchronized boolean isOver(GroupEpoch used) {
-    long present = group.epoch();
-    if (epoch.number() != 0 && present != 0 && epoch.number() != present) {
-      epoch = new GroupEpoch(group.inEpoch(present), nextCount());
+  Route route() {
+    return group;
+  }
+
+  /** The route has left this epoch, so later requests go to the new one. */
+  synchronized void leave(GroupEpoch over) {
+    if (over.equals(epoch)) {
+      epoch = new GroupEpoch(group.epoch(), nextCount());
     }
-    return !used.equals(epoch);
+  }
+
+  /** Whether a request is worth sending again. Each may be, and the route has other members. */
+  static boolean retries(Refusal cause) {
+    return RetryPolicy.IDEMPOTENT.retries(cause, true);
   }
 
   long timeOfDayMicros() {

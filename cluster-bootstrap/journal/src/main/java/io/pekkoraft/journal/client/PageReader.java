@@ -7,6 +7,7 @@ import io.pekkoraft.journal.client.JournalRequestException.Reason;
 import io.pekkoraft.journal.protocol.FieldInput;
 import io.pekkoraft.journal.protocol.JournalPage;
 import io.pekkoraft.journal.protocol.PageQuery;
+import io.pekkoraft.message.Refusal;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -72,8 +73,11 @@ final class PageReader {
         return;
       }
       var unused =
-          CompletableFuture.completedFuture(epoch.view())
-              .thenCompose(view -> view.read(query, consistency, link.attemptTimeout(deadline)))
+          CompletableFuture.completedFuture(link.route())
+              .thenCompose(
+                  route ->
+                      route.readIn(
+                          epoch.binding(), query, consistency, link.attemptTimeout(deadline)))
               .thenAccept(outcome -> settle(epoch, outcome))
               .exceptionally(
                   e -> {
@@ -90,17 +94,21 @@ final class PageReader {
         return;
       }
       Outcome why = ((ReadOutcome.Refused) outcome).why();
-      if (why instanceof Outcome.Rejected rejected) {
-        if (!link.isOver(epoch)) {
-          fail(Reason.UNAVAILABLE, "The journal rejected a read: " + rejected.reason() + ".");
-        } else if (consistency instanceof ReadConsistency.NotBefore) {
+      Refusal cause = Refusal.of(why);
+      if (cause == Refusal.OTHER_EPOCH) {
+        link.leave(epoch);
+        if (consistency instanceof ReadConsistency.NotBefore) {
           fail(Reason.EPOCH_CHANGED, "The journal was recovered, restored or formed again.");
         } else {
           attempt(link.epoch());
         }
+      } else if (cause == Refusal.CLOSED) {
+        closed();
+      } else if (!GroupLink.retries(cause)) {
+        fail(Reason.UNAVAILABLE, "The journal refused a read: " + why + ".");
       } else if (link.nanosUntil(deadline) <= GroupLink.RETRY_AFTER.toNanos()) {
         fail(Reason.UNAVAILABLE, link.noAnswer(why));
-      } else if (why instanceof Outcome.TimedOut) {
+      } else if (cause == Refusal.TIMED_OUT) {
         link.execute(() -> attempt(epoch));
       } else {
         link.after(GroupLink.RETRY_AFTER, () -> attempt(epoch), this::closed);

@@ -1,10 +1,12 @@
 package io.pekkoraft.journal.group;
 
 import io.pekkoraft.api.Explanation;
-import io.pekkoraft.api.RaftClient;
+import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.client.EpochBinding;
+import io.pekkoraft.client.Route;
 import io.pekkoraft.cluster.DistantMember;
 import io.pekkoraft.cluster.config.AddressSettings;
 import io.pekkoraft.cluster.config.ContactPoints;
@@ -33,15 +35,14 @@ final class DistantJournal {
 
   private final ProcessContext here;
   private final String name;
-  private final RaftClient group;
+  private final Route group;
   private final @Nullable String placementGroup;
 
   /**
    * @param placementGroup the group whose members are the storage nodes; null if this process knows
    *     them without asking
    */
-  DistantJournal(
-      ProcessContext here, String name, RaftClient group, @Nullable String placementGroup) {
+  DistantJournal(ProcessContext here, String name, Route group, @Nullable String placementGroup) {
     this.here = here;
     this.name = name;
     this.group = group;
@@ -51,19 +52,23 @@ final class DistantJournal {
   /** Entities need a leader with a majority, and so does a linearizable read. */
   CompletionStage<RaftHealth> health() {
     return group
-        .read(new PageQuery.LastStamp().encode(), ReadConsistency.linearizable(), TIMEOUT)
+        .readIn(
+            EpochBinding.NONE,
+            new PageQuery.LastStamp().encode(),
+            ReadConsistency.linearizable(),
+            TIMEOUT)
         .thenApply(
             outcome ->
-                outcome instanceof ReadOutcome.Answered
-                    ? RaftHealth.GOOD
-                    : new RaftHealth(true, false, noLeader()));
+                outcome instanceof ReadOutcome.Refused refused
+                    ? new RaftHealth(true, false, noLeader(refused.why()))
+                    : RaftHealth.GOOD);
   }
 
-  private String noLeader() {
+  private String noLeader(Outcome why) {
     return name
         + ": this process reaches no leader"
         + (group.epoch() != 0
-            ? ""
+            ? (why instanceof Outcome.NoLeader none ? " (" + none.reason() + ")" : "")
             : ". If the members run, check that they have the same " + Partitioning.SETTING);
   }
 

@@ -1,8 +1,8 @@
 package io.pekkoraft.journal.group;
 
 import io.pekkoraft.api.Explanation;
-import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.RaftHealth;
+import io.pekkoraft.client.GroupRoute;
 import io.pekkoraft.cluster.AwaitedGroups;
 import io.pekkoraft.cluster.MembershipReport;
 import io.pekkoraft.cluster.OperatorException;
@@ -188,7 +188,7 @@ public final class JournalGroup implements SystemService {
 
   /** Returns clients with boot ids of their own, which the caller has to close. */
   public JournalClients separateClients() {
-    List<RaftClient> groups = partitions.stream().map(JournalPartition::group).toList();
+    List<GroupRoute> groups = partitions.stream().map(JournalPartition::group).toList();
     return new JournalClients(here.system(), settings.partitioning(), groups, settings.client());
   }
 

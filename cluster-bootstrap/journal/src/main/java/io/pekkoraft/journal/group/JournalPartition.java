@@ -1,11 +1,11 @@
 package io.pekkoraft.journal.group;
 
-import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.client.ClientScheduler;
+import io.pekkoraft.client.GroupRoute;
+import io.pekkoraft.client.Route;
 import io.pekkoraft.client.WeakReads;
 import io.pekkoraft.cluster.AwaitedGroups;
-import io.pekkoraft.cluster.DistantGroup;
 import io.pekkoraft.cluster.LocalGroups;
 import io.pekkoraft.cluster.RaftGroupSetup;
 import io.pekkoraft.cluster.RaftMember;
@@ -17,16 +17,14 @@ import io.pekkoraft.cluster.member.LocalMember;
 import io.pekkoraft.cluster.member.ProcessContext;
 import io.pekkoraft.journal.client.BatchingJournalClient;
 import io.pekkoraft.journal.client.JournalClient;
-import io.pekkoraft.journal.client.MemberWithFallback;
-import io.pekkoraft.journal.client.PartitionRoute;
 import io.pekkoraft.journal.machine.JournalMachine;
 import io.pekkoraft.journal.placement.LocalReplica;
 import io.pekkoraft.journal.protocol.JournalBatch;
+import io.pekkoraft.journal.protocol.PageQuery;
 import io.pekkoraft.journal.store.DamagedFiles;
 import io.pekkoraft.journal.store.MemoryStore;
 import io.pekkoraft.journal.store.OrderedStore;
 import io.pekkoraft.journal.store.RocksStore;
-import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.machine.GroupPolicy;
 import io.pekkoraft.node.NodeObservers;
@@ -67,7 +65,7 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
   /** Null in a process without a member. */
   private final @Nullable AwaitedGroups awaited;
 
-  private volatile @Nullable RaftClient route;
+  private volatile @Nullable GroupRoute route;
   private volatile @Nullable Hosted hosted;
 
   JournalPartition(ServiceContext context, JournalConfiguration settings, String name) {
@@ -113,8 +111,8 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
   }
 
   /** Returns what the journal's clients send their requests to. They keep it for good. */
-  RaftClient group() {
-    RaftClient present = route;
+  GroupRoute group() {
+    GroupRoute present = route;
     return present == null ? startOnce() : present;
   }
 
@@ -153,7 +151,8 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
     LocalMember member = present.member();
     MemberStore store = present.store();
     // No other member may answer in its place.
-    JournalClient ofMember = new BatchingJournalClient(here.system(), member, settings.client());
+    JournalClient ofMember =
+        new BatchingJournalClient(here.system(), Route.to(member), settings.client());
     TimeAndChance time = TimeAndChance.of(here.system());
     long beganNanos = time.monotonicNanos();
     CompletableFuture<Done> purged =
@@ -172,36 +171,45 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
                     emptyBatch, timeout.minusNanos(time.monotonicNanos() - beganNanos)));
   }
 
-  private synchronized RaftClient startOnce() {
-    RaftClient present = route;
+  private synchronized GroupRoute startOnce() {
+    GroupRoute present = route;
     if (present == null) {
+      present =
+          new GroupRoute(
+              name,
+              new PageQuery.LastStamp().encode(),
+              // A replay reads page after page, so one member that is behind would delay it.
+              epochs -> context.findMembers(name, WeakReads.AT_LEADER, epochs),
+              ClientScheduler.of(here.system()));
       DataDirectory data = groups.data();
-      present = data == null ? findMembers().withoutSession() : startInMemberProcess(data);
+      if (data == null || isPlaced()) {
+        present.use(null);
+      }
+      if (data != null) {
+        present.use(startMember(data));
+      }
       route = present;
     }
     return present;
   }
 
-  private RaftClient startInMemberProcess(DataDirectory data) {
+  /** Returns the member that serves this process's requests, or null if there is none. */
+  private @Nullable LocalMember startMember(DataDirectory data) {
     // These callbacks run in reverse order, so the store is closed before the directory is
     // unlocked.
     here.system().classicSystem().registerOnTermination(this::closeStore);
     NodeObservers.startsEarly(here.system(), name());
     if (isPlaced()) {
-      PartitionRoute moving =
-          new PartitionRoute(findMembers().withoutSession(), ClientScheduler.of(here.system()));
-      if (Objects.requireNonNull(awaited).held().contains(name)) {
-        moving.use(host(RaftGroupSetup::joiningAsLearner)); // it does not wait for the table
-      }
       commitRegularly();
-      return moving;
+      boolean isHeld = Objects.requireNonNull(awaited).held().contains(name);
+      return isHeld ? host(RaftGroupSetup::joiningAsLearner) : null; // without the table
     }
     LocalMember member = host(UnaryOperator.identity());
     if (data.owner().witness()) {
-      return findMembers().withoutSession();
+      return null;
     }
     commitRegularly();
-    return new MemberWithFallback(member, this::findOthers, ClientScheduler.of(here.system()));
+    return member;
   }
 
   private synchronized LocalMember host(UnaryOperator<RaftGroupSetup> options) {
@@ -256,13 +264,12 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
 
   @Override
   public void useOwnMember(boolean uses) {
-    ((PartitionRoute) group()).use(uses ? hosted() : null);
+    group().use(uses ? hosted() : null);
   }
 
   @Override
   public void expectEpoch(long epoch) {
-    String cluster = Objects.requireNonNull(groups.data()).owner().cluster();
-    ((PartitionRoute) group()).expect(new GroupIdentity(cluster, name, epoch));
+    group().expect(epoch);
   }
 
   @Override
@@ -274,16 +281,6 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
           hosted = null;
           Objects.requireNonNull(awaited).forget(name);
         });
-  }
-
-  /** A replay reads page after page, so one member that is behind would delay every long replay. */
-  private DistantGroup findMembers() {
-    return context.findMembers(name(), WeakReads.AT_LEADER);
-  }
-
-  private MemberWithFallback.Remote findOthers() {
-    DistantGroup others = findMembers();
-    return new MemberWithFallback.Remote(others.withoutSession(), others::close);
   }
 
   private OrderedStore open(Path directory) throws IOException {

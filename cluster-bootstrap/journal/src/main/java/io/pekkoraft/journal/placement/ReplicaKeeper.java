@@ -7,6 +7,7 @@ import io.pekkoraft.journal.placement.PlacementTable.Replicas;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.rules.EpochRule;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -172,8 +173,7 @@ final class ReplicaKeeper {
     Replicas known = table.partitions().get(name());
     return known != null
         && own.incarnation() != 0
-        && own.incarnation() != known.epoch()
-        && !new GroupIdentity(own.cluster(), own.group(), known.epoch()).isReplacedBy(own);
+        && !EpochRule.follows(EpochRule.relate(known.epoch(), own.incarnation()), true, true);
   }
 
   private CompletionStage<Done> stopForeign(LocalMember member, GroupIdentity own) {

@@ -15,8 +15,10 @@ import io.pekkoraft.journal.protocol.SerializedValue;
 import io.pekkoraft.journal.protocol.SnapshotCriteria;
 import io.pekkoraft.journal.protocol.StampSelection;
 import io.pekkoraft.journal.protocol.StampedId;
+import io.pekkoraft.simulated.Backup;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,6 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The tests share one group, and each has clients and ids of its own. */
 @ExtendWith(QuietLog.class)
@@ -305,7 +308,9 @@ class BatchingJournalClientTest {
   }
 
   @Test
-  void a_new_epoch_ends_waits_and_fails_the_writes_of_entities_that_have_not_recovered() {
+  void a_new_epoch_ends_waits_and_fails_the_writes_of_entities_that_have_not_recovered(
+      @TempDir Path files) {
+    Backup backup = group.backUp(files);
     Caller writing = in("d");
     Caller waiting = in("d");
     Caller recovering = in("d");
@@ -314,7 +319,7 @@ class BatchingJournalClientTest {
     JournalPage<StampedId> page = waiting.call(c -> c.persistenceIds(0, 0, 1, linearizable()));
     CompletableFuture<Void> news = waiting.start(c -> c.awaitNews(page.index(), page.epoch()));
 
-    group.formAgain();
+    group.restore(backup);
 
     group.await(news);
     assertThat(waiting.call(c -> c.persistenceIds(0, 0, 1, c.seenSoFar())).epoch())

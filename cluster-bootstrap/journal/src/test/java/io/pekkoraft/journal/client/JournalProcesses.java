@@ -1,20 +1,25 @@
 package io.pekkoraft.journal.client;
 
 import io.pekkoraft.api.Outcome;
-import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
-import io.pekkoraft.cluster.DistantGroup;
+import io.pekkoraft.client.EpochBinding;
+import io.pekkoraft.client.KnownEpochs;
+import io.pekkoraft.client.RemoteClient;
+import io.pekkoraft.client.Route;
+import io.pekkoraft.client.WeakReads;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.journal.machine.JournalMachine;
 import io.pekkoraft.journal.protocol.JournalBatch;
 import io.pekkoraft.journal.store.MemoryStore;
+import io.pekkoraft.simulated.Backup;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import io.pekkoraft.testkit.fullstack.storage.SimulatedDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -53,33 +59,29 @@ final class JournalProcesses {
     long epochOfLastCommand;
     boolean losesEveryOtherOutcome;
 
-    RaftClient around(RaftClient group) {
-      return new RaftClient() {
+    Route around(Route group) {
+      return new Route() {
         @Override
-        public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
+        public CompletionStage<Outcome> proposeIn(
+            EpochBinding epoch, byte[] command, Duration timeout) {
           commandSizes.add(command.length);
           epochOfLastCommand = JournalBatch.decode(command).epoch();
           boolean isLost = losesEveryOtherOutcome && commandSizes.size() % 2 == 1;
           return group
-              .propose(command, timeout)
+              .proposeIn(epoch, command, timeout)
               .thenApply(outcome -> isLost ? new Outcome.Indeterminate("lost") : outcome);
         }
 
         @Override
-        public CompletionStage<ReadOutcome> read(
-            byte[] query, ReadConsistency consistency, Duration timeout) {
+        public CompletionStage<ReadOutcome> readIn(
+            EpochBinding epoch, byte[] query, ReadConsistency consistency, Duration timeout) {
           reads++;
-          return group.read(query, consistency, timeout);
+          return group.readIn(epoch, query, consistency, timeout);
         }
 
         @Override
         public long epoch() {
           return group.epoch();
-        }
-
-        @Override
-        public RaftClient inEpoch(long epoch) {
-          return around(group.inEpoch(epoch));
         }
       };
     }
@@ -99,10 +101,16 @@ final class JournalProcesses {
               system -> new BatchingJournalClient(system, traffic.around(group(system)), settings));
     }
 
-    private RaftClient group(ActorSystem<?> system) {
+    private Route group(ActorSystem<?> system) {
       return MEMBERS.contains(process)
-          ? member(process)
-          : DistantGroup.at(system, "events", "pekko://application@a:2551").withoutSession();
+          ? Route.to(member(process))
+          : new RemoteClient(
+              system,
+              "events",
+              () -> CompletableFuture.completedFuture(Set.of("pekko://application@a:2551")),
+              PATIENCE,
+              WeakReads.IN_TURN,
+              KnownEpochs.ofOneFormation());
     }
 
     <T> CompletableFuture<T> start(Function<JournalClient, CompletionStage<T>> request) {
@@ -168,12 +176,20 @@ final class JournalProcesses {
             : failure);
   }
 
-  /** The members lose their disks and form the group a second time, while d goes on. */
-  void formAgain() {
+  Backup backUp(Path directory) {
+    String leader = leader();
+    return new Backup(cluster, leader, member(leader), directory);
+  }
+
+  /** The members lose their disks, and a backup is restored at a, while d goes on. */
+  void restore(Backup backup) {
     MEMBERS.forEach(cluster::crash);
     MEMBERS.forEach(name -> cluster.machine(name).disk().wipe());
     stores.clear();
+    backup.restoreAt("a");
+    List.of("b", "c")
+        .forEach(name -> cluster.configure(name, LISTED + "pekko-raft.node.join = on"));
     MEMBERS.forEach(cluster::start);
-    leader();
+    MEMBERS.forEach(name -> await(cluster.on(name, system -> member(name).whenReady(PATIENCE))));
   }
 }

@@ -7,12 +7,15 @@ import io.pekkoraft.cluster.DistantGroup;
 import io.pekkoraft.journal.client.JournalProcesses.Caller;
 import io.pekkoraft.journal.protocol.EntityEvent;
 import io.pekkoraft.journal.protocol.SerializedValue;
+import io.pekkoraft.simulated.Backup;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -33,9 +36,10 @@ class RestingJournalClientTest {
   @CsvSource({
     "killed, off, 0", "killed, on, 0", "killed, off, 5", "killed, on, 5",
     "cut off, off, 0", "cut off, on, 0", "cut off, off, 5", "cut off, on, 5",
-    "formed again, off, 8", "formed again, on, 8"
+    "restored, off, 8", "restored, on, 8"
   })
-  void the_first_write_after_a_fault_succeeds_soon(String fault, String sleeps, int secondsLater) {
+  void the_first_write_after_a_fault_succeeds_soon(
+      String fault, String sleeps, int secondsLater, @TempDir Path files) {
     JournalProcesses group = new JournalProcesses();
     try (ApplicationCluster cluster = group.cluster) {
       cluster.crash("d");
@@ -46,16 +50,17 @@ class RestingJournalClientTest {
         cluster.on("d", system -> DistantGroup.at(system, "events", "pekko://application@a:2551"));
       }
       write(caller, "before");
+      Backup backup = group.backUp(files);
       cluster.elapse(Duration.ofSeconds(15));
       switch (fault) {
         case "killed" -> cluster.crash(group.leader());
         case "cut off" -> cluster.isolate(group.leader());
-        default -> group.formAgain();
+        default -> group.restore(backup);
       }
       cluster.elapse(Duration.ofSeconds(secondsLater));
       Duration begin = cluster.now();
 
-      if (fault.equals("formed again")) { // as an entity does when it recovers
+      if (fault.equals("restored")) { // as an entity does when it recovers
         caller.call(client -> client.eventsOf("after", 0, 1, 1, ReadConsistency.linearizable()));
       }
       write(caller, "after");

@@ -52,6 +52,10 @@ final class Diary {
     return hasLoadedSnapshot;
   }
 
+  CompletableFuture<Boolean> stopped() {
+    return stopped;
+  }
+
   boolean isStopped() {
     return stopped.isDone();
   }

@@ -5,10 +5,13 @@ import static io.pekkoraft.journal.entities.SimulatedEntities.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.journal.RaftReadJournal;
+import io.pekkoraft.simulated.Backup;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * An entity on node b, which has no member, outlives the loss of its last write. A new instance on
@@ -22,12 +25,15 @@ class OutlivedRestoreTest {
           .config("a", MEMBERS)
           .config("b", MEMBERS + "pekko-raft.node { id = \"\", data-dir = \"\" }");
 
+  @TempDir Path files;
+
   @Test
   void a_durable_state_from_before_does_not_replace_a_confirmed_update() {
     try (SimulatedEntities entities = SimulatedEntities.start(WITH_CLIENT)) {
+      Backup empty = entities.backUp("a", files);
       Note old = entities.note("b", "1");
       entities.await(old.append("lost"));
-      beginNewEpoch(entities);
+      restore(entities, empty);
       entities.await(entities.note("a", "1").append("confirmed"));
 
       CompletableFuture<String> written = old.append(" more");
@@ -48,11 +54,12 @@ class OutlivedRestoreTest {
     assertStoresNoEvent(WITH_CLIENT.config("pekko-raft.journal.fence-by-recovery = off"));
   }
 
-  private static void assertStoresNoEvent(ApplicationTestKit kit) {
+  private void assertStoresNoEvent(ApplicationTestKit kit) {
     try (SimulatedEntities entities = SimulatedEntities.start(kit)) {
+      Backup empty = entities.backUp("a", files);
       Diary old = entities.diary("b", "1");
       entities.await(old.append("lost"));
-      beginNewEpoch(entities);
+      restore(entities, empty);
       entities.await(entities.diary("a", "1").append("confirmed"));
 
       CompletableFuture<String> written = old.append(" more");
@@ -63,13 +70,10 @@ class OutlivedRestoreTest {
     }
   }
 
-  /** This is like the restore of an empty backup. Node b notices it by an unrelated read. */
-  private static void beginNewEpoch(SimulatedEntities entities) {
+  /** Node b notices the restore by an unrelated read. */
+  private static void restore(SimulatedEntities entities, Backup backup) {
     ApplicationCluster cluster = entities.cluster();
-    cluster.crash("a");
-    cluster.machine("a").disk().wipe();
-    cluster.start("a");
-    entities.awaitReady("a");
+    entities.restore(backup, "a");
     entities.await(
         cluster.on(
             "b",

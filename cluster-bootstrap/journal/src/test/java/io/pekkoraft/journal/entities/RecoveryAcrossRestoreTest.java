@@ -5,12 +5,15 @@ import static io.pekkoraft.journal.entities.SimulatedEntities.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.journal.RaftReadJournal;
+import io.pekkoraft.simulated.Backup;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.persistence.typed.javadsl.RetentionCriteria;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * An entity on node b, which has no member, has loaded its snapshot when the group loses its data.
@@ -25,6 +28,8 @@ class RecoveryAcrossRestoreTest {
           .config("b", MEMBERS + "pekko-raft.node { id = \"\", data-dir = \"\" }");
   private static final RetentionCriteria RETENTION = RetentionCriteria.snapshotEvery(1, 2);
 
+  @TempDir Path files;
+
   @Test
   void an_entity_that_is_slow_to_deserialize_its_snapshot_does_not_replace_a_confirmed_event() {
     String loads = "pekko.actor.default-blocking-io-dispatcher";
@@ -32,11 +37,12 @@ class RecoveryAcrossRestoreTest {
         WITH_CLIENT.config("pekko-raft.journal.snapshots.load-dispatcher = " + loads);
     try (SimulatedEntities entities = SimulatedEntities.start(kit)) {
       ApplicationCluster cluster = entities.cluster();
+      Backup empty = entities.backUp("a", files);
       saveSnapshot(entities);
       cluster.machine("b").hang(loads::equals);
       Diary old = cluster.on("b", system -> new Diary(system, "1", RETENTION));
       cluster.elapse(Duration.ofMillis(500)); // the snapshot arrives
-      beginOtherHistory(entities);
+      beginOtherHistory(entities, empty);
       readOnClient(entities);
       cluster.machine("b").hangNoMore();
 
@@ -49,11 +55,12 @@ class RecoveryAcrossRestoreTest {
     ApplicationTestKit kit = WITH_CLIENT.config("pekko-raft.journal.fence-by-recovery = off");
     try (SimulatedEntities entities = SimulatedEntities.start(kit)) {
       ApplicationCluster cluster = entities.cluster();
+      Backup empty = entities.backUp("a", files);
       saveSnapshot(entities);
       Diary old = cluster.on("b", system -> new Diary(system, "1", RETENTION));
       cluster.await("the snapshot is loaded", LIMIT, old::hasLoadedSnapshot);
       cluster.isolate("b");
-      beginOtherHistory(entities);
+      beginOtherHistory(entities, empty);
       cluster.heal();
 
       assertKeepsConfirmedEvent(entities, old);
@@ -75,12 +82,8 @@ class RecoveryAcrossRestoreTest {
             system -> RaftReadJournal.get(system).currentLastSequenceNumberByPersistenceId("x")));
   }
 
-  private static void beginOtherHistory(SimulatedEntities entities) {
-    ApplicationCluster cluster = entities.cluster();
-    cluster.crash("a");
-    cluster.machine("a").disk().wipe();
-    cluster.start("a");
-    entities.awaitReady("a");
+  private static void beginOtherHistory(SimulatedEntities entities, Backup empty) {
+    entities.restore(empty, "a");
     entities.await(entities.diary("a", "1").append("confirmed"));
   }
 

@@ -2,9 +2,11 @@ package io.pekkoraft.journal.entities;
 
 import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.journal.RaftJournal;
+import io.pekkoraft.simulated.Backup;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import io.pekkoraft.time.TimeAndChance;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -57,6 +59,19 @@ record SimulatedEntities(ApplicationCluster cluster) implements AutoCloseable {
   /** Makes the member commit its store, and shorten its log. */
   void commit(String process) {
     await(cluster.on(process, system -> member(process).snapshot(LIMIT)));
+  }
+
+  Backup backUp(String process, Path directory) {
+    awaitReady(process);
+    return new Backup(cluster, process, member(process), directory);
+  }
+
+  /** Kills a process, and starts it as the only member of the restored journal. */
+  void restore(Backup backup, String process) {
+    cluster.crash(process);
+    backup.restoreAt(process);
+    cluster.start(process);
+    awaitReady(process);
   }
 
   <T> T await(CompletionStage<T> stage) {

@@ -7,12 +7,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.journal.JournalQueryException;
 import io.pekkoraft.journal.JournalQueryException.Reason;
+import io.pekkoraft.journal.RaftJournal;
 import io.pekkoraft.journal.RaftProjection;
 import io.pekkoraft.journal.RaftReadJournal;
 import io.pekkoraft.journal.query.QueryCluster.Running;
+import io.pekkoraft.simulated.Backup;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -40,6 +44,7 @@ import org.apache.pekko.projection.javadsl.Handler;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -173,7 +178,8 @@ class QueryFaultsTest {
   }
 
   @Test
-  void streams_wait_through_a_lost_majority_and_fail_when_the_journal_is_formed_again() {
+  void streams_wait_through_a_lost_majority_and_fail_when_the_journal_is_restored(
+      @TempDir Path files) {
     String listed =
         """
         pekko-raft.node.members = [
@@ -192,6 +198,10 @@ class QueryFaultsTest {
     try (QueryCluster world = new QueryCluster(kit)) {
       ApplicationCluster cluster = world.cluster;
       RaftReadJournal remote = world.journal("d");
+      RaftJournal atA = cluster.on("a", RaftJournal::get);
+      CompletionStage<?> ready = cluster.on("a", system -> atA.whenReady(LIMIT));
+      cluster.await("the journal", LIMIT, ready);
+      Backup empty = new Backup(cluster, "a", atA.member().orElseThrow(), files);
       world.store("id", TAG, "1");
       Running<EventEnvelope> live = world.run("d", remote.eventsByTag(TAG, noOffset()));
       world.awaitSize(live.items(), 1);
@@ -210,8 +220,8 @@ class QueryFaultsTest {
       assertThat(current.items()).map(EventEnvelope::event).containsExactly("1");
 
       MEMBERS.forEach(cluster::crash);
-      MEMBERS.forEach(name -> cluster.machine(name).disk().wipe());
-      MEMBERS.forEach(cluster::start);
+      empty.restoreAt("a");
+      cluster.start("a");
       cluster.elapse(Duration.ofSeconds(10));
       Throwable running = world.failureOf(live.ended());
       Offset lost = live.items().get(1).offset();

@@ -1,0 +1,48 @@
+package io.pekkoraft.simulated;
+
+import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.cluster.BackedUpGroups;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.Disk;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletionStage;
+
+/** The backup of a simulated group. Restoring it begins an epoch that replaces the group's. */
+public final class Backup {
+  private static final Duration LIMIT = Duration.ofSeconds(30);
+
+  private final ApplicationCluster cluster;
+  private final Path directory;
+  private final Path file;
+
+  /** Takes a backup from the member of a process, into a real directory. */
+  public Backup(ApplicationCluster cluster, String process, RaftGroup member, Path directory) {
+    this.cluster = cluster;
+    this.directory = directory;
+    this.file = directory.resolve("group.backup");
+    CompletionStage<Long> written = cluster.on(process, system -> member.backup(file, LIMIT));
+    cluster.await("a backup", LIMIT, written);
+  }
+
+  /** Gives a process, which does not run, a disk with the restored group. */
+  public void restoreAt(String process) {
+    try {
+      Path disk = Files.createTempDirectory(directory, "restored");
+      Instant time = Instant.parse("2026-01-01T00:00:00Z").plus(cluster.now());
+      BackedUpGroups.of(List.of(file), unusable -> {})
+          .restore(
+              NodeId.of(process), "", disk.resolve("data"), false, new Random(1)::nextLong, time);
+      cluster.machine(process).disk().putBack(Disk.Copy.readFrom(disk));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,100 @@
+package io.pekkoraft.simulated;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.cluster.RaftMember;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.coordination.lease.javadsl.LeaseProvider;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The coordination group of a, b and c is restored, and b and c come back with their old majority.
+ * The process d has no member.
+ */
+@ExtendWith(QuietLog.class)
+@Tag("slow")
+class ReplacedGroupTest {
+  private static final Duration LIMIT = Duration.ofSeconds(20);
+  private static final List<String> OLD = List.of("b", "c");
+
+  private final ApplicationCluster cluster =
+      ApplicationTestKit.of(ReplacedGroupTest::main)
+          .config("include classpath(\"pekko-raft-application.conf\")")
+          .processes(4)
+          .config("a", listed("a", "b", "c"))
+          .config("b", listed("a", "b", "c"))
+          .config("c", listed("a", "b", "c"))
+          .config("d", listed("a", "b", "c") + "pekko-raft.node { id = \"\", data-dir = \"\" }")
+          .start();
+
+  private Backup backup;
+
+  private static void main(ActorSystem<?> system) {
+    PekkoRaft.get(system).session();
+  }
+
+  private static String listed(String... names) {
+    return Stream.of(names)
+        .map("{ id = %1$s, host = %1$s, port = 2551 }"::formatted)
+        .collect(Collectors.joining(", ", "pekko-raft.node.members = [", "]\n"));
+  }
+
+  @BeforeEach
+  void loseAllMembers(@TempDir Path files) {
+    assertThat(getsLease("before")).isTrue();
+    backup = new Backup(cluster, "a", member("a"), files);
+    List.of("a", "b", "c").forEach(cluster::crash);
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  private RaftMember member(String process) {
+    return PekkoRaft.get(cluster.system(process)).group("coordination").orElseThrow();
+  }
+
+  private boolean getsLease(String name) {
+    CompletionStage<Boolean> answer =
+        cluster.on(
+            "d",
+            system ->
+                LeaseProvider.get(system)
+                    .getLease(name, "pekko-raft.lease", "d")
+                    .acquire()
+                    .exceptionally(noLeader -> false));
+    return cluster.await("an answer", LIMIT, answer);
+  }
+
+  @Test
+  void a_process_without_a_member_takes_no_grant_from_the_old_group() {
+    backup.restoreAt("a");
+    cluster.start("a");
+    assertThat(getsLease("restored")).isTrue();
+
+    cluster.crash("a");
+    OLD.forEach(cluster::start);
+    cluster.elapse(LIMIT);
+
+    assertThat(OLD).anyMatch(old -> member(old).leadership() != null);
+    assertThat(getsLease("between")).isFalse();
+    cluster.start("a");
+    assertThat(getsLease("after")).isTrue();
+  }
+}

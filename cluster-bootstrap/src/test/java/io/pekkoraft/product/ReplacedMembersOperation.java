@@ -1,0 +1,63 @@
+package io.pekkoraft.product;
+
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * The groups are recovered from one member. While that one is down, the members that it has
+ * replaced come back with their majority. The remote client outlives all of it.
+ */
+final class ReplacedMembersOperation implements Operation {
+  @Override
+  public String name() {
+    return "return of the replaced members";
+  }
+
+  @Override
+  public double weight() {
+    return 3;
+  }
+
+  /** One survivor must have all partitions, and downing would restart the client. */
+  @Override
+  public boolean fits(Mix mix) {
+    return mix.has(Mix.Feature.REMOTE_CLIENT)
+        && !mix.hasSpareStorageNode()
+        && !mix.workloads.contains(DowningWorkload.KIND);
+  }
+
+  @Override
+  public void perform(Run run) throws IOException {
+    Node first = run.any(run.deployment.full());
+    if (!RecoveryOperation.recoverOffline(run, List.of(first), plan -> {})) {
+      return;
+    }
+    Node client = run.deployment.select(node -> node.kind == Node.Kind.CLIENT).get(0);
+    List<Node> replaced = run.deployment.members().stream().filter(one -> one != first).toList();
+    replaced.forEach(node -> node.isAway = true);
+    first.era = run.history.era();
+    run.deployment.start(first);
+    long recovered = run.now();
+    run.require(
+        run.await(25_000, () -> client.process().missing(recovered).isEmpty()),
+        Invariant.SERVICE_RETURNS,
+        () -> client.process().missing(recovered).toString());
+
+    run.deployment.kill(first);
+    run.story.tell(first + " is killed, and " + replaced + " come back with their old data");
+    run.elapse(1_000);
+    long alone = run.now();
+    replaced.forEach(run.deployment::startWithoutWorkloads);
+    run.elapse(run.random.nextInt(3_000, 12_000));
+    if (replaced.stream()
+        .anyMatch(one -> one.process().member(Group.LEDGER).leadership() != null)) {
+      run.story.reached(Situation.REPLACED_MEMBERS_LED);
+    }
+    List<String> served = client.process().servedSince(alone);
+    run.require(served.isEmpty(), Invariant.NEVER_BACK, () -> client + " was served " + served);
+
+    replaced.forEach(run.deployment::kill);
+    run.deployment.start(first);
+    replaced.forEach(node -> run.deployment.rejoin(node, first));
+  }
+}

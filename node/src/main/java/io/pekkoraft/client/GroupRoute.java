@@ -1,0 +1,382 @@
+package io.pekkoraft.client;
+
+import io.pekkoraft.api.Leadership;
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftClient;
+import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.message.Refusal;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.Done;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends a group's requests to this process's member, or to the other members if there is none here,
+ * or while they can serve and this one cannot. Thread-safe.
+ *
+ * <p>Both ways share one {@link KnownEpochs}. A request is sent only in the present epoch, and its
+ * answer counts only if that is still the present one. So the writes of a process cannot alternate
+ * between two histories.
+ *
+ * <p>A member that hangs or is behind refuses nothing. So when a request is refused or slow, a
+ * small read checks the member. If that fails too, and the same read succeeds through a remote
+ * client, the requests go there until the member passes a check or the others fail one. At each
+ * switch the unanswered requests end with an unknown outcome, so that the caller repeats them.
+ */
+public final class GroupRoute implements Route {
+  private static final Logger LOG = LoggerFactory.getLogger(GroupRoute.class);
+
+  /** How long the member may take for a request or a check, and the pause between two checks. */
+  private static final Duration PATIENCE = Duration.ofMillis(300);
+
+  /** A new remote client has to connect and find the leader within its check. */
+  private static final Duration REMOTE_PATIENCE = Duration.ofSeconds(2);
+
+  /** The way to the members in other processes. */
+  public interface Remote extends Route {
+    CompletionStage<Done> whenReady(Duration timeout);
+
+    void close();
+  }
+
+  private record Request<R>(ResultType<R> type, CompletableFuture<R> result, long sentNanos) {
+    void abandon() {
+      result.complete(type.unanswered("the client has changed to another member"));
+    }
+  }
+
+  private final String group;
+  private final byte[] smallQuery;
+  private final Function<KnownEpochs, Remote> connect;
+  private final ClientScheduler scheduler;
+  private final KnownEpochs epochs = KnownEpochs.ofOneFormation();
+
+  /** The member's epoch, once {@link #epochs} has heard of it. */
+  private volatile long memberEpoch;
+
+  // The lock guards changes of these fields. It is never held while a request is sent or ended.
+  private final Set<Request<?>> unanswered = new LinkedHashSet<>();
+  private volatile @Nullable RaftGroup member;
+  private volatile @Nullable Remote remote;
+  private boolean keepsRemote;
+  private boolean avoidsMember;
+  private boolean wasRefused;
+  private boolean isWatching;
+
+  /**
+   * Creates a route. Call {@link #use} before the first request.
+   *
+   * @param smallQuery a query that any member answers quickly
+   * @param connect starts a remote client
+   */
+  public GroupRoute(
+      String group,
+      byte[] smallQuery,
+      Function<KnownEpochs, Remote> connect,
+      ClientScheduler scheduler) {
+    this.group = group;
+    this.smallQuery = smallQuery;
+    this.connect = connect;
+    this.scheduler = scheduler;
+  }
+
+  /**
+   * Sends later requests to this member, or to the other processes if it is null. A route that was
+   * ever without a member keeps its remote client, which follows the members and is ready for the
+   * next time.
+   */
+  public void use(@Nullable RaftGroup next) {
+    List<Request<?>> abandoned;
+    synchronized (this) {
+      if (next == null) {
+        keepsRemote = true;
+        connected();
+      }
+      if (next == member) {
+        return;
+      }
+      member = next;
+      memberEpoch = 0;
+      hearMember();
+      avoidsMember = false;
+      abandoned = takeUnanswered();
+    }
+    abandoned.forEach(Request::abandon);
+  }
+
+  /** From now on, only this epoch and those that replace it serve requests. */
+  public void expect(long epoch) {
+    epochs.expect(epoch);
+  }
+
+  @Override
+  public long epoch() {
+    RaftGroup own = member;
+    if (own != null && own.epoch() != memberEpoch) {
+      hearMember();
+    }
+    return epochs.present();
+  }
+
+  /**
+   * The own member counts even without a leader. Its epoch changes only when it gives up a group
+   * that it had formed by mistake, and returns to the real one.
+   */
+  private synchronized void hearMember() {
+    long named = member == null ? 0 : member.epoch();
+    if (memberEpoch == 0) {
+      epochs.heard(named, true, false);
+    } else if (named != memberEpoch) {
+      epochs.expect(named);
+    }
+    memberEpoch = named;
+  }
+
+  /** A member that may go is not waited for: it is enough that the leader is found. */
+  public CompletionStage<Done> whenReady(Duration timeout) {
+    RaftGroup own;
+    synchronized (this) {
+      own = keepsRemote ? null : member;
+    }
+    return own == null ? connected().whenReady(timeout) : own.whenReady(timeout);
+  }
+
+  // --- requests
+
+  @Override
+  public CompletionStage<Outcome> proposeIn(EpochBinding epoch, byte[] command, Duration timeout) {
+    if (member == null) {
+      return Objects.requireNonNull(remote).proposeIn(epoch, command, timeout);
+    }
+    return send(
+        ResultType.COMMAND,
+        epoch,
+        own -> own.propose(command, timeout),
+        others -> others.proposeIn(epoch, command, timeout));
+  }
+
+  @Override
+  public CompletionStage<ReadOutcome> readIn(
+      EpochBinding epoch, byte[] query, ReadConsistency consistency, Duration timeout) {
+    if (member == null) {
+      return Objects.requireNonNull(remote).readIn(epoch, query, consistency, timeout);
+    }
+    return send(
+        ResultType.READ,
+        epoch,
+        own -> own.read(query, consistency, timeout),
+        others -> others.readIn(epoch, query, consistency, timeout));
+  }
+
+  private <R> CompletionStage<R> send(
+      ResultType<R> type,
+      EpochBinding epoch,
+      Function<RaftClient, CompletionStage<R>> toMember,
+      Function<Route, CompletionStage<R>> toOthers) {
+    long present = epoch();
+    if (!epoch.admits(present)) {
+      return CompletableFuture.completedFuture(type.failed(Refusal.otherEpoch(present)));
+    }
+    Request<R> request = new Request<>(type, new CompletableFuture<>(), scheduler.monotonicNanos());
+    RaftGroup own;
+    Remote others;
+    synchronized (this) {
+      unanswered.add(request);
+      if (!isWatching) {
+        isWatching = scheduler.schedule(PATIENCE, this::watch);
+      }
+      own = avoidsMember ? null : member;
+      others = remote;
+    }
+    CompletionStage<R> answer;
+    try {
+      answer =
+          own == null
+              ? toOthers.apply(Objects.requireNonNull(others))
+              : askMember(type, own, present, toMember);
+    } catch (RuntimeException e) {
+      answer = CompletableFuture.failedFuture(e);
+    }
+    var unused = answer.whenComplete((result, e) -> settle(request, own, epoch, result, e));
+    return request.result;
+  }
+
+  private <R> CompletionStage<R> askMember(
+      ResultType<R> type,
+      RaftGroup own,
+      long present,
+      Function<RaftClient, CompletionStage<R>> request) {
+    long ofMember = own.epoch();
+    if (ofMember == 0) { // it says why it does not run, unless it has just started in some epoch
+      return request.apply(own.inEpoch(present));
+    } else if (ofMember == present) {
+      return request.apply(own);
+    }
+    return CompletableFuture.completedFuture(
+        type.failed(new Outcome.NoLeader("this process " + epochs.whyNotUsed(ofMember))));
+  }
+
+  /**
+   * @param asked null if the request went to the remote client, which checks the epoch itself
+   */
+  private <R> void settle(
+      Request<R> request,
+      @Nullable RaftGroup asked,
+      EpochBinding epoch,
+      @Nullable R result,
+      @Nullable Throwable failure) {
+    boolean isAnswer = result != null && request.type.failureOf(result) == null;
+    synchronized (this) {
+      if (!unanswered.remove(request)) {
+        return; // it is being abandoned, and a closed remote client may have rejected it
+      }
+      wasRefused |= !isAnswer;
+    }
+    if (result == null) {
+      request.result.completeExceptionally(failure);
+    } else if (isAnswer && asked != null && !isPresent(asked.epoch(), epoch)) {
+      request.abandon();
+    } else {
+      request.result.complete(result);
+    }
+  }
+
+  private boolean isPresent(long served, EpochBinding wanted) {
+    return served == epoch() && wanted.admits(served);
+  }
+
+  // --- choosing the way
+
+  /** Runs regularly while there are requests, or the member is in doubt. */
+  private void watch() {
+    RaftGroup own;
+    boolean isInDoubt;
+    boolean isOnMember;
+    synchronized (this) {
+      own = member;
+      isOnMember = !avoidsMember;
+      isInDoubt = avoidsMember || wasRefused || hasSlowRequest();
+      wasRefused = false;
+      boolean hasRemoteToClose = remote != null && !keepsRemote;
+      if (own == null || (unanswered.isEmpty() && !isInDoubt && !hasRemoteToClose)) {
+        isWatching = false;
+        return;
+      }
+    }
+    CompletionStage<Boolean> isFine = isInDoubt ? serves(own) : done(true);
+    var unused =
+        isFine
+            .thenCompose(fine -> fine ? returnTo(own) : tryOthers(own, isOnMember))
+            .whenComplete(
+                (nothing, failure) -> {
+                  if (failure != null) {
+                    LOG.debug("{}: the other members cannot be asked.", group, failure);
+                  }
+                  scheduler.schedule(PATIENCE, this::watch);
+                });
+  }
+
+  private boolean hasSlowRequest() {
+    return !unanswered.isEmpty()
+        && scheduler.monotonicNanos() - unanswered.iterator().next().sentNanos
+            >= PATIENCE.toNanos();
+  }
+
+  /**
+   * A healthy follower answers this read without a message to its leader. A leader needs no check,
+   * because the requests of a remote client would come to it too.
+   */
+  private CompletionStage<Boolean> serves(RaftGroup own) {
+    if (own.epoch() != epoch()) {
+      return done(false);
+    }
+    Leadership leadership = own.leadership();
+    return leadership != null && leadership.holds(scheduler.monotonicNanos())
+        ? done(true)
+        : isAnswered(own.read(smallQuery, ReadConsistency.atMost(PATIENCE), PATIENCE));
+  }
+
+  private CompletionStage<Done> returnTo(RaftGroup own) {
+    avoid(own, false);
+    Remote needless = null;
+    synchronized (this) {
+      if (!keepsRemote) {
+        needless = remote;
+        remote = null;
+      }
+    }
+    if (needless != null) {
+      needless.close();
+    }
+    return done(Done.done());
+  }
+
+  /** Without a majority the member stays in use, since it answers reads that need no leader. */
+  private CompletionStage<Done> tryOthers(RaftGroup own, boolean isOnMember) {
+    ReadConsistency ofLeader = ReadConsistency.linearizable();
+    return isAnswered(connected().readIn(EpochBinding.NONE, smallQuery, ofLeader, REMOTE_PATIENCE))
+        .thenCompose(
+            othersServe ->
+                othersServe && isOnMember
+                    ? serves(own).thenApply(serves -> !serves) // it may have been an election
+                    : done(othersServe))
+        .thenApply(
+            usesOthers -> {
+              avoid(own, usesOthers);
+              return Done.done();
+            });
+  }
+
+  private synchronized Remote connected() {
+    Remote present = remote;
+    if (present == null) {
+      present = connect.apply(epochs);
+      remote = present;
+    }
+    return present;
+  }
+
+  private void avoid(RaftGroup checked, boolean avoids) {
+    List<Request<?>> abandoned;
+    synchronized (this) {
+      if (checked != member || avoidsMember == avoids) {
+        return;
+      }
+      avoidsMember = avoids;
+      abandoned = takeUnanswered();
+    }
+    if (avoids) {
+      LOG.warn(
+          "{}: this node's member does not answer, is behind or is of another epoch, so the node"
+              + " uses the other members for now. The member's status gives the reason.",
+          group);
+    } else {
+      LOG.info("{}: this node uses its own member again.", group);
+    }
+    abandoned.forEach(Request::abandon);
+  }
+
+  private List<Request<?>> takeUnanswered() {
+    List<Request<?>> all = List.copyOf(unanswered);
+    unanswered.clear();
+    return all;
+  }
+
+  private static CompletionStage<Boolean> isAnswered(CompletionStage<ReadOutcome> read) {
+    return read.thenApply(ReadOutcome.Answered.class::isInstance);
+  }
+
+  private static <T> CompletionStage<T> done(T value) {
+    return CompletableFuture.completedFuture(value);
+  }
+}

@@ -1,0 +1,96 @@
+package io.pekkoraft.client;
+
+import io.pekkoraft.rules.EpochRule;
+import io.pekkoraft.rules.EpochRule.Relation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongPredicate;
+
+/**
+ * What a client has heard of its group's epochs, and the one that {@link EpochRule} lets it use.
+ * All ways of one client to its group share one instance. Thread-safe.
+ */
+public final class KnownEpochs {
+  private final boolean staysInFormation;
+
+  /** The newest epoch of each formation. */
+  private final List<Long> newest = new ArrayList<>();
+
+  /** Whether the formation of the present epoch is kept for good. */
+  private boolean isBound;
+
+  private volatile long present;
+
+  private KnownEpochs(boolean staysInFormation) {
+    this.staysInFormation = staysInFormation;
+  }
+
+  /** For a client that follows a group which was formed again. */
+  public static KnownEpochs ofAnyFormation() {
+    return new KnownEpochs(false);
+  }
+
+  /** For a client that stays with the first formation that it sees with a leader. */
+  public static KnownEpochs ofOneFormation() {
+    return new KnownEpochs(true);
+  }
+
+  /** The only epoch that may serve requests; 0 until one is known. */
+  long present() {
+    return present;
+  }
+
+  /**
+   * A member has named its epoch.
+   *
+   * @param epoch 0 if it has none, or is of a version that does not say
+   */
+  synchronized void heard(long epoch, boolean hasLeader, boolean presentHasLeader) {
+    if (epoch == 0) {
+      return;
+    }
+    Relation relation =
+        note(epoch) == epoch ? EpochRule.relate(present, epoch) : Relation.PREDECESSOR;
+    if (present == 0 || EpochRule.follows(relation, hasLeader, presentHasLeader || isBound)) {
+      present = epoch;
+      isBound |= staysInFormation && hasLeader;
+    }
+  }
+
+  /** An authority has named the epoch. Its formation counts, whichever was heard of before. */
+  synchronized void expect(long epoch) {
+    if (epoch != 0) {
+      present = note(epoch);
+      isBound = true;
+    }
+  }
+
+  /** Remembers an epoch, and returns the newest one of its formation. */
+  private long note(long epoch) {
+    newest.removeIf(known -> EpochRule.relate(known, epoch) == Relation.SUCCESSOR);
+    for (long known : newest) {
+      if (EpochRule.relate(known, epoch) != Relation.UNRELATED) {
+        return known;
+      }
+    }
+    newest.add(epoch);
+    return epoch;
+  }
+
+  /** Whether one of the epochs that are not known to be replaced passes the test. */
+  synchronized boolean hasUnreplaced(LongPredicate test) {
+    return newest.stream().anyMatch(test::test);
+  }
+
+  /** Tells an operator why a member of an epoch other than the present one is not used. */
+  synchronized String whyNotUsed(long epoch) {
+    if (newest.stream().anyMatch(known -> EpochRule.relate(known, epoch) == Relation.PREDECESSOR)) {
+      return "has a member of another epoch, which a recovery or restore has replaced: stop that"
+          + " process";
+    }
+    return isBound
+        ? "has a member of another epoch, which was formed separately and lacks this group's data:"
+            + " bring the group back, or restart this client's process to use the other one"
+        : "has a member of another epoch";
+  }
+}

@@ -1,0 +1,108 @@
+package io.pekkoraft.message;
+
+import io.pekkoraft.api.Outcome;
+import org.apache.pekko.annotation.InternalApi;
+
+/**
+ * Why a request has no answer. Code that acts on a failure asks for its cause here, and never finds
+ * it out by a further request.
+ *
+ * <p>Between a member and the code that acts lie the wire and the public {@code RaftClient}, which
+ * have room for an {@link Outcome} only. Where its kinds do not tell two causes apart, the outcome
+ * carries the cause as a fixed phrase of its reason. This class alone writes and reads the phrases.
+ * All releases use the same ones, so they must never change.
+ */
+@InternalApi
+public enum Refusal {
+  /** No leader is known, or the member that was asked does not lead. */
+  NO_LEADER,
+  OVERLOADED,
+  /** The time was over before the request could take effect. */
+  TIMED_OUT,
+  /** The answer is missing. This is the only cause after which a command may have taken effect. */
+  UNANSWERED,
+  MEMBER_FAILED,
+  /** The member was stopped, or is stopping. */
+  MEMBER_STOPPED,
+  /** Another session can take the command. */
+  SESSION_ENDED,
+  /** The request is bound to an epoch that its client is not in. */
+  OTHER_EPOCH,
+  /** The client or handle was closed. */
+  CLOSED,
+  /** The request itself is the reason, so no repetition can help. */
+  INVALID;
+
+  private static final String OPEN_ANOTHER = "; open another";
+  private static final String OF_OTHER_EPOCH = "this request belongs to another epoch than ";
+  private static final String WAS_CLOSED = "this client was closed";
+
+  public static final Outcome MEMBER_IS_STOPPING = new Outcome.NoLeader("this member is stopping");
+  public static final Outcome MEMBER_HAS_STOPPED = new Outcome.NoLeader("this member has stopped");
+  public static final Outcome HANDLE_CLOSED = new Outcome.Rejected("this handle was closed");
+  public static final Outcome CLIENT_CLOSED = new Outcome.Rejected(WAS_CLOSED);
+  public static final Outcome CLIENT_ENDED = new Outcome.NoLeader("this client has ended");
+
+  /** {@code Rejected} would tell an application to open another session, which is refused too. */
+  public static final Outcome CLIENT_OF_SESSION_CLOSED = new Outcome.NoLeader(WAS_CLOSED);
+
+  public static final Outcome SESSION_CLOSED = sessionEnded("this session was closed");
+
+  /** The outcome for {@link #SESSION_ENDED}. */
+  public static Outcome sessionEnded(String why) {
+    return new Outcome.Rejected(why + OPEN_ANOTHER);
+  }
+
+  /** The outcome for {@link #OTHER_EPOCH}. */
+  public static Outcome otherEpoch(long present) {
+    return new Outcome.Rejected(
+        OF_OTHER_EPOCH
+            + Long.toHexString(present)
+            + ": the group was recovered, restored or formed again. Discard its sessions, indexes"
+            + " and revisions, and read the state again");
+  }
+
+  /** Whether a request has failed for this cause. */
+  public boolean isCauseOf(Outcome outcome) {
+    return !outcome.isAnswered() && of(outcome) == this;
+  }
+
+  /**
+   * Returns the cause of a failure.
+   *
+   * @throws IllegalArgumentException if the outcome is {@code Committed}
+   */
+  public static Refusal of(Outcome failure) {
+    if (failure instanceof Outcome.NoLeader) {
+      if (failure.equals(MEMBER_IS_STOPPING) || failure.equals(MEMBER_HAS_STOPPED)) {
+        return MEMBER_STOPPED;
+      }
+      boolean isClosed = failure.equals(CLIENT_ENDED) || failure.equals(CLIENT_OF_SESSION_CLOSED);
+      return isClosed ? CLOSED : NO_LEADER;
+    } else if (failure instanceof Outcome.Rejected rejected) {
+      return ofRejection(rejected);
+    } else if (failure instanceof Outcome.NotLeader) {
+      return NO_LEADER;
+    } else if (failure instanceof Outcome.Overloaded) {
+      return OVERLOADED;
+    } else if (failure instanceof Outcome.TimedOut) {
+      return TIMED_OUT;
+    } else if (failure instanceof Outcome.Indeterminate) {
+      return UNANSWERED;
+    } else if (failure instanceof Outcome.MemberFailed) {
+      return MEMBER_FAILED;
+    } else if (failure instanceof Outcome.TooLarge) {
+      return INVALID;
+    }
+    throw new IllegalArgumentException("the request has not failed: " + failure);
+  }
+
+  private static Refusal ofRejection(Outcome.Rejected rejected) {
+    if (rejected.reason().endsWith(OPEN_ANOTHER)) {
+      return SESSION_ENDED;
+    } else if (rejected.reason().startsWith(OF_OTHER_EPOCH)) {
+      return OTHER_EPOCH;
+    }
+    return rejected.equals(CLIENT_CLOSED) || rejected.equals(HANDLE_CLOSED) ? CLOSED : INVALID;
+  }
+}

@@ -1,0 +1,119 @@
+package io.pekkoraft.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.client.EpochWorld.Epoch;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Visits every state that a client can reach among an epoch, two successors and an unrelated epoch,
+ * on each route and with the answers in every order. {@link EpochWorld} checks that no confirmation
+ * comes from a predecessor of a known epoch, and that the journal keeps its formation.
+ */
+class EpochSearchTest {
+  private record Step(String name, Consumer<EpochWorld> action) {
+    @Override
+    public String toString() {
+      return name;
+    }
+  }
+
+  /** Each pair of epochs that have confirmed two commands of one client in a row. */
+  private final Set<String> changes = new HashSet<>();
+
+  private final List<Step> steps = new ArrayList<>();
+
+  EpochSearchTest() {
+    steps.add(new Step("propose", EpochWorld::propose));
+    steps.add(new Step("the others answer", EpochWorld::othersAnswer));
+    for (Epoch epoch : Epoch.values()) {
+      steps.add(new Step(epoch + " has a leader", world -> world.hearFrom(epoch, true)));
+      steps.add(new Step(epoch + " has none", world -> world.hearFrom(epoch, false)));
+    }
+  }
+
+  @Test
+  void an_ordinary_client_goes_forward_or_to_another_formation_but_never_back() {
+    search(false, world -> {});
+
+    assertThat(changes).contains("FIRST THIRD", "SECOND UNRELATED", "UNRELATED FIRST");
+  }
+
+  @Test
+  void the_journal_of_a_process_without_a_member_only_goes_forward() {
+    search(true, world -> world.useMember(null));
+
+    assertThat(changes).containsExactlyInAnyOrder("FIRST SECOND", "FIRST THIRD", "SECOND THIRD");
+  }
+
+  @Test
+  @Tag("sweep")
+  void so_does_the_journal_of_a_process_whose_member_is_of_any_epoch() {
+    addStepsOfMember();
+    for (Epoch own : Epoch.values()) {
+      search(true, world -> world.useMember(own));
+    }
+
+    assertThat(changes).containsExactlyInAnyOrder("FIRST SECOND", "FIRST THIRD", "SECOND THIRD");
+  }
+
+  @Test
+  @Tag("sweep")
+  void a_placed_partition_has_the_formation_of_its_table_while_its_member_comes_and_goes() {
+    addStepsOfMember();
+    List<Step> common = List.copyOf(steps);
+    for (Epoch own : Epoch.values()) {
+      steps.retainAll(common);
+      steps.add(new Step("the member comes", world -> world.useMember(own)));
+      steps.add(new Step("the member goes", world -> world.useMember(null)));
+      steps.add(new Step("the table is read", world -> world.readTable(Epoch.SECOND)));
+      search(true, world -> world.useMember(null));
+    }
+
+    assertThat(changes).contains("FIRST SECOND", "SECOND THIRD", "UNRELATED SECOND");
+  }
+
+  private void addStepsOfMember() {
+    steps.add(new Step("the member answers", EpochWorld::memberAnswers));
+    steps.add(new Step("the member passes a check", world -> world.checkMember(true)));
+    steps.add(new Step("the member fails a check", world -> world.checkMember(false)));
+  }
+
+  /** The real classes cannot be copied, so each state is reached again from the start. */
+  private void search(boolean isJournal, Consumer<EpochWorld> start) {
+    Set<List<?>> seen = new HashSet<>();
+    Deque<List<Step>> open = new ArrayDeque<>(List.of(List.of()));
+    while (!open.isEmpty()) {
+      List<Step> before = open.remove();
+      for (Step step : steps) {
+        List<Step> path = Stream.concat(before.stream(), Stream.of(step)).toList();
+        EpochWorld world = new EpochWorld(isJournal);
+        start.accept(world);
+        path.forEach(each -> each.action.accept(world));
+        assertThat(world.violation).as("after %s", path).isEmpty();
+        noteChanges(world.confirmed);
+        if (seen.add(world.finalState())) {
+          open.add(path);
+        }
+      }
+    }
+    System.out.println("STATES " + seen.size());
+  }
+
+  private void noteChanges(List<Epoch> confirmed) {
+    for (int i = 1; i < confirmed.size(); i++) {
+      if (confirmed.get(i - 1) != confirmed.get(i)) {
+        changes.add(confirmed.get(i - 1) + " " + confirmed.get(i));
+      }
+    }
+  }
+}

@@ -1,0 +1,305 @@
+package io.pekkoraft.client;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.message.ClientMessage;
+import io.pekkoraft.message.PeerMessage;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.pekko.Done;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One client, made of the real classes without their actor, and four groups of one name that have
+ * one member each. Each step checks the client's promises.
+ */
+final class EpochWorld implements ClientScheduler {
+  private static final Duration TIMEOUT = Duration.ofHours(1);
+  private static final byte[] NOTHING = {};
+
+  /** Within a formation, each replaces those before it. The last successor's number runs over. */
+  enum Epoch {
+    FIRST(0x7000_0000_0000_0001L),
+    SECOND(0x7fff_0000_0000_0001L),
+    THIRD(0x8000_0005_0000_0001L),
+    UNRELATED(0x7fff_ffff_0000_0002L);
+
+    final long number;
+
+    Epoch(long number) {
+      this.number = number;
+    }
+
+    boolean isRelatedTo(Epoch other) {
+      return (this == UNRELATED) == (other == UNRELATED);
+    }
+
+    boolean replaces(Epoch other) {
+      return isRelatedTo(other) && compareTo(other) > 0;
+    }
+  }
+
+  /** The epochs that have confirmed a command, in their order. */
+  final List<Epoch> confirmed = new ArrayList<>();
+
+  /** The promise that was broken, if any. */
+  String violation = "";
+
+  private final @Nullable GroupRoute journal;
+  private final Set<Epoch> known = EnumSet.noneOf(Epoch.class);
+  private @Nullable Connection connection;
+  private @Nullable Epoch member;
+  private @Nullable Epoch table;
+  private @Nullable Epoch formation;
+  private @Nullable CompletableFuture<Outcome> atMember;
+  private @Nullable Runnable check;
+  private CompletableFuture<Outcome> command = CompletableFuture.completedFuture(null);
+  private boolean hasFailedSinceCheck;
+  private boolean memberIsHealthy;
+  private long now;
+
+  EpochWorld(boolean isJournal) {
+    journal = isJournal ? new GroupRoute("group", NOTHING, Connection::new, this) : null;
+    if (!isJournal) {
+      connection = new Connection(KnownEpochs.ofAnyFormation());
+    }
+  }
+
+  // --- steps; one that is not possible now does nothing
+
+  void useMember(@Nullable Epoch epoch) {
+    member = epoch;
+    atMember = null;
+    Stream.ofNullable(epoch).forEach(known::add);
+    Objects.requireNonNull(journal).use(epoch == null ? null : memberOf(epoch));
+  }
+
+  void readTable(Epoch epoch) {
+    if (table == null) {
+      table = epoch;
+      formation = epoch;
+      known.add(epoch);
+      Objects.requireNonNull(journal).expect(epoch.number);
+    }
+  }
+
+  void propose() {
+    if (command.isDone()) {
+      Route route = Objects.requireNonNull(journal == null ? connection : journal);
+      command = route.proposeIn(EpochBinding.NONE, NOTHING, TIMEOUT).toCompletableFuture();
+      var unused = command.thenAccept(this::ended);
+    }
+  }
+
+  void hearFrom(Epoch epoch, boolean leads) {
+    if (connection != null) {
+      known.add(epoch);
+      connection.hear(epoch, leads);
+    }
+  }
+
+  void othersAnswer() {
+    if (connection != null) {
+      connection.answer();
+    }
+  }
+
+  void memberAnswers() {
+    if (atMember != null && member != null) {
+      CompletableFuture<Outcome> answer = atMember;
+      atMember = null;
+      answer.complete(new Outcome.Committed(member.ordinal(), NOTHING));
+    }
+  }
+
+  void checkMember(boolean isHealthy) {
+    Runnable due = check;
+    if (due != null) {
+      check = null;
+      hasFailedSinceCheck = false;
+      memberIsHealthy = isHealthy;
+      now += Duration.ofMillis(300).toNanos();
+      due.run();
+    }
+  }
+
+  private void ended(Outcome outcome) {
+    hasFailedSinceCheck |= !outcome.isAnswered();
+    if (outcome instanceof Outcome.Committed committed) {
+      Epoch by = Epoch.values()[(int) committed.index()];
+      if (known.stream().anyMatch(other -> other.replaces(by))) {
+        violation = by + " has confirmed a command, although the client knows " + known;
+      } else if (journal != null && formation != null && !by.isRelatedTo(formation)) {
+        violation = "the journal has changed from " + formation + " to " + by;
+      }
+      formation = by;
+      confirmed.add(by);
+    }
+  }
+
+  /** Equal for worlds that behave alike from now on. This world cannot be used afterwards. */
+  List<?> finalState() {
+    List<@Nullable Object> state = new ArrayList<>();
+    state.add(List.of(known.toString(), command.isDone(), check == null, atMember == null));
+    state.add(member != null && hasFailedSinceCheck);
+    state.add(member != null && check == null && memberIsHealthy);
+    state.add(member + " " + table + " " + formation + " " + connection);
+    if (journal != null) {
+      state.add(journal.epoch());
+      atMember = null;
+      var unused = journal.proposeIn(EpochBinding.NONE, NOTHING, TIMEOUT);
+      state.add(atMember == null ? unused.toCompletableFuture().isDone() : "at the member");
+    }
+    if (connection != null) { // shows whether the client would still change its formation
+      KnownEpochs epochs = connection.epochs;
+      epochs.heard(-1, true, false);
+      state.add(epochs.present());
+    }
+    return state;
+  }
+
+  private RaftGroup memberOf(Epoch epoch) {
+    return (RaftGroup)
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {RaftGroup.class},
+            (self, method, arguments) ->
+                switch (method.getName()) {
+                  case "epoch" -> epoch.number;
+                  case "leadership" -> null;
+                  case "propose" -> atMember = new CompletableFuture<>();
+                  case "read" ->
+                      CompletableFuture.completedFuture(
+                          memberIsHealthy
+                              ? new ReadOutcome.Answered(1, NOTHING)
+                              : new ReadOutcome.Refused(new Outcome.TimedOut(TIMEOUT)));
+                  default -> throw new UnsupportedOperationException(method.getName());
+                });
+  }
+
+  /** A remote client, and the members at the other end. */
+  private final class Connection implements GroupRoute.Remote {
+    private final RequestQueue queue = new RequestQueue(8, () -> 0, TIMEOUT);
+    private final Map<Epoch, Boolean> leads = new EnumMap<>(Epoch.class);
+    private final KnownEpochs epochs;
+    private final RemoteGroup group;
+    private final RequestSender sender;
+
+    Connection(KnownEpochs epochs) {
+      this.epochs = epochs;
+      group = new RemoteGroup("group", "", WeakReads.IN_TURN, epochs, queue, to -> message -> {});
+      sender = new RequestSender(queue, group, new SendWindow(8, () -> 0, pause -> {}));
+      group.discovered(Stream.of(Epoch.values()).map(Epoch::name).collect(Collectors.toSet()));
+      connection = this;
+    }
+
+    void hear(Epoch epoch, boolean isLeader) {
+      leads.put(epoch, isLeader);
+      RemoteMember from = Objects.requireNonNull(group.contact(epoch.name()));
+      from.hasAnswered = true;
+      String leader = isLeader ? epoch.name() : "";
+      List<String> members = List.of(epoch.name());
+      group.onView(
+          from, new ClientMessage.View(1, 1, leader, "", members, List.of(), epoch.number), 0);
+      sender.send();
+    }
+
+    /** Each member answers all that it was sent, whichever epoch it was meant for. */
+    void answer() {
+      for (RemoteMember from : group.contacts()) {
+        Outcome done = new Outcome.Committed(Epoch.valueOf(from.process).ordinal(), NOTHING);
+        List.copyOf(from.sent.keySet())
+            .forEach(id -> sender.onAnswered(from, new PeerMessage.Answered(id, done)));
+      }
+    }
+
+    private <R> CompletionStage<R> sent(CompletionStage<R> answer) {
+      sender.draw();
+      sender.send();
+      return answer;
+    }
+
+    @Override
+    public CompletionStage<Outcome> proposeIn(EpochBinding epoch, byte[] bytes, Duration timeout) {
+      queue.unanswered().stream() // those that the route has abandoned
+          .filter(request -> request.consistency() == null)
+          .forEach(request -> request.complete(new Outcome.TimedOut(timeout)));
+      return sent(queue.submit(bytes, timeout, epoch::admits));
+    }
+
+    @Override
+    public CompletionStage<ReadOutcome> readIn(
+        EpochBinding epoch, byte[] query, ReadConsistency consistency, Duration timeout) {
+      return sent(queue.submitRead(query, consistency, timeout, epoch::admits));
+    }
+
+    @Override
+    public long epoch() {
+      return queue.epoch();
+    }
+
+    @Override
+    public CompletionStage<Done> whenReady(Duration timeout) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void close() {
+      connection = null;
+    }
+
+    @Override
+    public String toString() {
+      StringBuilder text = new StringBuilder().append(leads).append(queue.epoch());
+      for (RemoteMember contact : group.contacts()) {
+        contact.sent.values().stream()
+            .filter(sent -> !sent.request.isDone())
+            .forEach(sent -> text.append(contact.process).append(sent.request.consistency()));
+      }
+      RemoteMember leader = group.routeToLeader();
+      return text + " " + queue.unanswered().size() + (leader == null ? "" : leader.process);
+    }
+  }
+
+  // --- the route's timer
+
+  @Override
+  public long monotonicNanos() {
+    return now;
+  }
+
+  @Override
+  public boolean schedule(Duration delay, Runnable task) {
+    check = task;
+    return true;
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public <T> void completeAfter(CompletableFuture<T> future, Duration delay, Supplier<T> value) {
+    throw new UnsupportedOperationException();
+  }
+
+  @Override
+  public <T> CompletionStage<T> handOver(CompletionStage<T> stage) {
+    return stage;
+  }
+}
