@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +29,6 @@ public final class ClientSession implements RaftSession {
   private final Duration timeToLive;
   private final EpochBinding ofView;
   private final SessionWindow window = new SessionWindow();
-  private final IdleCheck idleCheck = new IdleCheck();
 
   /** The index of the entry that opened it; 0 if none has. */
   private long id;
@@ -66,9 +64,9 @@ public final class ClientSession implements RaftSession {
     this.ofView = ofView;
   }
 
-  /** Whether a command may be proposed now, without waiting for the answer to an earlier one. */
-  synchronized boolean hasRoom() {
-    return !closed && window.hasRoom();
+  /** Whether a further command would have to wait for the answer to an earlier one. */
+  synchronized boolean isHeldUp() {
+    return !window.hasRoom();
   }
 
   @Override
@@ -84,8 +82,7 @@ public final class ClientSession implements RaftSession {
   @Override
   public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
     if (client.isClosed()) {
-      // Rejected would tell the caller to open another session, which is refused too.
-      return CompletableFuture.completedFuture(new Outcome.NoLeader("this client was closed"));
+      return CompletableFuture.completedFuture(Refusal.CLIENT_OF_SESSION_CLOSED);
     }
     // The caller gets a stage of its own: to cancel the inner one would skip the bookkeeping.
     return scheduler.handOver(propose(command, timeout, ofView).thenApply(outcome -> outcome));
@@ -104,14 +101,12 @@ public final class ClientSession implements RaftSession {
     long number;
     synchronized (this) {
       if (closed) {
-        return CompletableFuture.completedFuture(
-            new Outcome.Rejected("this session was closed; open another"));
+        return CompletableFuture.completedFuture(Refusal.SESSION_CLOSED);
       }
       if (window.isFull()) {
         return CompletableFuture.completedFuture(new Outcome.Overloaded(channel.retryAfter()));
       }
       number = window.add();
-      idleCheck.used();
     }
     return client
         .retryIdempotent(ResultType.COMMAND, timeout, left -> ask(number, command, ofCommand, left))
@@ -178,8 +173,17 @@ public final class ClientSession implements RaftSession {
                   window.refused(number);
                 }
               }
-              return outcome;
+              return noted(outcome);
             });
+  }
+
+  /** Notes the end of this session, which is also the cause if a request has met another epoch. */
+  private Outcome noted(Outcome outcome) {
+    if (Refusal.SESSION_ENDED.isCauseOf(outcome)) {
+      over = outcome;
+    }
+    Outcome end = over;
+    return end != null && Refusal.OTHER_EPOCH.isCauseOf(outcome) ? end : outcome;
   }
 
   /** Ends the session for good when a request of it meets another epoch. */
@@ -188,7 +192,10 @@ public final class ClientSession implements RaftSession {
     return present -> {
       boolean isOwn = own.admits(present);
       if (!isOwn) {
-        over = Refusal.otherEpoch(present);
+        over =
+            Refusal.sessionEnded(
+                "this session belongs to another epoch than %x: the group was recovered, restored or formed again"
+                    .formatted(present));
       }
       return isOwn;
     };
@@ -241,53 +248,18 @@ public final class ClientSession implements RaftSession {
   }
 
   private synchronized void keepAlive() {
-    if (ended || channel.isClosed() || (client.isClosed() && window.isEmpty())) {
+    if (ended || over != null || channel.isClosed() || (client.isClosed() && window.isEmpty())) {
       return;
-    }
-    var unused =
-        isOver(timeToLive)
-            .thenAccept(
-                isOver -> {
-                  if (!isOver) {
-                    scheduleKeepAlive();
-                  }
-                });
-  }
-
-  /**
-   * Asks the group whether this session has ended, which keeps it alive if it has not. A command
-   * may be rejected for several reasons, this question for that one only.
-   *
-   * @return completed with false also if there is no answer in time
-   */
-  synchronized CompletionStage<Boolean> isOver(Duration timeout) {
-    if (over != null || id == 0) {
-      return CompletableFuture.completedFuture(over != null);
     }
     SessionRequest keepAlive = new SessionRequest.KeepAlive(id, window.firstUnanswered());
     LongPredicate inEpoch = inOwnEpoch();
-    Function<Outcome, Outcome> noted =
-        outcome -> {
-          if (outcome instanceof Outcome.Rejected) {
-            over = outcome;
-          }
-          return outcome;
-        };
-    return client
-        .retryIdempotent(
-            ResultType.COMMAND,
-            timeout,
-            left -> channel.submitOnce(keepAlive, left, inEpoch).thenApply(noted))
-        .thenApply(outcome -> over != null);
-  }
-
-  /** For the owner of a session that the library has opened for itself; see {@link IdleCheck}. */
-  synchronized boolean closeIfIdle() {
-    boolean isIdle = idleCheck.isIdle(!window.isEmpty());
-    if (isIdle) {
-      close();
-    }
-    return isIdle;
+    var unused =
+        client
+            .retryIdempotent(
+                ResultType.COMMAND,
+                timeToLive,
+                left -> channel.submitOnce(keepAlive, left, inEpoch).thenApply(this::noted))
+            .thenRun(this::scheduleKeepAlive);
   }
 
   @Override

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Retries requests while there is no leader, or no group yet, and after no other failure. For code
@@ -32,17 +31,10 @@ public final class LeaderWait {
    */
   public <R> CompletionStage<R> retry(
       ResultType<R> type, Duration timeout, Function<Duration, CompletionStage<R>> attempt) {
-    return new RetriedRequest<>(clock, type, timeout, attempt) {
+    return new RetriedRequest<>(clock, RetryPolicy.UNTIL_LED, false, type, timeout, attempt) {
       @Override
-      boolean isIdempotent() {
-        return false;
-      }
-
-      @Override
-      @Nullable Duration pauseAfter(Outcome failure) {
-        return failure instanceof Outcome.NoLeader || failure instanceof Outcome.NotLeader
-            ? PAUSE
-            : null;
+      Duration pauseAfter(Outcome failure) {
+        return PAUSE;
       }
 
       @Override

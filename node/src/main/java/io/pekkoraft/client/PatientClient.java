@@ -2,9 +2,12 @@ package io.pekkoraft.client;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftClient;
+import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.layout.SessionRequest;
+import io.pekkoraft.message.Refusal;
+import io.pekkoraft.message.RequestTracer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -19,31 +22,30 @@ import java.util.function.Predicate;
  * session, and each request waits for a leader until its timeout. Thread-safe.
  */
 public final class PatientClient {
-  static final Outcome CLOSED = new Outcome.Rejected("this handle was closed");
+  private static final Duration TIME_TO_LIVE = Duration.ofMinutes(1);
 
   private static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
   private final RaftClient client;
   private final ClientScheduler scheduler;
-  private final SessionPool sessions;
+  private final SessionPool<RaftSession> sessions;
   private final LeaderWait leaderWait;
-  private final MemberEnd memberEnd;
+
   private final int maxRequests;
   private final AtomicInteger outstanding = new AtomicInteger();
   private volatile boolean closed;
 
   /**
    * @param maxRequests how many may be outstanding, including those that wait for a leader
-   * @param probe a command that changes nothing
    */
-  public PatientClient(
-      RaftClient client, ClientScheduler scheduler, int maxRequests, byte[] probe) {
+  public PatientClient(RaftClient client, ClientScheduler scheduler, int maxRequests) {
     this.client = client;
     this.scheduler = scheduler;
     this.maxRequests = maxRequests;
-    this.sessions = new SessionPool(client, scheduler, probe);
+    this.sessions =
+        new SessionPool<>(
+            () -> client.session(TIME_TO_LIVE), TIME_TO_LIVE, true, scheduler, RequestTracer.NONE);
     this.leaderWait = new LeaderWait(scheduler::monotonicNanos, scheduler::sleep);
-    this.memberEnd = new MemberEnd(client, scheduler::monotonicNanos);
   }
 
   public RaftClient underlying() {
@@ -51,7 +53,10 @@ public final class PatientClient {
   }
 
   public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
-    return request(ResultType.COMMAND, timeout, left -> sessions.propose(command, left));
+    return request(
+        ResultType.COMMAND,
+        timeout,
+        left -> sessions.propose(left, (session, rest) -> session.propose(command, rest)));
   }
 
   /**
@@ -137,7 +142,7 @@ public final class PatientClient {
   private <R> CompletionStage<R> request(
       ResultType<R> type, Duration timeout, Function<Duration, CompletionStage<R>> attempt) {
     if (closed) {
-      return CompletableFuture.completedFuture(type.failed(CLOSED));
+      return CompletableFuture.completedFuture(type.failed(Refusal.HANDLE_CLOSED));
     }
     if (outstanding.get() >= maxRequests) {
       return CompletableFuture.completedFuture(type.failed(new Outcome.Overloaded(RETRY_AFTER)));
@@ -159,17 +164,22 @@ public final class PatientClient {
       return CompletableFuture.completedFuture(first);
     }
     Function<Duration, CompletionStage<R>> unlessEnded =
-        left -> {
-          Outcome end = memberEnd.ifKnown();
-          return end == null
-              ? attempt.apply(left)
-              : CompletableFuture.completedFuture(type.failed(end));
-        };
+        left ->
+            attempt.apply(left).thenApply(result -> type.mapFailure(result, PatientClient::ended));
     return leaderWait
         .retry(type, Duration.ofNanos(endNanos - scheduler.monotonicNanos()), unlessEnded)
         .thenApply(
             result ->
                 type.mapFailure(result, last -> last instanceof Outcome.TimedOut ? refusal : last));
+  }
+
+  /**
+   * A member that has stopped and a closed client say {@code NoLeader}, but no wait helps there.
+   */
+  private static Outcome ended(Outcome failure) {
+    return failure instanceof Outcome.NoLeader none && Refusal.of(none) != Refusal.NO_LEADER
+        ? new Outcome.MemberFailed(none.reason())
+        : failure;
   }
 
   /** Refuses further requests. It closes the sessions, and the client if that can be closed. */

@@ -12,8 +12,6 @@ import io.pekkoraft.message.Refusal;
 import io.pekkoraft.observe.RequestTracers;
 import io.pekkoraft.time.Deadlines;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -31,9 +29,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A client of a group whose members run in other processes. It sends each command through one of
- * its own sessions. A session holds a limited number of unanswered commands, so it opens as many as
- * it needs. A state machine can see when a session ends, so the client closes those that are
- * {@linkplain IdleCheck idle} only with {@code pekko-raft.sleep.clients}.
+ * its own sessions. A session holds a limited number of unanswered commands, so it has a {@link
+ * SessionPool}. A state machine can see when a session ends, so the client closes those that are
+ * idle only with {@code pekko-raft.sleep.clients}.
  */
 public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCloseable {
   /** Room in the queue for opening, keeping alive and closing sessions. */
@@ -47,14 +45,14 @@ public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCl
 
   private final ClientScheduler scheduler;
   private final RetryingClient retries;
-  private final Duration timeToLive;
+
   private final RequestQueue queue;
   private final RemoteClientActor.Handle actor;
   private final int maxRequests;
-  private final boolean closesIdleSessions;
+
   private final RequestCredits.Account credits;
   private final AtomicInteger waiting = new AtomicInteger();
-  private final List<ClientSession> sessions = new ArrayList<>();
+  private final SessionPool<ClientSession> sessions;
   private final RaftClient unbound = new Access(true, EpochBinding.NONE);
   private volatile @Nullable String whyNoLeader = "no member has answered yet";
 
@@ -73,9 +71,9 @@ public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCl
       KnownEpochs epochs) {
     NameRules.check("a group's name", group);
     this.scheduler = ClientScheduler.of(system);
-    this.timeToLive = timeToLive;
+
     maxRequests = system.settings().config().getInt("pekko-raft.max-requests");
-    closesIdleSessions = sleepsIn(system);
+
     credits = RequestCredits.ofRemoteClients(system).newAccount();
     queue =
         new RequestQueue(
@@ -86,6 +84,13 @@ public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCl
             true);
     queue.traceBy(RequestTracers.of(system, group, ""));
     retries = new RetryingClient(scheduler, queue);
+    sessions =
+        new SessionPool<>(
+            () -> retries.session(timeToLive, EpochBinding.NONE),
+            timeToLive,
+            sleepsIn(system),
+            scheduler,
+            queue.tracer());
     Executor deadlines =
         system.dispatchers().lookup(DispatcherSelector.fromConfig(Deadlines.DISPATCHER));
     Runnable leaveTimer = ExpiryTimer.of(system).add(queue, () -> deadlines.execute(queue::expire));
@@ -150,61 +155,6 @@ public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCl
                   waiting.decrementAndGet();
                 })
             .thenApply(result -> type.mapFailure(result, this::explained)));
-  }
-
-  /** A command that is rejected because its session is over goes by another session. */
-  private CompletionStage<Outcome> proposed(byte[] command, Duration timeout, EpochBinding epoch) {
-    long askedNanos = scheduler.monotonicNanos();
-    Supplier<Duration> left =
-        () -> RequestQueue.bounded(timeout).minusNanos(scheduler.monotonicNanos() - askedNanos);
-    ClientSession session;
-    CompletionStage<Outcome> proposed;
-    synchronized (sessions) { // or others take the room meanwhile
-      session = withRoom();
-      proposed = session.propose(command, timeout, epoch);
-    }
-    Function<Boolean, CompletionStage<Outcome>> again =
-        queue
-            .tracer()
-            .carried(
-                isOver -> {
-                  if (!isOver) {
-                    return proposed;
-                  }
-                  synchronized (sessions) {
-                    sessions.remove(session);
-                  }
-                  return proposed(command, left.get(), epoch);
-                });
-    return proposed.thenCompose(
-        outcome ->
-            outcome instanceof Outcome.Rejected
-                ? session.isOver(left.get()).thenCompose(again)
-                : proposed);
-  }
-
-  private ClientSession withRoom() {
-    for (ClientSession session : sessions) {
-      if (session.hasRoom()) {
-        return session;
-      }
-    }
-    ClientSession another = retries.session(timeToLive, EpochBinding.NONE);
-    sessions.add(another);
-    if (closesIdleSessions) {
-      IdleCheck.repeat(scheduler, timeToLive, () -> closeIfIdle(another));
-    }
-    return another;
-  }
-
-  private boolean closeIfIdle(ClientSession session) {
-    synchronized (sessions) {
-      boolean isClosed = session.closeIfIdle();
-      if (isClosed) {
-        sessions.remove(session);
-      }
-      return isClosed;
-    }
   }
 
   /** A request that has waited for a leader all the time is told why there was none. */
@@ -286,9 +236,7 @@ public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCl
   @Override
   public void close() {
     retries.close();
-    synchronized (sessions) {
-      sessions.forEach(ClientSession::close);
-    }
+    sessions.close();
     actor.close();
   }
 
@@ -322,7 +270,11 @@ public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCl
       Objects.requireNonNull(command, "command");
       Objects.requireNonNull(timeout, "timeout");
       return bySession
-          ? admitted(ResultType.COMMAND, () -> proposed(command, timeout, epoch))
+          ? admitted(
+              ResultType.COMMAND,
+              () ->
+                  sessions.propose(
+                      timeout, (session, left) -> session.propose(command, left, epoch)))
           : proposeIn(epoch, command, timeout);
     }
 

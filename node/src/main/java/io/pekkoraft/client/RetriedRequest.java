@@ -1,6 +1,7 @@
 package io.pekkoraft.client;
 
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.message.Refusal;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -11,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A request that is attempted until it succeeds, its timeout is over, or another attempt cannot
- * help. Its result says "certainly not done" only if that is true of all attempts. A subclass
- * decides which failures are retried, and waits between the attempts.
+ * help. Its result says "certainly not done" only if that is true of all attempts. A {@link
+ * RetryPolicy} decides which failures are retried, and a subclass waits between the attempts.
  *
  * @param <R> the type of the result
  */
@@ -23,6 +24,8 @@ abstract class RetriedRequest<R> {
   final CompletableFuture<R> answer = new CompletableFuture<>();
 
   private final LongSupplier clock;
+  private final RetryPolicy policy;
+  private final boolean hasOtherMembers;
   private final ResultType<R> type;
   private final Function<Duration, CompletionStage<R>> attempt;
   private final Duration timeout;
@@ -42,18 +45,19 @@ abstract class RetriedRequest<R> {
    */
   RetriedRequest(
       LongSupplier clock,
+      RetryPolicy policy,
+      boolean hasOtherMembers,
       ResultType<R> type,
       Duration timeout,
       Function<Duration, CompletionStage<R>> attempt) {
     this.clock = clock;
+    this.policy = policy;
+    this.hasOtherMembers = hasOtherMembers;
     this.type = type;
     this.timeout = timeout;
     this.attempt = attempt;
     this.deadlineNanos = clock.getAsLong() + RequestQueue.bounded(timeout).toNanos();
   }
-
-  /** Whether the request may be sent again although an earlier attempt may have taken effect. */
-  abstract boolean isIdempotent();
 
   /** How long to wait before the next attempt; null if there shall be none. */
   abstract @Nullable Duration pauseAfter(Outcome failure);
@@ -76,7 +80,7 @@ abstract class RetriedRequest<R> {
     latest = null;
     long nowNanos = clock.getAsLong();
     long leftNanos = Math.max(0, deadlineNanos - nowNanos);
-    boolean isLast = !isIdempotent() || leftNanos < 2 * attemptNanos;
+    boolean isLast = policy != RetryPolicy.IDEMPOTENT || leftNanos < 2 * attemptNanos;
     Duration left = Duration.ofNanos(isLast ? leftNanos : attemptNanos);
     attemptEndNanos = nowNanos + attemptNanos;
     failWith(attempt.apply(left).thenAccept(this::answered));
@@ -109,7 +113,8 @@ abstract class RetriedRequest<R> {
     if (failure instanceof Outcome.Indeterminate unknown && doubt == null) {
       doubt = unknown.reason();
     }
-    Duration pause = pauseAfter(failure);
+    Duration pause =
+        policy.retries(Refusal.of(failure), hasOtherMembers) ? pauseAfter(failure) : null;
     if (pause == null || leftNanos() <= pause.toNanos()) {
       giveUp();
     } else {

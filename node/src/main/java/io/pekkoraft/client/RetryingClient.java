@@ -61,13 +61,13 @@ public final class RetryingClient {
    */
   public <R> CompletionStage<R> retryIdempotent(
       ResultType<R> type, Duration timeout, Function<Duration, CompletionStage<R>> attempt) {
-    return new Retry<>(type, true, timeout, attempt).start();
+    return new Retry<>(type, RetryPolicy.IDEMPOTENT, timeout, attempt).start();
   }
 
   /** Retries a command that could act twice, as long as it has certainly not taken effect. */
   CompletionStage<Outcome> retryWhileNotDone(
       Duration timeout, Function<Duration, CompletionStage<Outcome>> attempt) {
-    return new Retry<>(ResultType.COMMAND, false, timeout, attempt).start();
+    return new Retry<>(ResultType.COMMAND, RetryPolicy.WHILE_NOT_DONE, timeout, attempt).start();
   }
 
   /**
@@ -120,24 +120,24 @@ public final class RetryingClient {
     }
   }
 
-  /** Retries after each failure that may pass, and backs off while the group is overloaded. */
+  /** Pauses between the attempts, and backs off while the group is overloaded. */
   private final class Retry<R> extends RetriedRequest<R> {
-    private final boolean isIdempotent;
+
     private boolean hasDeadlineTimer;
     private int overloads;
 
     Retry(
         ResultType<R> type,
-        boolean isIdempotent,
+        RetryPolicy policy,
         Duration timeout,
         Function<Duration, CompletionStage<R>> attempt) {
-      super(scheduler::monotonicNanos, type, timeout, channel.tracer().carried(attempt));
-      this.isIdempotent = isIdempotent;
-    }
-
-    @Override
-    boolean isIdempotent() {
-      return isIdempotent;
+      super(
+          scheduler::monotonicNanos,
+          policy,
+          channel.isRemote(),
+          type,
+          timeout,
+          channel.tracer().carried(attempt));
     }
 
     @Override
@@ -148,13 +148,7 @@ public final class RetryingClient {
       if (failure instanceof Outcome.Overloaded full) {
         return full.retryAfter().multipliedBy(1L << Math.min(overloads++, MOST_DOUBLINGS));
       }
-      boolean mayHelp =
-          (failure instanceof Outcome.Indeterminate && isIdempotent)
-              || (failure instanceof Outcome.MemberFailed && channel.isRemote())
-              || failure instanceof Outcome.NoLeader
-              || failure instanceof Outcome.NotLeader
-              || failure instanceof Outcome.TimedOut;
-      return mayHelp ? channel.retryAfter() : null;
+      return channel.retryAfter();
     }
 
     @Override

@@ -1,128 +1,130 @@
 package io.pekkoraft.client;
 
 import io.pekkoraft.api.Outcome;
-import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.machine.SessionTable;
+import io.pekkoraft.message.Refusal;
+import io.pekkoraft.message.RequestTracer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends commands through sessions of any {@link RaftClient}. It opens as many sessions as the
- * outstanding commands need, replaces a session that has ended, and closes one that is {@linkplain
- * IdleCheck idle}. Thread-safe.
+ * The sessions that the library opens for itself. The pool opens as many as the outstanding
+ * commands need, and replaces one that has ended. Thread-safe.
+ *
+ * <p>It can also close an idle session, since each keep-alive is a write that wakes a sleeping
+ * group. Nothing takes effect twice because of that: an idle session has no command that would be
+ * sent again.
+ *
+ * @param <S> the type of the sessions
  */
-final class SessionPool {
-  private static final Duration TIME_TO_LIVE = Duration.ofMinutes(1);
-
+final class SessionPool<S extends RaftSession> {
   /** Half of the limit, so that one late answer does not hold up the commands behind it. */
   private static final int COMMANDS_PER_SESSION = SessionTable.MAX_ANSWERS / 2;
 
-  private static final class Slot {
-    final RaftSession session;
+  private final class Slot {
+    final S session = open.get();
     final AtomicInteger outstanding = new AtomicInteger();
-    final IdleCheck idleCheck = new IdleCheck();
 
-    Slot(RaftSession session) {
-      this.session = session;
+    /** Whether it has had an unanswered command since the last check. */
+    boolean wasUsed;
+
+    boolean hasRoom() {
+      return outstanding.get() < COMMANDS_PER_SESSION
+          && !(session instanceof ClientSession own && own.isHeldUp());
     }
   }
 
-  private final RaftClient client;
+  private final Supplier<S> open;
   private final ClientScheduler scheduler;
-  private final byte[] probe;
+  private final RequestTracer tracer;
+  private final @Nullable Duration idleCheckEvery;
   private final List<Slot> slots = new ArrayList<>();
   private boolean closed;
 
   /**
-   * @param probe a command that changes nothing
+   * @param closesIdle whether to close a session that was unused between two of its keep-alives
    */
-  SessionPool(RaftClient client, ClientScheduler scheduler, byte[] probe) {
-    this.client = client;
+  SessionPool(
+      Supplier<S> open,
+      Duration timeToLive,
+      boolean closesIdle,
+      ClientScheduler scheduler,
+      RequestTracer tracer) {
+    this.open = open;
+    this.idleCheckEvery = closesIdle ? timeToLive.dividedBy(ClientSession.KEEP_ALIVES) : null;
     this.scheduler = scheduler;
-    this.probe = probe;
-  }
-
-  CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
-    long endNanos = scheduler.monotonicNanos() + timeout.toNanos();
-    Slot slot = take();
-    if (slot == null) {
-      return CompletableFuture.completedFuture(PatientClient.CLOSED);
-    }
-    return slot.session
-        .propose(command, timeout)
-        .thenCompose(
-            outcome -> {
-              if (outcome instanceof Outcome.Rejected) {
-                return afterRejection(slot, outcome, command, endNanos);
-              }
-              release(slot);
-              return CompletableFuture.completedFuture(outcome);
-            });
+    this.tracer = tracer;
   }
 
   /**
-   * A rejected command is certainly not done. It is sent again only if the session was the reason,
-   * and that is so if the session rejects the probe too.
+   * @param send proposes the command in a session, within a time
    */
-  private CompletionStage<Outcome> afterRejection(
-      Slot slot, Outcome rejection, byte[] command, long endNanos) {
-    boolean wasOpened = slot.session.id() != 0;
-    return slot.session
-        .propose(probe, left(endNanos))
-        .thenCompose(
-            probed -> {
-              release(slot);
-              if (!(probed instanceof Outcome.Rejected)) {
-                return CompletableFuture.completedFuture(rejection);
+  CompletionStage<Outcome> propose(
+      Duration timeout, BiFunction<S, Duration, CompletionStage<Outcome>> send) {
+    long endNanos = scheduler.monotonicNanos() + RequestQueue.bounded(timeout).toNanos();
+    Slot slot = take();
+    if (slot == null) {
+      return CompletableFuture.completedFuture(Refusal.HANDLE_CLOSED);
+    }
+    CompletionStage<Outcome> sent = send.apply(slot.session, timeout);
+    return sent.thenCompose(
+        tracer.carried(
+            outcome -> {
+              slot.outstanding.decrementAndGet();
+              if (!Refusal.SESSION_ENDED.isCauseOf(outcome)) {
+                return sent;
               }
               retire(slot);
-              return wasOpened
-                  ? propose(command, left(endNanos))
-                  : CompletableFuture.completedFuture(rejection);
-            });
-  }
-
-  private Duration left(long endNanos) {
-    return Duration.ofNanos(endNanos - scheduler.monotonicNanos());
+              return propose(Duration.ofNanos(endNanos - scheduler.monotonicNanos()), send);
+            }));
   }
 
   private synchronized @Nullable Slot take() {
     if (closed) {
       return null;
     }
+    Slot slot = withRoom();
+    slot.outstanding.incrementAndGet();
+    slot.wasUsed = true;
+    return slot;
+  }
+
+  private Slot withRoom() {
     for (Slot slot : slots) {
-      if (slot.outstanding.get() < COMMANDS_PER_SESSION) {
-        slot.outstanding.incrementAndGet();
-        slot.idleCheck.used();
+      if (slot.hasRoom()) {
         return slot;
       }
     }
-    Slot another = new Slot(client.session(TIME_TO_LIVE));
-    another.outstanding.incrementAndGet();
+    Slot another = new Slot();
     slots.add(another);
-    IdleCheck.repeat(scheduler, TIME_TO_LIVE, () -> closeIfIdle(another));
+    checkLater(another);
     return another;
   }
 
-  private boolean closeIfIdle(Slot slot) {
+  private void checkLater(Slot slot) {
+    if (idleCheckEvery != null) {
+      scheduler.schedule(idleCheckEvery, () -> closeIfIdle(slot));
+    }
+  }
+
+  private void closeIfIdle(Slot slot) {
     synchronized (this) {
-      if (!slot.idleCheck.isIdle(slot.outstanding.get() > 0)) {
-        return false;
+      if (slot.wasUsed) {
+        slot.wasUsed = slot.outstanding.get() > 0;
+        checkLater(slot);
+        return;
       }
       slots.remove(slot);
     }
     slot.session.close();
-    return true;
-  }
-
-  private static void release(Slot slot) {
-    slot.outstanding.decrementAndGet();
   }
 
   private void retire(Slot slot) {
@@ -134,12 +136,12 @@ final class SessionPool {
 
   /** Each session ends when its outstanding commands have their answers. */
   void close() {
-    List<Slot> open;
+    List<Slot> all;
     synchronized (this) {
       closed = true;
-      open = List.copyOf(slots);
+      all = List.copyOf(slots);
       slots.clear();
     }
-    open.forEach(slot -> slot.session.close());
+    all.forEach(slot -> slot.session.close());
   }
 }

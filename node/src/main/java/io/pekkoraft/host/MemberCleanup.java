@@ -1,10 +1,10 @@
 package io.pekkoraft.host;
 
 import io.pekkoraft.api.Leadership;
-import io.pekkoraft.api.Outcome;
 import io.pekkoraft.client.ExpiryTimer;
 import io.pekkoraft.client.RequestQueue;
 import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.message.Refusal;
 import io.pekkoraft.persistence.snapshot.SnapshotFiles;
 import java.io.IOException;
 import java.time.Duration;
@@ -167,7 +167,7 @@ final class MemberCleanup {
     }
     leaveHost.run();
     logShare.close();
-    requestQueue.close(new Outcome.NoLeader("this member has stopped"));
+    requestQueue.close(Refusal.MEMBER_HAS_STOPPED);
     try {
       files.close();
     } catch (IOException e) {

@@ -1,9 +1,9 @@
 package io.pekkoraft.host;
 
-import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.callback.Completions;
 import io.pekkoraft.client.RequestQueue;
+import io.pekkoraft.message.Refusal;
 import io.pekkoraft.time.Deadlines;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -74,8 +74,7 @@ final class OrderedStop {
   }
 
   private CompletionStage<Done> drained(Duration atMost) {
-    CompletableFuture<Done> drained =
-        requestQueue.drain(new Outcome.NoLeader("this member is stopping"));
+    CompletableFuture<Done> drained = requestQueue.drain(Refusal.MEMBER_IS_STOPPING);
     return Deadlines.complete(system, drained, atMost, Done::done);
   }
 }

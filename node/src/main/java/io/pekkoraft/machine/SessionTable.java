@@ -3,6 +3,7 @@ package io.pekkoraft.machine;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.log.ChainHash;
+import io.pekkoraft.message.Refusal;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -193,10 +194,8 @@ public final class SessionTable {
                 : ((SessionRequest.Close) request).session();
     Session session = sessions.get(id);
     if (session == null || !session.key.isEmpty()) {
-      return new Outcome.Rejected(
-          "session "
-              + id
-              + " is over: it was closed, or not used for its time to live; open another");
+      return Refusal.sessionEnded(
+          "session " + id + " is over: it was closed, or not used for its time to live");
     }
     if (request instanceof SessionRequest.Close) {
       end(session, calls);

@@ -30,8 +30,7 @@ public final class ReplicatedInternals {
     Config config = system.settings().config();
     SerializedValues values = new SerializedValues(system);
     PatientClient patient =
-        new PatientClient(
-            client, scheduler, config.getInt("pekko-raft.max-requests"), RequestLayout.probe());
+        new PatientClient(client, scheduler, config.getInt("pekko-raft.max-requests"));
     return new ReplicatedHandle<>(
         definition.name(),
         new CommandWriter(definition.handlers(), values),

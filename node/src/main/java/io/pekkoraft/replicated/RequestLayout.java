@@ -14,11 +14,7 @@ final class RequestLayout {
 
   private RequestLayout() {}
 
-  /** Bytes that change nothing when they are proposed. */
-  static byte[] probe() {
-    return new byte[] {PROBE};
-  }
-
+  /** Whether it is the command without effect that clients up to 0.3.0 propose. */
   static boolean isProbe(byte[] command) {
     return command.length == 1 && command[0] == PROBE;
   }

@@ -17,7 +17,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
@@ -27,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * One client, made of the real classes without their actor, and four groups of one name that have
  * one member each. Each step checks the client's promises.
  */
-final class EpochWorld implements ClientScheduler {
+final class EpochWorld {
   private static final Duration TIMEOUT = Duration.ofHours(1);
   private static final byte[] NOTHING = {};
 
@@ -59,6 +58,7 @@ final class EpochWorld implements ClientScheduler {
   /** The promise that was broken, if any. */
   String violation = "";
 
+  private final ManualScheduler scheduler = new ManualScheduler();
   private final @Nullable GroupRoute journal;
   private final Set<Epoch> known = EnumSet.noneOf(Epoch.class);
   private @Nullable Connection connection;
@@ -66,14 +66,13 @@ final class EpochWorld implements ClientScheduler {
   private @Nullable Epoch table;
   private @Nullable Epoch formation;
   private @Nullable CompletableFuture<Outcome> atMember;
-  private @Nullable Runnable check;
+
   private CompletableFuture<Outcome> command = CompletableFuture.completedFuture(null);
   private boolean hasFailedSinceCheck;
   private boolean memberIsHealthy;
-  private long now;
 
   EpochWorld(boolean isJournal) {
-    journal = isJournal ? new GroupRoute("group", NOTHING, Connection::new, this) : null;
+    journal = isJournal ? new GroupRoute("group", NOTHING, Connection::new, scheduler) : null;
     if (!isJournal) {
       connection = new Connection(KnownEpochs.ofAnyFormation());
     }
@@ -127,13 +126,10 @@ final class EpochWorld implements ClientScheduler {
   }
 
   void checkMember(boolean isHealthy) {
-    Runnable due = check;
-    if (due != null) {
-      check = null;
+    if (scheduler.hasTimer()) {
       hasFailedSinceCheck = false;
       memberIsHealthy = isHealthy;
-      now += Duration.ofMillis(300).toNanos();
-      due.run();
+      scheduler.fireTimer();
     }
   }
 
@@ -154,9 +150,9 @@ final class EpochWorld implements ClientScheduler {
   /** Equal for worlds that behave alike from now on. This world cannot be used afterwards. */
   List<?> finalState() {
     List<@Nullable Object> state = new ArrayList<>();
-    state.add(List.of(known.toString(), command.isDone(), check == null, atMember == null));
+    state.add(List.of(known.toString(), command.isDone(), !scheduler.hasTimer(), atMember == null));
     state.add(member != null && hasFailedSinceCheck);
-    state.add(member != null && check == null && memberIsHealthy);
+    state.add(member != null && !scheduler.hasTimer() && memberIsHealthy);
     state.add(member + " " + table + " " + formation + " " + connection);
     if (journal != null) {
       state.add(journal.epoch());
@@ -273,33 +269,5 @@ final class EpochWorld implements ClientScheduler {
       RemoteMember leader = group.routeToLeader();
       return text + " " + queue.unanswered().size() + (leader == null ? "" : leader.process);
     }
-  }
-
-  // --- the route's timer
-
-  @Override
-  public long monotonicNanos() {
-    return now;
-  }
-
-  @Override
-  public boolean schedule(Duration delay, Runnable task) {
-    check = task;
-    return true;
-  }
-
-  @Override
-  public void execute(Runnable task) {
-    throw new UnsupportedOperationException();
-  }
-
-  @Override
-  public <T> void completeAfter(CompletableFuture<T> future, Duration delay, Supplier<T> value) {
-    throw new UnsupportedOperationException();
-  }
-
-  @Override
-  public <T> CompletionStage<T> handOver(CompletionStage<T> stage) {
-    return stage;
   }
 }

@@ -51,7 +51,7 @@ class ReplicatedFormatTest {
     assertThat(new CommandWriter(COUNTER.handlers(), values).write(5L)).isEqualTo(command);
     assertThat(RequestLayout.versionOf(command)).isEqualTo(1);
     assertThat(RequestLayout.valueOfCommand(command)).isEqualTo(hex(FIVE));
-    assertThat(RequestLayout.probe()).isEqualTo(hex("c0"));
+    assertThat(RequestLayout.isProbe(hex("c0"))).isTrue();
   }
 
   @Test

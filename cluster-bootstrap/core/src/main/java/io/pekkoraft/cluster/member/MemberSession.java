@@ -52,12 +52,12 @@ final class MemberSession implements RaftSession {
     synchronized (this) {
       RaftGroup running = member.running();
       if (closed) {
-        return refused(new Outcome.Rejected("this session was closed; open another"));
+        return refused(Refusal.SESSION_CLOSED);
       }
       if (running != openedIn && id() != 0) {
         return refused(
-            new Outcome.Rejected(
-                "session " + id() + " is over: the member that opened it has ended; open another"));
+            Refusal.sessionEnded(
+                "session " + id() + " is over: the member that opened it has ended"));
       }
       if (running == null) {
         return refused(member.withoutGroup());
