@@ -1,6 +1,7 @@
 package io.pekkoraft.rules;
 
 import io.pekkoraft.log.GroupIdentity;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Decides which history a client uses when it meets several epochs of its group.
@@ -12,6 +13,7 @@ import io.pekkoraft.log.GroupIdentity;
  * leftover. So a client changes its formation only when that is the only way to be served, and the
  * journal never does, because its entities would begin again without their events.
  */
+@InternalApi
 public final class EpochRule {
   /** What another epoch is to the own one. */
   public enum Relation {

@@ -1,8 +1,10 @@
 package io.pekkoraft.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.pekkoraft.client.EpochWorld.Epoch;
+import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -13,12 +15,14 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Visits every state that a client can reach among an epoch, two successors and an unrelated epoch,
  * on each route and with the answers in every order. {@link EpochWorld} checks that no confirmation
  * comes from a predecessor of a known epoch, and that the journal keeps its formation.
  */
+@ExtendWith(QuietLog.class)
 class EpochSearchTest {
   private record Step(String name, Consumer<EpochWorld> action) {
     @Override
@@ -58,7 +62,9 @@ class EpochSearchTest {
   @Test
   @Tag("sweep")
   void so_does_the_journal_of_a_process_whose_member_is_of_any_epoch() {
-    addStepsOfMember();
+    steps.add(new Step("the member answers", EpochWorld::memberAnswers));
+    steps.add(new Step("the member passes a check", world -> world.checkMember(true)));
+    steps.add(new Step("the member fails a check", world -> world.checkMember(false)));
     for (Epoch own : Epoch.values()) {
       search(true, world -> world.useMember(own));
     }
@@ -69,7 +75,8 @@ class EpochSearchTest {
   @Test
   @Tag("sweep")
   void a_placed_partition_has_the_formation_of_its_table_while_its_member_comes_and_goes() {
-    addStepsOfMember();
+    steps.add(new Step("the member answers", EpochWorld::memberAnswers));
+    steps.removeIf(step -> step.name.endsWith("has none")); // the other searches have these
     List<Step> common = List.copyOf(steps);
     for (Epoch own : Epoch.values()) {
       steps.retainAll(common);
@@ -80,12 +87,6 @@ class EpochSearchTest {
     }
 
     assertThat(changes).contains("FIRST SECOND", "SECOND THIRD", "UNRELATED SECOND");
-  }
-
-  private void addStepsOfMember() {
-    steps.add(new Step("the member answers", EpochWorld::memberAnswers));
-    steps.add(new Step("the member passes a check", world -> world.checkMember(true)));
-    steps.add(new Step("the member fails a check", world -> world.checkMember(false)));
   }
 
   /** The real classes cannot be copied, so each state is reached again from the start. */
@@ -99,14 +100,15 @@ class EpochSearchTest {
         EpochWorld world = new EpochWorld(isJournal);
         start.accept(world);
         path.forEach(each -> each.action.accept(world));
-        assertThat(world.violation).as("after %s", path).isEmpty();
+        if (!world.violation.isEmpty()) {
+          fail(world.violation + ", after " + path);
+        }
         noteChanges(world.confirmed);
         if (seen.add(world.finalState())) {
           open.add(path);
         }
       }
     }
-    System.out.println("STATES " + seen.size());
   }
 
   private void noteChanges(List<Epoch> confirmed) {

@@ -67,7 +67,8 @@ final class EpochWorld {
   private @Nullable Epoch formation;
   private @Nullable CompletableFuture<Outcome> atMember;
 
-  private CompletableFuture<Outcome> command = CompletableFuture.completedFuture(null);
+  private CompletableFuture<Outcome> command =
+      CompletableFuture.completedFuture(new Outcome.TimedOut(TIMEOUT));
   private boolean hasFailedSinceCheck;
   private boolean memberIsHealthy;
 
@@ -157,8 +158,8 @@ final class EpochWorld {
     if (journal != null) {
       state.add(journal.epoch());
       atMember = null;
-      var unused = journal.proposeIn(EpochBinding.NONE, NOTHING, TIMEOUT);
-      state.add(atMember == null ? unused.toCompletableFuture().isDone() : "at the member");
+      CompletionStage<Outcome> further = journal.proposeIn(EpochBinding.NONE, NOTHING, TIMEOUT);
+      state.add(atMember == null ? further.toCompletableFuture().isDone() : "at the member");
     }
     if (connection != null) { // shows whether the client would still change its formation
       KnownEpochs epochs = connection.epochs;
