@@ -34,12 +34,16 @@ public final class Backup {
 
   /** Gives a process, which does not run, a disk with the restored group. */
   public void restoreAt(String process) {
+    restoreAt(process, process);
+  }
+
+  /** The same, for a process whose node has another id than its machine. */
+  void restoreAt(String process, String id) {
     try {
       Path disk = Files.createTempDirectory(directory, "restored");
       Instant time = Instant.parse("2026-01-01T00:00:00Z").plus(cluster.now());
       BackedUpGroups.of(List.of(file), unusable -> {})
-          .restore(
-              NodeId.of(process), "", disk.resolve("data"), false, new Random(1)::nextLong, time);
+          .restore(NodeId.of(id), "", disk.resolve("data"), false, new Random(1)::nextLong, time);
       cluster.machine(process).disk().putBack(Disk.Copy.readFrom(disk));
     } catch (IOException e) {
       throw new UncheckedIOException(e);

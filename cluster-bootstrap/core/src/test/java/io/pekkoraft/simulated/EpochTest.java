@@ -147,7 +147,10 @@ class EpochTest {
   @Test
   void a_client_does_not_go_back_to_the_group_that_a_restore_has_replaced(@TempDir Path files) {
     ApplicationCluster cluster = tallies.cluster;
-    String[] all = Tallies.MEMBERS.stream().map("pekko://application@%s:2551"::formatted).toArray(String[]::new);
+    String[] all =
+        Tallies.MEMBERS.stream()
+            .map("pekko://application@%s:2551"::formatted)
+            .toArray(String[]::new);
     DistantGroup client = cluster.on("d", system -> DistantGroup.at(system, "tally", all));
     assertThat(count(add(client))).isEqualTo(1);
     Backup backup = new Backup(cluster, "a", tallies.member("a"), files);

@@ -2,6 +2,7 @@ package io.pekkoraft.simulated;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
@@ -96,5 +97,27 @@ class ReplacedGroupTest {
     assertThat(getsLease("between")).isFalse();
     cluster.start("a");
     assertThat(getsLease("after")).isTrue();
+  }
+
+  @Test
+  void the_old_members_stop_although_the_restored_one_has_another_address() {
+    OLD.forEach(cluster::start);
+    cluster.crash("d");
+    backup.restoreAt("d", "a");
+    cluster.configure(
+        "d", listed("a", "b", "c").replace("host = a", "host = d") + "pekko-raft.node.id = a");
+    cluster.await(
+        "an old leader",
+        LIMIT,
+        () -> OLD.stream().anyMatch(old -> member(old).leadership() != null));
+
+    cluster.start("d");
+    cluster.elapse(Duration.ofSeconds(3));
+
+    for (String old : OLD) {
+      CompletionStage<RaftStatus> status = cluster.on(old, system -> member(old).status());
+      assertThat(cluster.await("its status", LIMIT, status).reason())
+          .contains("was recovered without this member");
+    }
   }
 }

@@ -419,6 +419,9 @@ public final class FormationActor
   private Effect<FormationEvent, FormationState> onSaidElsewhere(
       FormationState state, SaidElsewhere said) {
     MembersReply reply = said.reply();
+    if (conflicts.isReplaced(state, reply.teller(), reply.proposal())) {
+      return Effect().none(); // a recovered member may run at another address
+    }
     boolean isOwnGroup = reply.proposal().equals(state.proposal());
     // A founder that restarts before its admission knows its group, but none of the addresses.
     boolean needsAddress =

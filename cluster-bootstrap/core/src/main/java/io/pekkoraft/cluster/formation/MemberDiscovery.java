@@ -11,7 +11,9 @@ import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.observe.GroupLogs;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
@@ -107,7 +109,10 @@ final class MemberDiscovery {
   }
 
   private boolean hasQuestions(FormationState state) {
-    return mustAsk(state) || addresses.hasDoubts() || mayLackLeader();
+    return mustAsk(state)
+        || addresses.hasDoubts()
+        || mayLackLeader()
+        || !mayBeReplaced(state).isEmpty();
   }
 
   private void keepRounds(FormationState state) {
@@ -127,6 +132,29 @@ final class MemberDiscovery {
       sender.askForMembers(state, addressesOfMembers());
     }
     sender.askForMembers(state, addresses.nextRound());
+    mayBeReplaced(state).forEach((id, address) -> tellMembers(state, id, address));
+  }
+
+  /**
+   * The listed nodes, with their addresses, that a recovered group lacks. They may still have a
+   * majority of the replaced group, which asks nobody and may not know this node's address. No
+   * other address is told, so that a trial restore with a list of its own stops nothing.
+   */
+  private Map<NodeId, String> mayBeReplaced(FormationState state) {
+    Proposal proposal = state.proposal();
+    Configuration present = members;
+    Map<NodeId, String> lacking = new LinkedHashMap<>();
+    if (proposal != null && present != null && proposal.isRecovered() && isAdmitted()) {
+      for (MemberList.Entry listed : settings.list().entries()) {
+        String address = settings.book().address(listed.id());
+        if (address != null
+            && present.member(listed.id()) == null
+            && !sleep.watchSleepWith(listed.id())) {
+          lacking.put(listed.id(), address);
+        }
+      }
+    }
+    return lacking;
   }
 
   /**
@@ -185,7 +213,10 @@ final class MemberDiscovery {
     if (isFirst && settings.wasStarted()) {
       sender.askForMembers(state, addressesOfMembers()); // for LaterDirectory
     }
-    if (addresses.hasDoubts() || mayLackLeader() || founderToTell(state) != null) {
+    if (addresses.hasDoubts()
+        || mayLackLeader()
+        || founderToTell(state) != null
+        || !mayBeReplaced(state).isEmpty()) {
       keepRounds(state);
     }
     askers.membersAre(now);
