@@ -112,7 +112,10 @@ class ArchiveIT {
     }
     for (RunningProgram node : nodes) {
       node.awaitOutput("HTTP at");
+      node.awaitOutput("raft init --member");
     }
+    assertThat(run(raft(), "init", "--yes", "--member", "127.0.0.1:" + ports.get(3)))
+        .contains("formed: kv");
     send(request(ports.get(0), "/kv/greeting").PUT(HttpRequest.BodyPublishers.ofString("hello")));
     assertThat(send(request(ports.get(1), "/kv/greeting"))).isEqualTo("hello");
     assertThat(run(raft(), "get", "greeting", "--node", "127.0.0.1:" + ports.get(2)))

@@ -120,6 +120,9 @@ class ManualIT {
               .replace(
                   "2551, http-port = 8080", manual.port() + ", http-port = " + manual.httpPort()));
       RunningProgram a = manual.begin(passwords + node.blocks("").get(0));
+      a.awaitOutput("raft init --member");
+      manual.type(
+          passwords + "bin/raft init --yes --config FILE --member 127.0.0.1:" + manual.port());
       a.awaitOutput("a leads term ");
       a.awaitOutput("HTTP at");
 

@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.bootstrap.local.RaftTool;
+import io.pekkoraft.cli.RaftCommand;
+import io.pekkoraft.cli.command.Console;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.node.NodeObservers;
 import io.pekkoraft.role.NodeObserver;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -21,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -97,6 +101,39 @@ class RemoteToolTest {
       assertDone(" leads term ", why);
       assertThat(why.text()).contains("has all of the log", "what has changed:", " s ago: ");
       assertDone("c ", raft(systems, "c", "why", "c"));
+    }
+  }
+
+  private static Said init(Systems systems, String input, String... options) {
+    List<String> arguments =
+        new ArrayList<>(List.of("init", "--member", "127.0.0.1:" + systems.port("a")));
+    arguments.addAll(List.of(options));
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    Console console =
+        new Console(Map.of(), new ByteArrayInputStream(input.getBytes(UTF_8)), out, out);
+    int code = RaftCommand.run(console, arguments.toArray(String[]::new));
+    return new Said(code, out.toString(UTF_8));
+  }
+
+  @Test
+  void init_names_the_waiting_groups_and_forms_them_only_after_a_yes() {
+    try (Systems systems = new Systems(temp, "a", "b")) {
+      RaftMember a = start(systems, "a", JOINS);
+      Said early = init(systems, "yes\n");
+      assertThat(early.text()).contains("not formed: 'b' at", "does not answer");
+      assertThat(early.code()).isEqualTo(1);
+
+      RaftMember b = start(systems, "b", JOINS);
+      Systems.await("b waits", () -> b.whyNotStarted().contains("raft init"));
+      Said declined = init(systems, "no\n");
+      assertThat(declined.text())
+          .contains("plan: a, b form these groups", "  counter", "nothing was changed");
+      assertThat(declined.code()).isEqualTo(1);
+      assertThat(a.whyNotStarted()).contains("raft init --member 127.0.0.1:" + systems.port("a"));
+
+      assertDone("formed: counter", init(systems, "yes\n"));
+      Systems.count(b, "first");
+      assertDone("\"formed\":[]", init(systems, "", "--yes", "--json"));
     }
   }
 

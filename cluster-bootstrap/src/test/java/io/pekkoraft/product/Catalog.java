@@ -48,6 +48,7 @@ final class Catalog {
   static final List<Operation> OPERATIONS =
       List.of(
           new LostDiskOperation(),
+          new EmptiedDisksOperation(),
           new UnreachableReplacementOperation(),
           new DamageOperation(),
           new OutageOperation(),

@@ -1,7 +1,9 @@
 package io.pekkoraft.product;
 
 import io.pekkoraft.api.Leadership;
+import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.testkit.fullstack.Machine;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -146,6 +148,21 @@ final class Deployment {
   void startWithoutWorkloads(Node node) {
     ActorSystem<Void> system = node.machine.start(Behaviors.empty(), configs.of(node));
     node.machine.run(() -> node.newestProcess = new AppProcess(run, node, system));
+  }
+
+  /** To be called when the founders have started new groups. */
+  void formIfExplicit() {
+    if (run.mix.has(Mix.Feature.EXPLICIT_FORMING)) {
+      form();
+    }
+  }
+
+  /** Does what {@code raft init} does. */
+  void form() {
+    AppProcess process = nodes.get(0).process();
+    List<String> formed =
+        process.ask(() -> PekkoRaft.get(process.system).form(Duration.ofSeconds(20)));
+    run.story.tell("the operator forms " + formed);
   }
 
   void kill(Node node) {

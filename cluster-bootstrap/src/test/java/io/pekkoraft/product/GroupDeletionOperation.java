@@ -34,6 +34,7 @@ final class GroupDeletionOperation implements Operation {
       }
       run.elapse(run.random.nextInt(300));
     }
+    run.deployment.formIfExplicit();
     run.service.await();
   }
 }

@@ -44,6 +44,7 @@ final class InterruptedDeletionOperation implements Operation {
     List<Node> members = run.deployment.members();
     Node victim = run.any(run.deployment.full());
     members.forEach(node -> start(node, NAME));
+    run.deployment.formIfExplicit();
     writeFirstCommand(run, victim, NAME);
     victim.process().ask(() -> member(victim, NAME).snapshot(GroupControl.TIMEOUT));
     members.forEach(
@@ -161,6 +162,7 @@ final class InterruptedDeletionOperation implements Operation {
     run.deployment.members().stream()
         .filter(node -> node != victim)
         .forEach(node -> start(node, SIMILAR));
+    run.deployment.formIfExplicit();
     writeFirstCommand(run, victim, SIMILAR);
   }
 }

@@ -30,6 +30,7 @@ enum Invariant {
   ONE_GROUP("there is one group"),
   NEVER_BACK("no client goes back to a replaced group"),
   JOURNAL_STAYS("the journal never changes to an unrelated group"),
+  ONLY_OPERATORS_FORM("with explicit forming, no loss of disks begins another history"),
   REMOVED_STAYS_OUT("a removed member stays out"),
   DELETED_STAYS_DELETED("a deleted group stays deleted"),
   STOP_IS_NO_FAILURE("a stopped group leaves its process alive but not ready"),

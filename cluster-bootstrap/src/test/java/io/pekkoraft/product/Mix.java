@@ -40,7 +40,9 @@ final class Mix {
     JOURNAL(0.45),
     PARTITIONS(0.25),
     SLEEP(0.25),
-    SPREADING(0.2);
+    SPREADING(0.2),
+    /** All members are set to join, and the operator forms each group. */
+    EXPLICIT_FORMING(0.35);
 
     /** The share of the seeds that have it, among those that {@link Rules} allow to. */
     final double share;

@@ -103,7 +103,7 @@ final class NodeConfig {
             .formatted(
                 node,
                 members,
-                node.joins,
+                node.joins || run.mix.has(Mix.Feature.EXPLICIT_FORMING),
                 node.kind == Node.Kind.LEARNER,
                 node.joins && node.kind == Node.Kind.WITNESS);
   }

@@ -25,13 +25,20 @@ final class RestoreOperation implements Operation {
 
   @Override
   public void perform(Run run) throws IOException {
+    restoreAfter(run, () -> run.elapse(run.random.nextInt(2_000)));
+  }
+
+  /**
+   * @param meanwhile happens between the backup and the restore
+   */
+  static void restoreAfter(Run run, Runnable meanwhile) throws IOException {
     boolean isScheduled = hasOwnSchedule(run) && run.chance(0.7);
     State kept = isScheduled ? State.EMPTY : run.history.era().confirmed;
     Map<String, JournalHistory.Written> keptEvents = isScheduled ? Map.of() : run.journal.stored();
     List<StateHistory.Revision> keptStates = isScheduled ? List.of() : run.states.newest();
     Map<Group, State> keptIdle = isScheduled ? Map.of() : run.idle.confirmed();
     List<Path> paths = isScheduled ? List.of(run.files.schedule) : backUp(run);
-    run.elapse(run.random.nextInt(2_000));
+    meanwhile.run();
     run.deployment.stopAllMembers();
     BackedUpGroups backups = BackedUpGroups.of(paths, run.story::tell);
     Node first = run.any(run.deployment.full());

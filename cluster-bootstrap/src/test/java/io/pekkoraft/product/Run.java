@@ -95,6 +95,7 @@ final class Run {
   private void play() throws IOException {
     mix.workloads.forEach(kind -> workloads.add(kind.factory().apply(this)));
     deployment.nodes.forEach(deployment::start);
+    deployment.formIfExplicit();
     checkAtRest();
     for (Operation operation : mix.operations) {
       story.tell("--- " + operation.name());

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** All disks are lost, and the processes form an empty group of the same name. */
+/** All disks are lost, and empty groups of the same names are formed. */
 final class SecondFormationOperation implements Operation {
 
   @Override
@@ -24,6 +24,11 @@ final class SecondFormationOperation implements Operation {
     run.deployment.members().forEach(node -> run.deployment.wipe(node, false));
     run.deployment.configureFirstStart();
     run.deployment.members().forEach(run.deployment::start);
+    if (backups.stream().anyMatch(file -> file.getFileName().toString().startsWith("journal"))) {
+      run.deployment.form();
+    } else {
+      run.deployment.formIfExplicit();
+    }
     if (run.mix.has(Mix.Feature.JOURNAL)) {
       run.deployment.select(node -> node.kind == Node.Kind.CLIENT).forEach(z -> restart(run, z));
     }

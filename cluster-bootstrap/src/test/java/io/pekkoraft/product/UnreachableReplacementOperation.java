@@ -20,7 +20,9 @@ final class UnreachableReplacementOperation implements Operation {
   /** A second group must not be the first to write to the directory of the scheduled backups. */
   @Override
   public boolean fits(Mix mix) {
-    return mix.founders != Mix.Founders.GROWN_FROM_ONE || !mix.has(Mix.Feature.SCHEDULED_BACKUPS);
+    return mix.founders != Mix.Founders.GROWN_FROM_ONE
+        || mix.has(Mix.Feature.EXPLICIT_FORMING)
+        || !mix.has(Mix.Feature.SCHEDULED_BACKUPS);
   }
 
   @Override

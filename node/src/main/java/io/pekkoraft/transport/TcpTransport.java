@@ -159,6 +159,11 @@ public final class TcpTransport {
     return known != null && (known.urgent.isOpen() || known.bulk.isOpen());
   }
 
+  /** The processes to which there is a connection. On any thread. */
+  List<String> connected() {
+    return neighbours.keySet().stream().filter(this::isOpen).toList();
+  }
+
   /**
    * Whether a process answers on its connection for urgent messages. A restart of that process
    * always makes the result false for a moment. On any thread.

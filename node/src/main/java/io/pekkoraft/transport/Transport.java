@@ -3,6 +3,7 @@ package io.pekkoraft.transport;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.transport.artery.Part;
 import java.util.Collection;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -124,6 +125,9 @@ public interface Transport {
 
   /** Whether there is a connection to the process at this Artery address: Artery is not needed. */
   boolean isConnected(String process);
+
+  /** The Artery addresses of all processes to which there is a connection. */
+  List<String> connected();
 
   /** How many messages were dropped for this reason since the start. */
   long dropped(Drop why);

@@ -4,6 +4,8 @@ import com.typesafe.config.Config;
 import io.netty.channel.Channel;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.time.TimeAndChance;
+import io.pekkoraft.transport.Transport.Recipient;
+import io.pekkoraft.transport.Transport.Speaker;
 import io.pekkoraft.transport.artery.Part;
 import io.pekkoraft.transport.artery.PartsActor;
 import io.pekkoraft.transport.artery.Reconnector;
@@ -15,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -357,6 +360,12 @@ final class TransportExtension implements Transport, Extension {
   public boolean isConnected(String process) {
     TcpTransport present = tcp();
     return present != null && present.isOpen(process);
+  }
+
+  @Override
+  public List<String> connected() {
+    TcpTransport present = tcp();
+    return present == null ? List.of() : present.connected();
   }
 
   @Override

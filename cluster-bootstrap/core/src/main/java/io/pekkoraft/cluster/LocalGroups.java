@@ -88,6 +88,15 @@ public final class LocalGroups {
     return member;
   }
 
+  /**
+   * Starts a group that does not form by itself beside a backup of an earlier history.
+   *
+   * @param earlierBackup names that backup; empty if there is none
+   */
+  public LocalMember start(RaftGroupSetup setup, String earlierBackup) {
+    return start(setup.beside(earlierBackup));
+  }
+
   private static void requireAmongFounders(RaftGroupSetup setup, NodeId self) {
     if (setup.participation() instanceof Participation.Forms forms
         && !forms.founders().contains(self)) {

@@ -45,6 +45,7 @@ import io.pekkoraft.transport.AddressBook;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -81,6 +82,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
 
   private final LocalGroups groups;
   private final CoordinationGroup coordination;
+  private final GroupForming forming;
   private final List<SystemService> services;
   private final List<SystemGroup> systemGroups;
   private volatile boolean isEnding;
@@ -107,6 +109,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
             members -> admit(addresses.get(), members),
             () -> isEnding);
     groups = new LocalGroups(here, data);
+    forming = new GroupForming(here, groups);
     coordination = new CoordinationGroup(here, groups);
 
     ServiceContext context = new ServiceContext(here, groups, awaited);
@@ -160,6 +163,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
     raft.groups.resumeDeletions();
     raft.systemGroups.stream().filter(SystemGroup::startsAtOnce).forEach(SystemGroup::start);
     raft.services.forEach(SystemService::start);
+    RemoteAdmin.of(system).answerFor(raft.forming); // last, so that no system group is left out
     return raft;
   }
 
@@ -330,6 +334,18 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
   @Override
   public <S> ReplicatedRef<S> connect(Replicated<S> definition) {
     return definition.ref(here.system(), DistantGroup.find(here.system(), definition.name()));
+  }
+
+  @Override
+  public CompletionStage<List<String>> form(Duration timeout) {
+    return forming.formAll(Objects.requireNonNull(timeout, "timeout"));
+  }
+
+  @Override
+  public CompletionStage<Done> form(String group, Collection<String> founders, Duration timeout) {
+    Objects.requireNonNull(timeout, "timeout");
+    requireApplicationGroup(group, "is formed by raft init or PekkoRaft.form(timeout)");
+    return forming.form(group, RaftGroupSetup.founders(group, founders), timeout);
   }
 
   @Override

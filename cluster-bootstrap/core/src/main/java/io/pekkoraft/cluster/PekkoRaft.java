@@ -11,6 +11,7 @@ import io.pekkoraft.replicated.ReplicatedValueRef;
 import io.pekkoraft.session.Session;
 import io.pekkoraft.time.RequestTimeout;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -98,7 +99,8 @@ public abstract class PekkoRaft implements Extension {
 
   /**
    * Starts this process's member of a group. If the group does not exist yet, the member forms it
-   * together with the others. Call this method with the same name in every member process. It
+   * together with the others, or with {@code pekko-raft.node.join} waits until it is {@linkplain
+   * #form(Duration) formed}. Call this method with the same name in every member process. It
    * returns at once, without waiting for the group to form.
    *
    * <p>You can start a group again once the {@link RaftMember#stop stop} of its member is complete.
@@ -133,6 +135,47 @@ public abstract class PekkoRaft implements Extension {
   @Deprecated
   public abstract RaftMember start(
       String group, StateMachine stateMachine, Consumer<OperatorException> onFailure);
+
+  /**
+   * Forms the groups that the processes in {@code pekko-raft.node.members} have started and are
+   * waiting for, as {@code raft init} does. That includes the replicated journal and the
+   * coordination group. Processes with {@code pekko-raft.node.join = true} form a group in no other
+   * way.
+   *
+   * <p>Call it once, in any process, when a person has decided that the groups are new. <b>Never
+   * call it whenever a process starts</b>, because it would then form empty groups after a loss of
+   * disks. A group that one of the listed processes runs is left as it is.
+   *
+   * @param timeout how long to wait until all listed processes have started the same groups, and
+   *     those are formed
+   * @return a stage with the names of the groups that this call has formed. It fails with a {@link
+   *     java.util.concurrent.TimeoutException} that says what is missing. Groups may still be
+   *     formed after that, and the call can be repeated
+   */
+  public CompletionStage<List<String>> form(Duration timeout) {
+    throw new UnsupportedOperationException(getClass().getName() + " forms no groups");
+  }
+
+  /**
+   * Forms one group on the given processes. Each of them starts the group with {@link
+   * RaftGroupSetup#joining}, before or after this call, and again after each restart. Call this
+   * method once, in any process, when the application creates the group.
+   *
+   * <pre>{@code
+   * raft.start(tenant, RaftGroupSetup::joining); // in a, d and e
+   * raft.form(tenant.name(), List.of("a", "d", "e"), Duration.ofSeconds(30)); // in one process
+   * }</pre>
+   *
+   * @param founders the {@code pekko-raft.node.id} of each process. This process must know their
+   *     addresses, from its settings or as members of its groups
+   * @return a stage that completes when one of the founders runs the group, also if it has existed
+   *     before. It fails like that of {@link #form(Duration)}
+   * @throws IllegalArgumentException if there is no id, or if one is not valid or is given twice
+   * @throws OperatorException if the name is not valid, or is that of one of the library's groups
+   */
+  public CompletionStage<Done> form(String group, Collection<String> founders, Duration timeout) {
+    throw new UnsupportedOperationException(getClass().getName() + " forms no groups");
+  }
 
   /**
    * Permanently deletes this process's log and snapshots of a group. To delete a whole group, stop

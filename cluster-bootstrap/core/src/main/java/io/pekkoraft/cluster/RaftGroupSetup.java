@@ -45,7 +45,7 @@ public final class RaftGroupSetup {
    * @param stateMachine a new, empty state machine. The member owns it once it has started
    */
   public static RaftGroupSetup of(String name, StateMachine stateMachine) {
-    return new RaftGroupSetup(name, stateMachine, failure -> {}, new Participation.Configured());
+    return new RaftGroupSetup(name, stateMachine, failure -> {}, new Participation.Configured(""));
   }
 
   /**
@@ -68,13 +68,17 @@ public final class RaftGroupSetup {
    * @throws IllegalArgumentException if there is no id, or if one is not valid or is given twice
    */
   public RaftGroupSetup formedOn(Collection<String> ids) {
+    return with(new Participation.Forms(founders(name, ids)));
+  }
+
+  static List<NodeId> founders(String name, Collection<String> ids) {
     List<NodeId> founders = ids.stream().map(NodeId::of).distinct().sorted().toList();
     if (founders.isEmpty() || founders.size() != ids.size()) {
       throw new IllegalArgumentException(
           "the group '%s' cannot be formed on %s: name at least one process, and each only once"
               .formatted(name, ids));
     }
-    return with(new Participation.Forms(founders));
+    return founders;
   }
 
   /** Calls {@link #formedOn(Collection)}. */
@@ -84,8 +88,9 @@ public final class RaftGroupSetup {
 
   /**
    * Returns a copy that joins a group which runs on other processes, as {@code
-   * pekko-raft.node.join} does for all groups. The member waits until it finds the group, and never
-   * forms it. It votes once it has caught up. This option replaces {@link #formedOn}.
+   * pekko-raft.node.join} does for all groups. The member waits until it finds the group, or until
+   * {@link PekkoRaft#form(String, Collection, java.time.Duration)} forms it. It votes once it has
+   * caught up. This option replaces {@link #formedOn}.
    */
   public RaftGroupSetup joining() {
     return with(new Participation.Joins(false));
@@ -94,6 +99,13 @@ public final class RaftGroupSetup {
   /** Like {@link #joining}, but the member does not vote until it is promoted. */
   public RaftGroupSetup joiningAsLearner() {
     return with(new Participation.Joins(true));
+  }
+
+  /** Returns a copy that does not form the group by itself, unless the text is empty. */
+  RaftGroupSetup beside(String earlierBackup) {
+    return participation instanceof Participation.Configured
+        ? with(new Participation.Configured(earlierBackup))
+        : this;
   }
 
   private RaftGroupSetup with(Participation other) {

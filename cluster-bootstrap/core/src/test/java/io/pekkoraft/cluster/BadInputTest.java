@@ -72,7 +72,6 @@ class BadInputTest {
           pekko-raft.election-timeout = soon                   | pekko-raft.election-timeout
           pekko-raft.lane.bind-host = "192.0.2.1"              | correct pekko-raft.lane.bind-host.
           pekko.remote.artery { transport = tls-tcp, ssl.config-ssl-engine.key-store = /no.p12 } | pekko.remote.artery.ssl cannot be used: /no.p12
-          pekko-raft.node { join = true, members = [{ id = a, host = 127.0.0.1, port = 1 }] } | add a present member of the group to join
           pekko-raft.node.learner = true                       | pekko-raft.node.learner is true, and pekko-raft.node.join is not
           pekko-raft.node.members = [a]                        | an entry must look like { id = a, host = 10.0.0.1, port = 2551 }
           """)

@@ -131,7 +131,7 @@ public final class OperatedGroup implements AutoCloseable {
     await(machine + " confirms a write", () -> confirmsWrite(machine));
   }
 
-  void lead(String leader, String... machines) {
+  public void lead(String leader, String... machines) {
     for (String machine : machines) {
       RaftStatus status = status(machine);
       if (status.role() == RaftStatus.Role.LEADER && !status.node().value().equals(leader)) {

@@ -95,6 +95,28 @@ class WaitingForTurnsTest {
   }
 
   @Test
+  void members_that_are_set_to_join_restart_in_turn_unless_their_group_has_a_sole_founder() {
+    try (ApplicationCluster cluster =
+        kit(system -> {}).config("pekko-raft.node.join = true").start()) {
+      cluster.names().forEach(process -> start(cluster, process, group("g")));
+      Duration limit = Duration.ofSeconds(20);
+      var formed = cluster.on("a", system -> PekkoRaft.get(system).form(limit));
+      cluster.await("the group", limit, formed);
+      cluster.names().forEach(process -> awaitVoter(cluster, process, "g"));
+      cluster.elapse(Duration.ofSeconds(1));
+      cluster.crash("a");
+      cluster.start("a");
+      fillQueues(cluster.system("a"));
+
+      RaftMember member = start(cluster, "a", group("g"));
+
+      cluster.elapse(Duration.ofSeconds(2));
+      assertThat(member.whyNotStarted()).contains("is starting");
+      awaitVoter(cluster, "a", "g");
+    }
+  }
+
+  @Test
   void a_founder_that_has_lost_its_disk_is_told_by_members_that_have_just_restarted() {
     try (ApplicationCluster cluster =
         kit(system -> {})

@@ -7,6 +7,7 @@ import io.pekkoraft.cli.group.GroupsCommand;
 import io.pekkoraft.cli.group.HealthCommand;
 import io.pekkoraft.cli.group.IgnoredLearnerOption;
 import io.pekkoraft.cli.group.IncidentCommand;
+import io.pekkoraft.cli.group.InitCommand;
 import io.pekkoraft.cli.group.MemberChanges;
 import io.pekkoraft.cli.group.MembersCommand;
 import io.pekkoraft.cli.group.SnapshotCommand;
@@ -61,6 +62,7 @@ import picocli.CommandLine.HelpCommand;
       WatchCommand.class,
       LockCommand.class,
       LoadCommand.class,
+      InitCommand.class,
       HealthCommand.class,
       StatusCommand.class,
       MembersCommand.class,

@@ -72,14 +72,6 @@ public final class ConfigurationReader {
     if (!valid(UNLISTED, ConfigurationReader::isClient) && !member && hasDirectory) {
       throw notListed(given, members);
     }
-    boolean namesNobody = member && members.size() == 1;
-    if (config.getBoolean(JOIN) && namesNobody && addresses.from() == From.CONFIGURATION) {
-      throw OperatorException.configuration(
-          JOIN
-              + " is true, and "
-              + MEMBERS
-              + " names nobody but this node: add a present member of the group to join.");
-    }
     if (config.getBoolean(LEARNER) && !config.getBoolean(JOIN)) {
       throw OperatorException.configuration(
           LEARNER

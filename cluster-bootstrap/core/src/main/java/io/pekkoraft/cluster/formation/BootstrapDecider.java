@@ -1,14 +1,13 @@
 package io.pekkoraft.cluster.formation;
 
-import io.pekkoraft.cluster.formation.Decision.AskMembers;
 import io.pekkoraft.cluster.formation.Decision.Form;
 import io.pekkoraft.cluster.formation.Decision.Join;
 import io.pekkoraft.cluster.formation.Decision.KeepProbing;
 import io.pekkoraft.cluster.formation.Decision.Promise;
 import io.pekkoraft.cluster.formation.Decision.Refuse;
-import io.pekkoraft.cluster.formation.Decision.Start;
 import io.pekkoraft.cluster.formation.FormationState.Step;
 import io.pekkoraft.cluster.formation.MemberList.Entry;
+import io.pekkoraft.cluster.formation.StartFacts.Fact;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.Member;
@@ -36,17 +35,14 @@ public final class BootstrapDecider {
   private final Identity self;
   private final MemberList list;
   private final long drawnIncarnation;
-  private final boolean wasStarted;
 
   /**
    * @param self who decides
    * @param list the configured list; contains {@code self}
    * @param drawnIncarnation random; the group's incarnation, should this node have to propose one
-   * @param wasStarted true if the node's log was founded in its data directory before
    * @throws IllegalArgumentException if the list lacks the node itself
    */
-  public BootstrapDecider(
-      Identity self, MemberList list, long drawnIncarnation, boolean wasStarted) {
+  public BootstrapDecider(Identity self, MemberList list, long drawnIncarnation) {
     if (list.address(self.node()) == null) {
       throw new IllegalArgumentException(
           "'" + self.node() + "' is not in the list of members " + list);
@@ -54,69 +50,42 @@ public final class BootstrapDecider {
     this.self = self;
     this.list = list;
     this.drawnIncarnation = drawnIncarnation;
-    this.wasStarted = wasStarted;
   }
 
   /**
+   * The next step of a member that {@link StartRule} lets form the group.
+   *
    * @param state what is durable here
    * @param heard the newest statement of each other node, by its id
    */
   public Decision decide(FormationState state, Map<NodeId, Statement> heard) {
     Proposal own = state.proposal();
-    if (own == null && wasStarted) {
-      return new Refuse(
-          "NEEDS_READMISSION: this node has been a running member, but the journal in its data"
-              + " directory is empty. It cannot take part without its log, because confirmed writes"
-              + " could be lost.",
-          true);
-    }
-    if (own != null && !state.step().isLater() && !own.admits(self.node(), self.incarnation())) {
-      return new Refuse(
-          "its journal belongs to another data directory than its IDENTITY file: "
-              + own.group()
-              + " does not admit "
-              + self.node()
-              + " with the incarnation "
-              + hex(self.incarnation())
-              + ". Put back the files that belong together.");
-    }
-    if (own != null && state.step().isFormed()) {
-      boolean mayFound = state.step() == Step.FORMED || (state.step().isJoining() && !wasStarted);
-      return new Start(own, mayFound);
+    if (own == null) {
+      return undecided(heard);
     }
     for (Statement statement : heard.values()) {
       Proposal formed = statement.state().proposal();
-      if (formed != null && statement.step().isFormed() && statement.sender().sameGroup(self)) {
-        if (own == null && formed.configuration().member(self.node()) == null) {
-          return new AskMembers(
-              List.of(
-                  "it was formed by %s, and none of its present members has answered"
-                      .formatted(memberIds(formed))));
-        }
-        return own != null && own.equals(formed)
+      if (formed != null && statement.tellsOfGroup(self)) {
+        return own.equals(formed)
             ? new Form(own)
-            : refuse(own, formed, statement.sender().node());
+            : promisedAnother(own, formed, statement.sender().node());
       }
     }
-    return own != null ? promised(own, heard) : undecided(heard);
+    return promised(own, heard);
   }
 
   /**
    * What a node does that is to join a group that exists, once a member has told it of one.
    *
-   * @param newcomer true if it may join a group of which it is no member
-   * @param learner true if it is to learn only, unless it votes already
-   * @param returns true if it was a member, and comes back as a new one in that one's place
+   * @param facts of this node
    */
-  public Decision join(
-      MembersReply reply,
-      boolean newcomer,
-      boolean learner,
-      boolean returns,
-      AutopilotSettings autopilot) {
+  public Decision join(MembersReply reply, StartFacts facts, AutopilotSettings autopilot) {
     if (!reply.teller().sameGroup(self)) {
       return new KeepProbing(List.of(otherGroup(reply.teller())));
     }
+    boolean newcomer = StartRule.mayBeNewcomer(facts);
+    boolean learner = facts.has(Fact.LEARNS);
+    boolean returns = facts.has(Fact.IS_REPLACEMENT);
     Member known = reply.members().member(self.node());
     boolean mayJoin =
         (known == null || !known.hasJoined())
@@ -127,32 +96,37 @@ public final class BootstrapDecider {
     boolean keepsVote = AutopilotRule.keepsVote(autopilot, reply.members(), self.node());
     return mayJoin
         ? new Join(reply.proposal(), learns ? Step.LEARNS : keepsVote ? Step.RETURNS : Step.JOINS)
-        : refuse(
-            null, new Proposal(reply.proposal().group(), reply.members()), reply.teller().node());
+        : refuse(new Proposal(reply.proposal().group(), reply.members()), reply.teller().node());
   }
 
-  private Refuse refuse(@Nullable Proposal own, Proposal formed, NodeId teller) {
-    String exists =
-        "the group '"
-            + formed.group().group()
-            + "' of the cluster '"
-            + formed.group().cluster()
-            + "' exists already, says '"
-            + teller
-            + "': it was formed by "
-            + memberIds(formed)
-            + " as "
-            + formed.group()
-            + ". ";
+  private static String exists(Proposal formed, NodeId teller) {
+    return "the group '%s' of the cluster '%s' exists already, says '%s': it was formed by %s as %s. "
+        .formatted(
+            formed.group().group(),
+            formed.group().cluster(),
+            teller,
+            memberIds(formed),
+            formed.group());
+  }
+
+  /**
+   * A founder that has lost its disk can promise before another founder is told of their old group.
+   * It has not voted yet, so it can come back to that group as any member that has lost its data.
+   */
+  private Refuse promisedAnother(Proposal own, Proposal formed, NodeId teller) {
+    String promised =
+        exists(formed, teller) + "This node has promised to form another one, " + own.group();
+    return formed.configuration().member(self.node()) == null
+        ? new Refuse(
+            promised
+                + ". Two groups of one name are mixed up: give one of them another group or cluster"
+                + " name.")
+        : new Refuse(promised + ". NEEDS_READMISSION: it has lost its data directory.", true);
+  }
+
+  private Refuse refuse(Proposal formed, NodeId teller) {
+    String exists = exists(formed, teller);
     Member admitted = formed.configuration().member(self.node());
-    if (own != null) {
-      return new Refuse(
-          exists
-              + "This node has promised to form another one, "
-              + own.group()
-              + ". Two groups of one name are mixed up: give one of them another group or cluster"
-              + " name.");
-    }
     if (admitted == null) {
       return new Refuse(
           exists

@@ -16,25 +16,11 @@ public sealed interface Decision {
    */
   record KeepProbing(List<String> waitingFor) implements Decision {}
 
-  /**
-   * The group was formed without this node: ask its present members whether it has become one.
-   *
-   * @param waitingFor as above
-   */
-  record AskMembers(List<String> waitingFor) implements Decision {}
-
   /** Make this promise durable, then tell the others. */
   record Promise(Proposal proposal) implements Decision {}
 
   /** Record that the group exists, then tell the others. */
   record Form(Proposal proposal) implements Decision {}
-
-  /**
-   * The group exists: start the node.
-   *
-   * @param mayFound true if its log may still be empty; otherwise an empty log is a lost one
-   */
-  record Start(Proposal proposal, boolean mayFound) implements Decision {}
 
   /**
    * The group exists without this node: record that it joins.

@@ -30,6 +30,7 @@ public final class Formation {
   sealed interface Command
       permits FormationMessage,
           Internal,
+          Permission,
           TakeNoPart,
           MembersAre,
           Committed,
@@ -43,6 +44,8 @@ public final class Formation {
   enum Internal implements Command {
     /** Time to ask again. */
     ASK,
+    /** Those who were asked for the group have had time to answer. */
+    ANSWERS_DUE,
     /** Something changed. */
     DECIDE,
     /** The node's own log is founded. */
@@ -87,16 +90,11 @@ public final class Formation {
    * @param list the configured list, with this node
    * @param book where the others are
    * @param drawnIncarnation random; see {@link BootstrapDecider}
-   * @param wasStarted true if the node's log was founded in its data directory before
+   * @param facts what is known before the formation's journal is read
    * @param journalPlugin configuration path of the journal, the same as the node's
    * @param askAgainAfter pause between two rounds of asking
-   * @param joins true if it is to join a group that exists, unless it is a member of one already
-   * @param learner true if it is to learn only, where it has not voted yet
-   * @param returns true if it comes back to its group as a new member
    * @param hasOwnIds true if the persistence id contains the incarnation, because an earlier member
    *     of this name has used the journal
-   * @param mayForm true if the group may not exist, although the node is to come back to it: what
-   *     it lost was no member yet
    * @param hasNamedFounders true if the list comes from the application, so that the book may lack
    *     the address of a founder
    * @param takesTurns false if the group never waits for the other groups of the process
@@ -109,24 +107,14 @@ public final class Formation {
       MemberList list,
       AddressBook book,
       long drawnIncarnation,
-      boolean wasStarted,
+      StartFacts facts,
       String journalPlugin,
       Duration askAgainAfter,
-      boolean joins,
-      boolean learner,
-      boolean returns,
       boolean hasOwnIds,
-      boolean mayForm,
       boolean hasNamedFounders,
       boolean takesTurns,
       AutopilotSettings autopilot,
-      FormerMembers former) {
-
-    /** Whether the node has yet to find the group that it is to join, or to come back to. */
-    boolean isToJoin(FormationState state) {
-      return (joins || returns) && !wasStarted && state.step() == FormationState.Step.NEW;
-    }
-  }
+      FormerMembers former) {}
 
   private final CompletableFuture<ActorRef<Command>> actor = new CompletableFuture<>();
 
@@ -184,6 +172,14 @@ public final class Formation {
    */
   public void restart(Settings settings) {
     tell(new Restart(settings));
+  }
+
+  /**
+   * Permits the founders to form the group. This member ignores that unless it is one of them, with
+   * its present data directory.
+   */
+  public void permit(Configuration founders) {
+    tell(new Permission(founders));
   }
 
   /** The node's log is founded: from now on an empty one is refused as lost. */

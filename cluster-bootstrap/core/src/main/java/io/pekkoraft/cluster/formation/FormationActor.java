@@ -1,13 +1,11 @@
 package io.pekkoraft.cluster.formation;
 
 import com.typesafe.config.ConfigFactory;
-import io.pekkoraft.cluster.formation.Decision.AskMembers;
 import io.pekkoraft.cluster.formation.Decision.Form;
 import io.pekkoraft.cluster.formation.Decision.Join;
 import io.pekkoraft.cluster.formation.Decision.KeepProbing;
 import io.pekkoraft.cluster.formation.Decision.Promise;
 import io.pekkoraft.cluster.formation.Decision.Refuse;
-import io.pekkoraft.cluster.formation.Decision.Start;
 import io.pekkoraft.cluster.formation.Formation.Answer;
 import io.pekkoraft.cluster.formation.Formation.Command;
 import io.pekkoraft.cluster.formation.Formation.Committed;
@@ -24,6 +22,7 @@ import io.pekkoraft.cluster.formation.FormationEvent.Joined;
 import io.pekkoraft.cluster.formation.FormationEvent.Joins;
 import io.pekkoraft.cluster.formation.FormationEvent.Promised;
 import io.pekkoraft.cluster.formation.FormationEvent.Started;
+import io.pekkoraft.cluster.formation.StartFacts.Fact;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.observe.GroupLogs;
 import io.pekkoraft.persistence.JournalSettings;
@@ -33,8 +32,10 @@ import io.pekkoraft.rules.AutopilotRule;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -52,14 +53,15 @@ import org.apache.pekko.persistence.typed.javadsl.Effect;
 import org.apache.pekko.persistence.typed.javadsl.EventHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Forms or joins a group as {@link BootstrapDecider} decides, and stores each {@link
- * FormationEvent} before any other node hears of it. It lives as long as the member, because other
- * nodes may still be forming or joining the group. {@link MemberDiscovery} and {@link
- * GroupConflicts} do the work that needs no stored event.
+ * Starts a member as {@link StartRule} decides, forms or joins its group as {@link
+ * BootstrapDecider} decides, and stores each {@link FormationEvent} before any other node hears of
+ * it. It lives as long as the member, because other nodes may still be forming or joining the
+ * group. {@link MemberDiscovery} and {@link GroupConflicts} do the work that needs no stored event.
  */
 @InternalApi
 public final class FormationActor
@@ -72,9 +74,13 @@ public final class FormationActor
   /** Statements of nodes that are not listed: kept for the message only, so few are enough. */
   private static final int MAX_UNLISTED = 16;
 
+  /** A founder asks for so many rounds whether its group exists, before it helps to form it. */
+  private static final int ROUNDS_OF_ASKING = 2;
+
   private final Settings settings;
   private final FormationListener listener;
-  private final BootstrapDecider decider;
+  private final Predicate<Proposal> mayRun;
+  private final TimerScheduler<Command> timers;
   private final ActorContext<Command> context;
   private final FormationSender sender;
   private final MemberDiscovery discovery;
@@ -87,13 +93,20 @@ public final class FormationActor
   /** Pekko asks for the handler at each command, and building it costs more than most commands. */
   private final CommandHandler<Command, FormationEvent, FormationState> commandHandler;
 
-  /** The group was formed without this node: its present members say whether it is one. */
-  private boolean mayHaveJoined;
+  /** Grows with what this actor hears. */
+  private StartFacts facts;
+
+  /** What the rule has decided last; null before the first decision. */
+  private @Nullable Start start;
+
+  /** The founders of the newest permission; null if there is none. */
+  private @Nullable MemberList permitted;
 
   private FormationActor(
       Settings settings,
       FormationListener listener,
       MemberSleep sleep,
+      Predicate<Proposal> mayRun,
       ActorContext<Command> context,
       TimerScheduler<Command> timers) {
     super(PersistenceId.ofUniqueId(persistenceId(settings.identity(), settings.hasOwnIds())));
@@ -105,23 +118,28 @@ public final class FormationActor
         new MemberDiscovery(
             settings, listener, phase, sleep, sender, timers, GroupLogs.of(context.getSystem()));
     this.conflicts = new GroupConflicts(settings, listener, phase, discovery);
-    decider =
-        new BootstrapDecider(
-            settings.identity(),
-            settings.list(),
-            settings.drawnIncarnation(),
-            settings.wasStarted());
+    this.mayRun = mayRun;
+    this.timers = timers;
+    this.facts = settings.facts();
     commandHandler = buildCommandHandler();
   }
 
+  /**
+   * @param mayRun whether the member of this group may run now; if not, the actor is told later to
+   *     decide again
+   */
   static Behavior<Command> create(
-      Settings settings, FormationListener listener, MemberSleep sleep) {
+      Settings settings,
+      FormationListener listener,
+      MemberSleep sleep,
+      Predicate<Proposal> mayRun) {
     return Behaviors.setup(
         context ->
             OwnRecoveryPermit.around(
                 context,
                 Behaviors.withTimers(
-                    timers -> new FormationActor(settings, listener, sleep, context, timers))));
+                    timers ->
+                        new FormationActor(settings, listener, sleep, mayRun, context, timers))));
   }
 
   /**
@@ -180,6 +198,7 @@ public final class FormationActor
         .forAnyState()
         .onCommand(Statement.class, this::onStatement)
         .onCommand(Internal.class, this::onInternal)
+        .onCommand(Permission.class, this::onPermission)
         .onCommand(TakeNoPart.class, this::onTakeNoPart)
         .onCommand(MembersRequest.class, withoutEvent(discovery::onMembersRequest))
         .onCommand(MembersReply.class, this::onMembersReply)
@@ -214,9 +233,6 @@ public final class FormationActor
 
   private void begin() {
     watchJournal();
-    if (settings.list().entries().size() > 1 || settings.joins() || settings.returns()) {
-      discovery.startAsking();
-    }
     context.getSelf().tell(Internal.DECIDE);
   }
 
@@ -276,7 +292,8 @@ public final class FormationActor
       return Effect().none();
     }
     NodeId from = statement.sender().node();
-    boolean listed = settings.list().address(from) != null;
+    MemberList founders = founders(state);
+    boolean listed = founders.address(from) != null;
     if (listed
         && settings.hasNamedFounders()
         && settings.book().address(from) == null
@@ -285,11 +302,13 @@ public final class FormationActor
     }
     if (listed
         || heard.containsKey(from)
-        || heard.size() < settings.list().entries().size() + MAX_UNLISTED) {
+        || heard.size() < founders.entries().size() + MAX_UNLISTED) {
       heard.put(from, statement);
     }
-    if (statement.question() && !phase.isLeftBehind() && helpsToForm(state)) {
-      sender.answer(statement, state);
+    facts = facts.with(Fact.WAS_TOLD, statement.tellsOfGroup(settings.identity()));
+    boolean speaks = state.step() != FormationState.Step.NEW || isForming(state);
+    if (statement.question() && !phase.isLeftBehind() && speaks) {
+      sender.answer(statement, founders, state);
       if (state.step().isFormed()) {
         discovery.onLateFounder(statement.sender());
       }
@@ -301,13 +320,14 @@ public final class FormationActor
       FormationState state, Internal command) {
     return switch (command) {
       case ASK -> {
-        if (phase.isDeciding() && helpsToForm(state)) {
-          sender.askFounders(state);
+        if (isForming(state)) {
+          sender.askFounders(founders(state), state);
         } else {
           discovery.onRoundDue(state);
         }
         yield Effect().none();
       }
+      case ANSWERS_DUE -> phase.isDeciding() ? onAnswersDue(state) : Effect().none();
       case WOKEN -> {
         discovery.onWoken(state);
         yield Effect().none();
@@ -321,11 +341,98 @@ public final class FormationActor
     };
   }
 
+  // --- how the member starts
+
+  private Start rule(FormationState state) {
+    return StartRule.decide(facts.with(state, settings.identity()));
+  }
+
+  private boolean isForming(FormationState state) {
+    return phase.isDeciding() && rule(state) == Start.FORM;
+  }
+
   private Effect<FormationEvent, FormationState> decide(FormationState state) {
-    if (!helpsToForm(state)) {
-      return lookForGroup();
+    Start now = rule(state);
+    if (now != start) {
+      enter(now, state);
     }
-    Decision decision = decider.decide(state, heard);
+    return switch (now) {
+      case FORM -> form(state);
+      case JOIN, RETURN, WAIT_FOR_PERMISSION, WAIT_FOR_ANSWERS -> lookForGroup();
+      case BEGIN, RESUME -> run(state, now == Start.BEGIN);
+      case REFUSE_LOST_JOURNAL ->
+          refuse(
+              new Refuse(
+                  "NEEDS_READMISSION: this node has been a running member, but the journal in its"
+                      + " data directory is empty. It cannot take part without its log, because"
+                      + " confirmed writes could be lost.",
+                  true));
+      case REFUSE_FOREIGN_JOURNAL ->
+          refuse(
+              new Refuse(
+                  "its journal belongs to another data directory than its IDENTITY file: %s does not admit %s with the incarnation %x. Put back the files that belong together."
+                      .formatted(
+                          Objects.requireNonNull(state.proposal()).group(),
+                          settings.identity().node(),
+                          settings.identity().incarnation())));
+    };
+  }
+
+  private void enter(Start next, FormationState state) {
+    if (start == null && next.canForm()) {
+      awaitAnswers(ROUNDS_OF_ASKING);
+    } else if (start != null && next == Start.FORM) {
+      sender.tellAll(founders(state), state, true); // the others may be waiting for this node alone
+    }
+    start = next;
+    waitingFor = List.of();
+    listener.starts(next);
+  }
+
+  private void awaitAnswers(int rounds) {
+    timers.startSingleTimer(Internal.ANSWERS_DUE, settings.askAgainAfter().multipliedBy(rounds));
+  }
+
+  /** A process that has only just connected gets a round to answer too. */
+  private Effect<FormationEvent, FormationState> onAnswersDue(FormationState state) {
+    if (sender.hasAskedAllStrangers()) {
+      facts = facts.with(Fact.HAS_ASKED, true);
+      return decide(state);
+    }
+    sender.askStrangers();
+    awaitAnswers(1);
+    return Effect().none();
+  }
+
+  private Effect<FormationEvent, FormationState> onPermission(
+      FormationState state, Permission permission) {
+    if (!phase.isDeciding() || !permission.isFor(settings.identity())) {
+      return Effect().none();
+    }
+    permitted = MemberList.of(permission.founders());
+    settings.book().putUnknown(permission.founders());
+    facts = facts.with(Fact.IS_PERMITTED, true);
+    return decide(state);
+  }
+
+  /** A promise outlives the permission that it was given with, and names the same founders. */
+  private MemberList founders(FormationState state) {
+    if (permitted != null) {
+      return permitted;
+    }
+    Proposal promised = state.step() == FormationState.Step.PROMISED ? state.proposal() : null;
+    return promised != null && facts.has(Fact.JOINS)
+        ? MemberList.of(promised.configuration())
+        : settings.list();
+  }
+
+  private BootstrapDecider decider(MemberList founders) {
+    return new BootstrapDecider(settings.identity(), founders, settings.drawnIncarnation());
+  }
+
+  private Effect<FormationEvent, FormationState> form(FormationState state) {
+    discovery.keepAsking();
+    Decision decision = decider(founders(state)).decide(state, heard);
     if (decision instanceof Promise promise) {
       return keep(new Promised(promise.proposal()));
     }
@@ -333,36 +440,37 @@ public final class FormationActor
       conflicts.formsOwnGroup();
       return keep(new Formed(form.proposal()));
     }
-    if (decision instanceof Start start) {
-      end();
-      if (state.step().isJoining()) {
-        discovery.startAsking();
-        listener.isJoining();
-      }
-      listener.formed(start.proposal(), start.mayFound());
-    } else if (decision instanceof Refuse refuse) {
-      refuse(refuse);
-    } else if (decision instanceof AskMembers ask) {
-      mayHaveJoined = true;
-      if (!ask.waitingFor().equals(waitingFor)) {
-        waitingFor = ask.waitingFor();
-        listener.lookingForGroup(waitingFor);
-      }
-    } else if (decision instanceof KeepProbing probing
-        && !probing.waitingFor().equals(waitingFor)) {
+    if (decision instanceof Refuse refuse) {
+      return refuse(refuse);
+    }
+    if (decision instanceof KeepProbing probing && !probing.waitingFor().equals(waitingFor)) {
       waitingFor = probing.waitingFor();
       listener.waitingFor(waitingFor);
     }
     return Effect().none();
   }
 
-  private void refuse(Refuse refuse) {
+  private Effect<FormationEvent, FormationState> run(FormationState state, boolean mayFound) {
+    Proposal group = Objects.requireNonNull(state.proposal());
+    if (mayRun.test(group)) {
+      end();
+      if (state.step().isJoining()) {
+        discovery.startAsking();
+        listener.isJoining();
+      }
+      listener.formed(group, mayFound);
+    }
+    return Effect().none();
+  }
+
+  private Effect<FormationEvent, FormationState> refuse(Refuse refuse) {
     end();
     if (refuse.hasLost()) {
       listener.lost(settings.identity(), refuse.reason());
     } else {
       listener.refused(refuse.reason());
     }
+    return Effect().none();
   }
 
   private Effect<FormationEvent, FormationState> onTakeNoPart(
@@ -380,6 +488,7 @@ public final class FormationActor
   private void end() {
     phase.decide();
     discovery.stopAsking();
+    timers.cancel(Internal.ANSWERS_DUE);
   }
 
   /** Nobody hears of a step before it is durable. */
@@ -389,25 +498,15 @@ public final class FormationActor
         .thenRun(
             (FormationState state) -> {
               LOG.debug("{}", event);
-              sender.tellAll(state, false);
+              sender.tellAll(founders(state), state, false);
               context.getSelf().tell(Internal.DECIDE);
             });
   }
 
   // --- joining a group that exists
 
-  /** A joining node forms no group, unless nobody knows of one that this node could have lost. */
-  private boolean helpsToForm(FormationState state) {
-    return !settings.isToJoin(state)
-        || (settings.mayForm()
-            && heard.values().stream()
-                .noneMatch(
-                    statement ->
-                        statement.step().isFormed()
-                            && statement.sender().sameGroup(settings.identity())));
-  }
-
   private Effect<FormationEvent, FormationState> lookForGroup() {
+    discovery.keepAsking();
     if (waitingFor.isEmpty()) {
       waitingFor = List.of("no member of it has answered");
       listener.lookingForGroup(waitingFor);
@@ -415,7 +514,7 @@ public final class FormationActor
     return Effect().none();
   }
 
-  /** It says where a member is, or it is for a founder that knows nobody: nothing else is heard. */
+  /** It says where a member is, or it is for a node that does not know its group's members. */
   private Effect<FormationEvent, FormationState> onSaidElsewhere(
       FormationState state, SaidElsewhere said) {
     MembersReply reply = said.reply();
@@ -427,8 +526,9 @@ public final class FormationActor
     boolean needsAddress =
         isOwnGroup
             ? settings.book().address(reply.teller().node()) == null
-            : settings.isToJoin(state) && phase.isDeciding();
-    if (needsAddress && conflicts.claimsLoneNode(reply)) {
+                && (state.step().isJoining() || conflicts.claimsLoneNode(reply))
+            : isLookingForGroup(state) && conflicts.claimsThisProcess(reply);
+    if (needsAddress) {
       settings.book().put(reply.teller().node(), said.process());
       return onMembersReply(state, reply);
     } else if (isOwnGroup) {
@@ -439,29 +539,31 @@ public final class FormationActor
     return Effect().none();
   }
 
+  private boolean isLookingForGroup(FormationState state) {
+    return phase.isDeciding()
+        && state.step() == FormationState.Step.NEW
+        && !facts.has(Fact.HAS_RUN);
+  }
+
   private Effect<FormationEvent, FormationState> onMembersReply(
       FormationState state, MembersReply reply) {
     if (conflicts.isReplaced(state, reply.teller(), reply.proposal())) {
       return Effect().none();
     }
-    boolean isNew = state.step() == FormationState.Step.NEW && phase.isDeciding();
-    boolean isKnown = reply.members().member(settings.identity().node()) != null;
-    if (isNew && (settings.isToJoin(state) || isKnown || mayHaveJoined)) {
-      Decision decision =
-          decider.join(
-              reply,
-              settings.joins(),
-              settings.learner(),
-              settings.returns(),
-              settings.autopilot());
+    if (isLookingForGroup(state)) {
+      if (reply.teller().sameGroup(settings.identity()) && !facts.has(Fact.WAS_TOLD)) {
+        facts = facts.with(Fact.WAS_TOLD, true);
+        enter(rule(state), state);
+      }
+      Decision decision = decider(settings.list()).join(reply, facts, settings.autopilot());
       if (decision instanceof Join join) {
         discovery.learnAddresses(reply);
         return keep(new Joins(join.proposal(), join.as()));
       }
       if (decision instanceof Refuse refuse) {
-        refuse(refuse);
-      } else if (decision instanceof KeepProbing probing
-          && !probing.waitingFor().equals(waitingFor)) {
+        return refuse(refuse);
+      }
+      if (decision instanceof KeepProbing probing && !probing.waitingFor().equals(waitingFor)) {
         waitingFor = probing.waitingFor();
         listener.lookingForGroup(waitingFor);
       }

@@ -14,6 +14,9 @@ import org.apache.pekko.annotation.InternalApi;
 @InternalApi
 public interface FormationListener {
 
+  /** How the member starts; called when that changes, and before what follows from it. */
+  void starts(Start start);
+
   /** What is still missing; called when it changes. */
   void waitingFor(List<String> obstacles);
 

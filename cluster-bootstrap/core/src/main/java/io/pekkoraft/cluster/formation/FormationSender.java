@@ -7,6 +7,7 @@ import io.pekkoraft.host.Pacer;
 import io.pekkoraft.host.Pacers;
 import io.pekkoraft.transport.Transport;
 import java.util.Collection;
+import java.util.Set;
 import java.util.TreeSet;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -19,6 +20,9 @@ final class FormationSender {
   private final Pacer.Turn turnToEnter;
   private final Pacer.Turn turnToCheck;
   private boolean hasAsked;
+
+  /** The connected processes outside the address book that have been asked for the group. */
+  private Set<String> askedStrangers = Set.of();
 
   FormationSender(ActorSystem<?> system, Settings settings, ActorRef<Formation.Command> self) {
     this.system = system;
@@ -49,20 +53,20 @@ final class FormationSender {
     Transport.of(system).recipient(address, actorName(settings.identity().group())).tell(message);
   }
 
-  /** Says to all listed nodes how far this one is. */
-  void tellAll(FormationState state, boolean question) {
-    for (Entry entry : settings.list().entries()) {
+  /** Says to all founders how far this node is. */
+  void tellAll(MemberList founders, FormationState state, boolean question) {
+    for (Entry entry : founders.entries()) {
       String address = settings.book().address(entry.id());
       if (address != null && !entry.id().equals(settings.identity().node())) {
-        tell(address, statement(state, question));
+        tell(address, statement(founders, state, question));
       }
     }
   }
 
   /** A round of questions while the group is being formed. */
-  void askFounders(FormationState state) {
+  void askFounders(MemberList founders, FormationState state) {
     if (takeTurn(true)) {
-      tellAll(state, true);
+      tellAll(founders, state, true);
       if (state.step() == FormationState.Step.NEW) {
         // Nodes that do not know this process do not hear its statements.
         askForMembers(state);
@@ -70,19 +74,42 @@ final class FormationSender {
     }
   }
 
-  void answer(Statement question, FormationState state) {
+  void answer(Statement question, MemberList founders, FormationState state) {
     if (!question.sender().node().equals(settings.identity().node())) {
-      tell(question.address(), statement(state, false));
+      tell(question.address(), statement(founders, state, false));
     }
   }
 
-  private Statement statement(FormationState state, boolean question) {
-    return new Statement(settings.identity(), settings.address(), settings.list(), state, question);
+  private Statement statement(MemberList founders, FormationState state, boolean question) {
+    return new Statement(settings.identity(), settings.address(), founders, state, question);
   }
 
   /** Who does not know the group yet only asks which it is: it may be none that admits it. */
   void askForMembers(FormationState state) {
     askForMembers(state, settings.book().addresses().values());
+    if (state.step() == FormationState.Step.NEW || state.step().isJoining()) {
+      askStrangers();
+    }
+  }
+
+  /**
+   * Asks the connected processes that the address book lacks. The members of a group connect to
+   * this process whether or not its settings list them. But they could belong to another cluster,
+   * so the question never asks for an admission.
+   */
+  void askStrangers() {
+    askedStrangers = strangers();
+    askForMembers(FormationState.INITIAL, askedStrangers);
+  }
+
+  boolean hasAskedAllStrangers() {
+    return askedStrangers.containsAll(strangers());
+  }
+
+  private Set<String> strangers() {
+    Set<String> strangers = new TreeSet<>(Transport.of(system).connected());
+    settings.book().addresses().values().forEach(strangers::remove);
+    return strangers;
   }
 
   void askForMembers(FormationState state, Collection<String> addresses) {

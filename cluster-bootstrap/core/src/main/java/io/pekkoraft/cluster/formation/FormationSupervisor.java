@@ -3,8 +3,10 @@ package io.pekkoraft.cluster.formation;
 import io.pekkoraft.cluster.formation.Formation.Command;
 import io.pekkoraft.cluster.formation.Formation.Restart;
 import io.pekkoraft.cluster.formation.Formation.Settings;
+import io.pekkoraft.cluster.formation.StartFacts.Fact;
 import io.pekkoraft.host.Host;
 import io.pekkoraft.host.Pacer;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -45,9 +47,12 @@ final class FormationSupervisor extends AbstractBehavior<Command> {
             .pacers()
             .starts()
             .newTurn(() -> self.tell(Formation.Internal.DECIDE));
-    // A member that has joined may have to warn a founder that has lost its disk.
-    boolean hasJoined = settings.joins() && settings.wasStarted();
-    if (!settings.takesTurns() || hasJoined || turn.take()) {
+    // A member that has joined may have to warn a sole founder that has lost its disk. Only its
+    // journal says whether the group has one.
+    boolean mayHaveJoined = settings.facts().has(Fact.JOINS) && settings.facts().has(Fact.HAS_RUN);
+    if (settings.takesTurns() && mayHaveJoined) {
+      start(settings, group -> group.configuration().members().size() == 1 || turn.take());
+    } else if (!settings.takesTurns() || turn.take()) {
       start(settings);
     } else {
       queued = settings;
@@ -60,9 +65,13 @@ final class FormationSupervisor extends AbstractBehavior<Command> {
   }
 
   private void start(Settings settings) {
+    start(settings, group -> true);
+  }
+
+  private void start(Settings settings, Predicate<Proposal> mayRun) {
     queued = null;
     ActorRef<Command> started =
-        getContext().spawnAnonymous(FormationActor.create(settings, listener, sleep));
+        getContext().spawnAnonymous(FormationActor.create(settings, listener, sleep, mayRun));
     getContext().watch(started);
     present = started;
   }

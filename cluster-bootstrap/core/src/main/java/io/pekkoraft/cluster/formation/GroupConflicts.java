@@ -2,6 +2,7 @@ package io.pekkoraft.cluster.formation;
 
 import io.pekkoraft.cluster.formation.Formation.Settings;
 import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.Member;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,6 +65,21 @@ final class GroupConflicts {
     return settings.list().entries().size() == 1
         && reply.teller().sameGroup(settings.identity())
         && reply.members().member(settings.identity().node()) != null;
+  }
+
+  /**
+   * Whether a process that this node does not know speaks of this node's group. Another cluster may
+   * use the same names and ids, so its group must have, or have had, a member at this address.
+   */
+  boolean claimsThisProcess(MembersReply reply) {
+    return claimsLoneNode(reply)
+        || (reply.teller().sameGroup(settings.identity())
+            && (isHere(reply.members()) || isHere(reply.proposal().configuration())));
+  }
+
+  private boolean isHere(Configuration members) {
+    Member member = members.member(settings.identity().node());
+    return member != null && member.address().equals(settings.address());
   }
 
   void noteOtherGroup(FormationState state, MembersReply reply) {

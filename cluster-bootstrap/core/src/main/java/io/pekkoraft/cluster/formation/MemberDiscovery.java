@@ -70,6 +70,13 @@ final class MemberDiscovery {
     startAskingAfter(Duration.ZERO);
   }
 
+  /** Starts the rounds, unless they are running. */
+  void keepAsking() {
+    if (!timers.isTimerActive(Internal.ASK)) {
+      startAsking();
+    }
+  }
+
   private void startAskingAfter(Duration delay) {
     timers.startTimerWithFixedDelay(Internal.ASK, Internal.ASK, delay, settings.askAgainAfter());
   }
@@ -90,8 +97,8 @@ final class MemberDiscovery {
     tellSoleFounder(state);
   }
 
-  private boolean isJoining(FormationState state) {
-    return settings.isToJoin(state) || state.step().isJoining();
+  private static boolean isJoining(FormationState state) {
+    return state.step() == FormationState.Step.NEW || state.step().isJoining();
   }
 
   private boolean mustAsk(FormationState state) {
@@ -210,7 +217,7 @@ final class MemberDiscovery {
     addresses.logged(settings.identity().node(), now);
     boolean isFirst = members == null;
     members = now;
-    if (isFirst && settings.wasStarted()) {
+    if (isFirst && settings.facts().has(StartFacts.Fact.HAS_RUN)) {
       sender.askForMembers(state, addressesOfMembers()); // for LaterDirectory
     }
     if (addresses.hasDoubts()

@@ -1,5 +1,6 @@
 package io.pekkoraft.cluster.formation;
 
+import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -58,6 +59,14 @@ public record MemberList(List<Entry> entries) {
         throw new IllegalArgumentException(entry + ": another member has the same address");
       }
     }
+  }
+
+  /** Lists the members of a configuration. */
+  static MemberList of(Configuration founders) {
+    return new MemberList(
+        founders.members().stream()
+            .map(founder -> new Entry(founder.id(), founder.address(), founder.witness()))
+            .toList());
   }
 
   /** The node that makes the proposal: the smallest id, so that all agree on it without a word. */

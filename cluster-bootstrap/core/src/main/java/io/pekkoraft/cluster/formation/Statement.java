@@ -21,4 +21,9 @@ public record Statement(
   Step step() {
     return state.step();
   }
+
+  /** Whether it says that the group of this member exists. */
+  boolean tellsOfGroup(Identity member) {
+    return step().isFormed() && sender.sameGroup(member);
+  }
 }

@@ -10,6 +10,7 @@ import io.pekkoraft.cluster.formation.Formation;
 import io.pekkoraft.cluster.formation.FormationListener;
 import io.pekkoraft.cluster.formation.Identity;
 import io.pekkoraft.cluster.formation.Proposal;
+import io.pekkoraft.cluster.formation.Start;
 import io.pekkoraft.cluster.member.MemberState.Suspended;
 import io.pekkoraft.host.HostedMember;
 import io.pekkoraft.log.Configuration;
@@ -94,6 +95,11 @@ final class FormationHandler implements FormationListener {
   // --- until the group is found
 
   @Override
+  public void starts(Start start) {
+    membership.starts(start);
+  }
+
+  @Override
   public void waitingFor(List<String> obstacles) {
     if (comesBack()) {
       lookingForGroup(obstacles); // most likely there is one
@@ -109,6 +115,13 @@ final class FormationHandler implements FormationListener {
 
   @Override
   public void lookingForGroup(List<String> obstacles) {
+    Start start = membership.start();
+    if (start == Start.WAIT_FOR_ANSWERS && !comesBack()) {
+      lifecycle.stillForming(
+          "the group '%s' is not formed yet: this process first asks the others whether it exists"
+              .formatted(group()));
+      return;
+    }
     waits(
         (comesBack()
                 ? "this member is trying to rejoin the group '" + group() + "'"
@@ -120,9 +133,29 @@ final class FormationHandler implements FormationListener {
             + ", and has not found it: "
             + String.join("; ", obstacles)
             + here.unknownAddresses()
-            + (comesBack()
-                ? ". If all members keep reporting this, see bin/raft recover --help"
-                : ""));
+            + (start == Start.WAIT_FOR_PERMISSION
+                ? howToForm()
+                : comesBack()
+                    ? ". If all members keep reporting this, see bin/raft recover --help"
+                    : ""));
+  }
+
+  private String howToForm() {
+    if (!membership.isAsConfigured()) {
+      return ". If the group is new, form it once with PekkoRaft.form";
+    }
+    String init = "raft init --member " + here.address().substring(here.address().indexOf('@') + 1);
+    String backup = membership.earlierBackup();
+    return backup.isEmpty()
+        ? ". If the group is new, form it once with "
+            + init
+            + ". If it has existed, check that its members run and that their volumes are mounted,"
+            + " or restore a backup"
+        : ". It is not formed by itself, because there is a backup of an earlier one: "
+            + backup
+            + ". Check that the members' volumes are mounted, or restore the backups. To begin"
+            + " without that data, move the backups away and run "
+            + init;
   }
 
   private void waits(String reason) {

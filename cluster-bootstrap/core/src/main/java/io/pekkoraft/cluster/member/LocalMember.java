@@ -15,8 +15,11 @@ import io.pekkoraft.cluster.directory.DataDirectory;
 import io.pekkoraft.cluster.formation.Formation;
 import io.pekkoraft.cluster.formation.Identity;
 import io.pekkoraft.cluster.formation.Proposal;
+import io.pekkoraft.cluster.formation.Start;
 import io.pekkoraft.cluster.member.MemberState.Degraded;
 import io.pekkoraft.cluster.member.MemberState.Stopped;
+import io.pekkoraft.cluster.remote.RemoteAnswer;
+import io.pekkoraft.cluster.remote.RemoteAnswer.Founder.Stage;
 import io.pekkoraft.downing.actor.DowningStatus;
 import io.pekkoraft.host.EventStreams;
 import io.pekkoraft.host.HostedMember;
@@ -51,6 +54,9 @@ public final class LocalMember extends MemberRequests {
   /** The processes of one application start within this time. */
   private static final Duration ALL_START_WITHIN = Duration.ofSeconds(10);
 
+  private static final String IF_MAJORITY_IS_LOST =
+      "if most voters have lost their data, no leader can be elected: see raft recover --help";
+
   private final ProcessContext here;
   private final StateMachine stateMachine;
   private final Listeners listeners;
@@ -61,6 +67,7 @@ public final class LocalMember extends MemberRequests {
   private final FormationHandler handler;
   private volatile @Nullable RunObserver latestRun;
   private volatile String whyNoBackup = "";
+  private volatile boolean isFounder;
 
   private LocalMember(
       ProcessContext here,
@@ -110,6 +117,7 @@ public final class LocalMember extends MemberRequests {
 
   private HostedMember startRun(Proposal proposal, boolean mayFound) {
     RaftNodeSettings settings = membership.runSettings(proposal, mayFound, stateMachine);
+    isFounder = proposal.admits(identity().node(), identity().incarnation());
     rejoin.beforeRun();
     RunObserver observer = new RunObserver(here, lifecycle, membership, formation, rejoin);
     latestRun = observer;
@@ -163,6 +171,29 @@ public final class LocalMember extends MemberRequests {
   /** Whether the data directory holds a log of this member, whether it can be read or not. */
   public boolean hasLog() {
     return membership.directory().wasStarted();
+  }
+
+  /** Whether this member has run, and is one of those that formed its group. */
+  public boolean isFounder() {
+    return isFounder;
+  }
+
+  /** Says whether this member could form its group now. */
+  public RemoteAnswer.Founder asFounder() {
+    MemberState state = lifecycle.state();
+    Start start = membership.start();
+    long incarnation = identity().incarnation();
+    if (state.isRunning()) {
+      return new RemoteAnswer.Founder(incarnation, Stage.RUNS, "");
+    }
+    return state instanceof MemberState.Forming && start != null && start.canForm()
+        ? new RemoteAnswer.Founder(incarnation, Stage.WAITS, membership.earlierBackup())
+        : new RemoteAnswer.Founder(incarnation, Stage.CANNOT_FORM, state.reason());
+  }
+
+  /** As {@link Formation#permit}. */
+  public void permitToForm(Configuration founders) {
+    formation.permit(founders);
   }
 
   /** Whether this member was given this very state machine. */
@@ -270,6 +301,7 @@ public final class LocalMember extends MemberRequests {
             Stream.of(
                 membership.whyNotVoting(),
                 status.reason(),
+                membership.waitsToVote() && status.leader() == null ? IF_MAJORITY_IS_LOST : "",
                 degraded,
                 handler.secondGroupWarning(),
                 needsOthers ? quarantines(status.configuration()) : "",

@@ -9,6 +9,10 @@ import io.pekkoraft.cluster.formation.Formation;
 import io.pekkoraft.cluster.formation.FormerMembers;
 import io.pekkoraft.cluster.formation.Identity;
 import io.pekkoraft.cluster.formation.Proposal;
+import io.pekkoraft.cluster.formation.Start;
+import io.pekkoraft.cluster.formation.StartFacts;
+import io.pekkoraft.cluster.formation.StartFacts.Fact;
+import io.pekkoraft.cluster.formation.StartRule;
 import io.pekkoraft.host.RaftNodeSettings;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
@@ -37,12 +41,19 @@ final class LocalMembership {
   private final Participation participation;
   private final GroupPolicy policy;
   private final GrowthMark growth;
+  private final boolean wasGrown;
   private final FormerMembers former = new FormerMembers();
 
   /** Replaced when the member rejoins as a new one. */
   private volatile GroupDirectory directory;
 
   private volatile boolean isAlone;
+
+  /** How the present member starts; null until that is decided. */
+  private volatile @Nullable Start start;
+
+  /** Outlives a member that rejoins, so that the new one does not form the group either. */
+  private volatile boolean knowsOfGroup;
 
   /** Empty until the log is read. */
   private volatile List<Member> loggedMembers = List.of();
@@ -61,7 +72,8 @@ final class LocalMembership {
     this.here = here;
     this.directory = data.group(group);
     this.growth = new GrowthMark(data.files(), group);
-    this.isAlone = listsOnlyItself() && !directory.isLater() && !growth.isSet();
+    this.wasGrown = isSoleFounder() && growth.isSet();
+    this.isAlone = isSoleFounder() && !directory.isLater() && !wasGrown;
   }
 
   Identity identity() {
@@ -74,6 +86,7 @@ final class LocalMembership {
 
   /** The member is a new one from now on. */
   void replaceDirectory(GroupDirectory ofNewMember) {
+    start = null;
     directory = ofNewMember;
   }
 
@@ -90,8 +103,27 @@ final class LocalMembership {
     return participation instanceof Participation.Configured;
   }
 
-  boolean listsOnlyItself() {
-    return here.list().ids().size() == 1 && !here.joins();
+  boolean isSoleFounder() {
+    return StartRule.isSoleFounder(factsOfSettings());
+  }
+
+  /** Names a backup of an earlier history of the group; empty if none is known. */
+  String earlierBackup() {
+    return participation instanceof Participation.Configured configured
+        ? configured.earlierBackup()
+        : "";
+  }
+
+  @Nullable Start start() {
+    return start;
+  }
+
+  void starts(Start decided) {
+    start = decided;
+    if (decided == Start.JOIN || decided == Start.RETURN) {
+      knowsOfGroup = true;
+      knowsOfOtherVoters();
+    }
   }
 
   /** Whether no other member votes: by the log, or by the settings until the log is read. */
@@ -147,6 +179,25 @@ final class LocalMembership {
     }
   }
 
+  private StartFacts factsOfSettings() {
+    return StartFacts.NONE
+        .with(Fact.JOINS, here.joins())
+        .with(
+            Fact.LEARNS,
+            here.configuration().learner()
+                || (participation instanceof Participation.Joins joins && joins.asLearner()))
+        .with(Fact.LISTS_ONLY_ITSELF, here.list().ids().size() == 1)
+        .with(Fact.BESIDE_BACKUPS, !earlierBackup().isEmpty());
+  }
+
+  private StartFacts facts() {
+    return factsOfSettings()
+        .with(Fact.HAS_RUN, directory.wasStarted())
+        .with(Fact.IS_REPLACEMENT, directory.isLater())
+        .with(Fact.HAD_MEMBER, !directory.mayBeFirst() || wasGrown)
+        .with(Fact.WAS_TOLD, knowsOfGroup);
+  }
+
   Formation.Settings formationSettings() {
     return new Formation.Settings(
         identity(),
@@ -154,16 +205,10 @@ final class LocalMembership {
         here.list(),
         here.book(),
         TimeAndChance.of(here.system()).random().nextLong(),
-        directory.wasStarted(),
+        facts(),
         here.configuration().journalPlugin(),
         here.configuration().askAgainAfter(),
-        // A member that has lost its disk returns only to a place that it still has.
-        here.joins() && (directory.mayBeFirst() || !directory.isLater()),
-        here.configuration().learner()
-            || (participation instanceof Participation.Joins joins && joins.asLearner()),
-        directory.isLater(),
         directory.isLater() || directory.followsDeleted(),
-        directory.mayBeFirst() && !here.joins() && !listsOnlyItself(),
         participation instanceof Participation.Forms,
         policy.takesTurns(),
         autopilot(),

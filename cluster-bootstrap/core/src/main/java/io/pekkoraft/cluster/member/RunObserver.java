@@ -14,6 +14,7 @@ import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.role.identity.DuplicateProcessException;
 import io.pekkoraft.rules.IdentityRule;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
@@ -27,12 +28,18 @@ final class RunObserver implements NodeObserver {
   /** One in so many messages of another group is answered, since an answer may be lost. */
   private static final int ANSWERED = 20;
 
+  private static final String COULD_FORM_AGAIN =
+      "the group has other voters, but pekko-raft.node.members lists only this node. On an empty"
+          + " disk it would form a second group. Set pekko-raft.node.join = true, and list the"
+          + " other members";
+
   private final ProcessContext here;
   private final MemberLifecycle lifecycle;
   private final LocalMembership membership;
   private final Formation formation;
   private final Rejoin rejoin;
   private final AtomicInteger ofOtherGroups = new AtomicInteger();
+  private final AtomicBoolean hasWarned = new AtomicBoolean();
   private volatile Role role = Role.RECOVERING;
   private volatile boolean isDiskHanging;
 
@@ -65,7 +72,10 @@ final class RunObserver implements NodeObserver {
     here.admitted().accept(members);
     membership.membersLogged(members);
     formation.membersAre(members);
-    if (membership.listsOnlyItself()) {
+    if (membership.isSoleFounder()) {
+      if (!membership.isAlone() && membership.isAsConfigured() && !hasWarned.getAndSet(true)) {
+        lifecycle.log(Level.WARN, membership.identity().group() + ": " + COULD_FORM_AGAIN);
+      }
       here.mayBlock().execute(() -> lifecycle.unlessStopped(membership::updateGrowthMark));
     }
   }

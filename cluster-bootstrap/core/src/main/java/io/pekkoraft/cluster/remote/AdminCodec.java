@@ -76,6 +76,10 @@ final class AdminCodec {
       Fields.writeName(output, transfer.group());
       writeTimeout(output, transfer.timeout());
       writeNodeOrNone(output, transfer.to());
+    } else if (question instanceof RemoteQuestion.Founding founding) {
+      FormingCodec.write(output, founding);
+    } else if (question instanceof RemoteQuestion.Init init) {
+      FormingCodec.write(output, init);
     } else {
       output.writeByte(GROUPS);
     }
@@ -94,6 +98,8 @@ final class AdminCodec {
             case GROUPS -> new RemoteQuestion.Groups();
             case STATUS -> new RemoteQuestion.Status(Fields.readName(input));
             case WHY -> new RemoteQuestion.Why(Fields.readName(input));
+            case FormingCodec.FOUNDING -> FormingCodec.foundingQuestion(input);
+            case FormingCodec.INIT -> FormingCodec.initQuestion(input);
             case CHANGE -> {
               String group = Fields.readName(input);
               Duration timeout = readTimeout(input);
@@ -113,11 +119,11 @@ final class AdminCodec {
         });
   }
 
-  private static void writeTimeout(Output output, Duration timeout) {
+  static void writeTimeout(Output output, Duration timeout) {
     Fields.writeCounter(output, "timeout", RequestQueue.bounded(timeout).toMillis());
   }
 
-  private static Duration readTimeout(Input input) {
+  static Duration readTimeout(Input input) {
     return Duration.ofMillis(Fields.readCounter(input, "timeout"));
   }
 
@@ -146,6 +152,10 @@ final class AdminCodec {
     } else if (answer instanceof RemoteAnswer.Why why) {
       output.writeByte(EXPLANATION);
       writeExplanation(output, why.explanation());
+    } else if (answer instanceof RemoteAnswer.Founding founding) {
+      FormingCodec.write(output, founding);
+    } else if (answer instanceof RemoteAnswer.Init init) {
+      FormingCodec.write(output, init);
     } else if (answer instanceof RemoteAnswer.Changed changed) {
       write(output, changed.outcome());
     } else if (answer instanceof RemoteAnswer.Transferred transferred) {
@@ -202,6 +212,8 @@ final class AdminCodec {
             case GROUPS -> readGroups(input);
             case STATUS -> new RemoteAnswer.Status(readStatus(input));
             case EXPLANATION -> new RemoteAnswer.Why(readExplanation(input));
+            case FormingCodec.FOUNDING -> FormingCodec.foundingAnswer(input);
+            case FormingCodec.INIT -> FormingCodec.initAnswer(input);
             case CHANGED -> {
               long index = Fields.readCounter(input, "index");
               yield new RemoteAnswer.Changed(

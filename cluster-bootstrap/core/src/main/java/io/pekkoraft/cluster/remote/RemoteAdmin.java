@@ -25,6 +25,7 @@ import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +46,13 @@ public final class RemoteAdmin implements Extension {
   private static final long NOBODY_ASKED = 0;
   private static final Id ID = new Id();
 
+  /** Answers the questions that are about forming groups. */
+  public interface Forming {
+    RemoteAnswer answer(RemoteQuestion.Founding question);
+
+    CompletionStage<RemoteAnswer.Init> answer(RemoteQuestion.Init question);
+  }
+
   private record Waiting(String process, CompletableFuture<RemoteAnswer> answer) {}
 
   private static final class Id extends ExtensionId<RemoteAdmin> {
@@ -61,6 +69,7 @@ public final class RemoteAdmin implements Extension {
   private final CompletableFuture<String> presented = new CompletableFuture<>();
   private volatile List<String> systemGroups = List.of();
   private volatile Supplier<? extends Map<String, ? extends RaftGroup>> groups = Map::of;
+  private volatile @Nullable Forming forming;
 
   private RemoteAdmin(ActorSystem<?> system) {
     this.system = system;
@@ -98,6 +107,11 @@ public final class RemoteAdmin implements Extension {
     groups = present;
   }
 
+  /** From now on the questions about forming groups are answered. */
+  public void answerFor(Forming answers) {
+    forming = answers;
+  }
+
   /**
    * Tells a process that looks for this one under another name who is here.
    *
@@ -129,6 +143,13 @@ public final class RemoteAdmin implements Extension {
   }
 
   private CompletionStage<? extends RemoteAnswer> answer(RemoteQuestion question) {
+    Forming answers = forming;
+    if (answers != null && question instanceof RemoteQuestion.Founding asked) {
+      return CompletableFuture.completedFuture(answers.answer(asked));
+    }
+    if (answers != null && question instanceof RemoteQuestion.Init asked) {
+      return answers.answer(asked);
+    }
     // A copy, because a group may be deleted between two look-ups.
     Map<String, RaftGroup> present = new HashMap<>(groups.get());
     if (question instanceof RemoteQuestion.Status asked && present.containsKey(asked.group())) {

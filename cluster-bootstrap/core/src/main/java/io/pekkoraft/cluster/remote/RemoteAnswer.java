@@ -4,8 +4,10 @@ import io.pekkoraft.api.Explanation;
 import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.log.NodeId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** What a process answers to a {@link RemoteQuestion}. */
 public sealed interface RemoteAnswer {
@@ -33,6 +35,36 @@ public sealed interface RemoteAnswer {
 
   /** Why it is so. */
   record Why(Explanation explanation) implements RemoteAnswer {}
+
+  /** Who the process is, and what its members of the groups in question could do. */
+  record Founding(String cluster, NodeId node, boolean witness, Map<String, Founder> groups)
+      implements RemoteAnswer {}
+
+  /**
+   * A member as a possible founder of its group.
+   *
+   * @param remark why it cannot form the group; while it waits, a backup of an earlier history
+   */
+  record Founder(long incarnation, Stage stage, String remark) {
+
+    /** The names are part of the wire format. */
+    public enum Stage {
+      WAITS,
+      RUNS,
+      CANNOT_FORM
+    }
+  }
+
+  /**
+   * The result of {@link RemoteQuestion.Init}.
+   *
+   * @param groups those that exist now or, if none was named, those that could be formed
+   * @param obstacles why other groups were not formed, or could not be
+   * @param backups of earlier histories of the groups that could be formed
+   */
+  record Init(
+      List<String> founders, List<String> groups, List<String> obstacles, List<String> backups)
+      implements RemoteAnswer {}
 
   /** What became of the change. */
   record Changed(MembershipOutcome outcome) implements RemoteAnswer {}

@@ -3,6 +3,8 @@ package io.pekkoraft.cluster.remote;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** What a process may ask another one. */
@@ -16,6 +18,22 @@ public sealed interface RemoteQuestion {
 
   /** Why is it so? */
   record Why(String group) implements RemoteQuestion {}
+
+  /**
+   * Could the members there form these groups?
+   *
+   * @param groups empty for all groups that are meant for all processes
+   * @param permitted the founders that may form a group from now on, by its name
+   */
+  record Founding(List<String> groups, Map<String, Configuration> permitted)
+      implements RemoteQuestion {}
+
+  /**
+   * Form these groups on the members that are listed there.
+   *
+   * @param groups empty to form none, and to ask which could be formed
+   */
+  record Init(List<String> groups, Duration timeout) implements RemoteQuestion {}
 
   /** As {@link io.pekkoraft.api.RaftGroup#changeMembers}. */
   record Change(String group, Configuration expected, Configuration wanted, Duration timeout)

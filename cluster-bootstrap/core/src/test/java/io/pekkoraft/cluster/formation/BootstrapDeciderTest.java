@@ -7,7 +7,6 @@ import io.pekkoraft.cluster.formation.Decision.Form;
 import io.pekkoraft.cluster.formation.Decision.KeepProbing;
 import io.pekkoraft.cluster.formation.Decision.Promise;
 import io.pekkoraft.cluster.formation.Decision.Refuse;
-import io.pekkoraft.cluster.formation.Decision.Start;
 import io.pekkoraft.cluster.formation.FormationState.Step;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
@@ -53,12 +52,6 @@ class BootstrapDeciderTest {
   }
 
   @Test
-  void a_formed_group_starts_without_a_word_of_the_others() {
-    assertThat(decide("b", FORMED)).isEqualTo(new Start(PROPOSAL, true));
-    assertThat(decide("b", STARTED)).isEqualTo(new Start(PROPOSAL, false));
-  }
-
-  @Test
   void different_lists_are_named_on_both_sides() {
     MemberList other =
         new MemberList(
@@ -89,38 +82,28 @@ class BootstrapDeciderTest {
   void a_second_bootstrap_of_the_same_name_is_refused() {
     MemberList second =
         new MemberList(List.of(FormationWorld.entry("a", 2551), FormationWorld.entry("x", 2559)));
-    BootstrapDecider x = new BootstrapDecider(identity("x", 5), second, 1, false);
-    assertThat(x.decide(NEW, Map.of(NodeId.of("a"), says("a", STARTED))))
-        .isInstanceOf(Decision.AskMembers.class);
+    BootstrapDecider x = new BootstrapDecider(identity("x", 5), second, 1);
     MembersReply reply =
         new MembersReply(identity("a", 1), PROPOSAL, PROPOSAL.configuration(), false);
-    assertThat(reason(x.join(reply, false, false, false, AutopilotSettings.OFF)))
+    assertThat(reason(x.join(reply, StartFacts.NONE, AutopilotSettings.OFF)))
         .contains("exists already")
         .contains("'x' is not a member of it");
   }
 
   @Test
   void a_wiped_member_is_refused_and_so_is_one_that_lost_its_journal() {
-    Decision wiped =
-        new BootstrapDecider(identity("c", 2), LIST, 1, false)
-            .decide(NEW, heard(says("a", STARTED)));
-    assertThat(reason(wiped))
+    MembersReply reply =
+        new MembersReply(identity("a", 1), PROPOSAL, PROPOSAL.configuration(), false);
+    assertThat(
+            reason(
+                new BootstrapDecider(identity("c", 2), LIST, 1)
+                    .join(reply, StartFacts.NONE, AutopilotSettings.OFF)))
         .contains("NEEDS_READMISSION", "another data directory")
         .contains("confirmed writes could be lost");
-    assertThat(reason(decide("c", NEW, says("a", FORMED))))
-        .contains("NEEDS_READMISSION")
-        .contains("cannot take part without its log");
-    Decision foreignJournal =
-        new BootstrapDecider(identity("c", 2), LIST, 1, false).decide(STARTED, Map.of());
-    assertThat(reason(foreignJournal)).contains("another data directory than its IDENTITY");
-  }
-
-  @Test
-  void a_node_that_ran_before_never_starts_empty_even_if_all_the_others_do() {
-    Decision decision =
-        new BootstrapDecider(identity("a", 1), LIST, 9, true)
-            .decide(NEW, heard(says("b", NEW), says("c", NEW)));
-    assertThat(reason(decision))
+    assertThat(
+            reason(
+                new BootstrapDecider(identity("c", 1), LIST, 1)
+                    .join(reply, StartFacts.NONE, AutopilotSettings.OFF)))
         .contains("NEEDS_READMISSION")
         .contains("cannot take part without its log");
   }
@@ -131,6 +114,7 @@ class BootstrapDeciderTest {
     Statement a =
         new Statement(identity("a", 1), HERE, LIST, new FormationState(Step.FORMED, other), false);
     assertThat(reason(decide("c", PROMISED, a))).contains("promised to form another one");
+    assertThat(((Refuse) decide("c", PROMISED, a)).hasLost()).as("it may come back").isTrue();
   }
 
   @Test
@@ -149,7 +133,7 @@ class BootstrapDeciderTest {
   @Test
   void one_node_alone_forms_a_group() {
     MemberList alone = new MemberList(List.of(FormationWorld.entry("a", 2551)));
-    BootstrapDecider decider = new BootstrapDecider(identity("a", 1), alone, 4, false);
+    BootstrapDecider decider = new BootstrapDecider(identity("a", 1), alone, 4);
     Decision first = decider.decide(NEW, Map.of());
     assertThat(first).isInstanceOf(Promise.class);
     FormationState promised = new FormationState(Step.PROMISED, ((Promise) first).proposal());
@@ -158,7 +142,7 @@ class BootstrapDeciderTest {
 
   @Test
   void a_node_that_is_not_listed_is_refused() {
-    assertThatThrownBy(() -> new BootstrapDecider(identity("x", 1), LIST, 1, false))
+    assertThatThrownBy(() -> new BootstrapDecider(identity("x", 1), LIST, 1))
         .hasMessageContaining("'x' is not in the list");
   }
 
@@ -174,7 +158,7 @@ class BootstrapDeciderTest {
   }
 
   private static Decision decide(String self, FormationState state, Statement... heard) {
-    return new BootstrapDecider(identity(self, 1), LIST, 99, false).decide(state, heard(heard));
+    return new BootstrapDecider(identity(self, 1), LIST, 99).decide(state, heard(heard));
   }
 
   private static Map<NodeId, Statement> heard(Statement... statements) {

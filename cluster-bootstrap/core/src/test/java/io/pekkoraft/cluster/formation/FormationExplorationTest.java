@@ -2,105 +2,89 @@ package io.pekkoraft.cluster.formation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.cluster.formation.FormationState.Step;
-import io.pekkoraft.cluster.formation.FormationWorld.Node;
+import io.pekkoraft.cluster.formation.FormationWorld.Rules;
+import io.pekkoraft.cluster.formation.FormationWorld.Wipes;
 import java.util.ArrayDeque;
-import java.util.HashSet;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
-import java.util.SplittableRandom;
-import java.util.function.Consumer;
+import java.util.Map;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every way in which three nodes can form a group, with crashes between any two steps. */
+/** Searches all that can happen to one, two or three founders and two later members. */
 class FormationExplorationTest {
+  private static final Predicate<FormationWorld> MORE_GROUPS_THAN_INITS =
+      world -> world.everFormed().size() > (world.permission() == null ? 0 : 1);
+  private static final Predicate<FormationWorld> TWO_GROUPS_RUN =
+      world -> world.runningGroups().size() > 1;
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void with_join_one_init_gives_at_most_one_group_and_nothing_else_gives_any(int founders) {
+    assertThat(find(new Rules(founders, true, Wipes.ONE_BY_ONE, false), MORE_GROUPS_THAN_INITS))
+        .isEmpty();
+  }
 
   @Test
   @Tag("sweep")
-  void from_every_reachable_state_all_nodes_end_in_one_and_the_same_group() {
-    int visited =
-        explore(
-            FormationWorld.empty(0),
-            world -> {
-              checkInvariants(world);
-              FormationWorld settled = world.settle();
-              checkInvariants(settled);
-              assertThat(settled.nodes())
-                  .as("settled from %s", world)
-                  .extracting(node -> node.disk().step())
-                  .containsOnly(Step.FORMED);
-            });
-    assertThat(visited).as("worlds").isGreaterThan(1_000);
+  void founders_without_join_form_no_second_group_while_a_member_of_the_first_reaches_them() {
+    assertThat(find(new Rules(2, false, Wipes.ONE_BY_ONE, true), TWO_GROUPS_RUN)).isEmpty();
   }
 
+  /** Without {@code join}, three founders that lose their disks one by one have too many states. */
   @Test
-  void a_disk_lost_at_any_moment_never_leads_to_a_second_group() {
-    SplittableRandom random = new SplittableRandom(20_26);
-    for (int run = 0; run < 1_000; run++) {
-      FormationWorld world = FormationWorld.empty(1);
-      for (int step = 0; step < 60; step++) {
-        List<FormationWorld> next = world.next();
-        world = next.get(random.nextInt(next.size()));
-        checkInvariants(world);
+  @Tag("sweep")
+  void both_hold_for_three_founders() {
+    assertThat(find(new Rules(3, true, Wipes.ONE_BY_ONE, false), MORE_GROUPS_THAN_INITS)).isEmpty();
+    assertThat(find(new Rules(3, false, Wipes.TOGETHER, true), TWO_GROUPS_RUN)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, true", "2, true", "3, true", "1, false", "2, false", "3, false"})
+  void without_a_lost_disk_all_nodes_end_in_one_group(int founders, boolean joins) {
+    Rules rules = new Rules(founders, joins, Wipes.NONE, true);
+    Predicate<FormationWorld> isComplete =
+        world ->
+            world.runningGroups().size() == 1
+                && world.nodes().stream().allMatch(node -> node.runs() != null);
+
+    assertThat(find(rules, world -> world.next().isEmpty() && !isComplete.test(world))).isEmpty();
+    assertThat(find(rules, isComplete)).isNotEmpty();
+  }
+
+  /** These are the two limits of forming without {@code join}, which the manual names. */
+  @Test
+  @Tag("sweep")
+  void without_join_a_sole_founder_and_founders_that_are_cut_off_can_form_a_second_group() {
+    assertThat(find(new Rules(1, false, Wipes.ONE_BY_ONE, true), TWO_GROUPS_RUN)).isNotEmpty();
+    assertThat(find(new Rules(2, false, Wipes.ONE_BY_ONE, false), TWO_GROUPS_RUN)).isNotEmpty();
+  }
+
+  /** Returns the shortest way to such a world, one line for each step; empty if there is none. */
+  private static String find(Rules rules, Predicate<FormationWorld> wanted) {
+    FormationWorld first = FormationWorld.empty(rules);
+    Map<FormationWorld, FormationWorld> reachedFrom = new HashMap<>(Map.of(first, first));
+    Deque<FormationWorld> open = new ArrayDeque<>(List.of(first));
+    while (!open.isEmpty()) {
+      FormationWorld world = open.remove();
+      if (wanted.test(world)) {
+        Deque<String> way = new ArrayDeque<>();
+        for (; !world.equals(first); world = reachedFrom.get(world)) {
+          way.push(world.toString());
+        }
+        return first + "\n" + String.join("\n", way);
       }
-      checkInvariants(world.settle());
-    }
-  }
-
-  /** What a majority's promise would allow: the random walks hardly ever find it. */
-  @Test
-  void old_words_of_others_do_not_help_a_wiped_coordinator_to_a_second_group() {
-    int a = 0;
-    int b = 1;
-    int c = 2;
-    FormationWorld world =
-        FormationWorld.empty(1).hear(a, b, Step.NEW).hear(a, c, Step.NEW).act(a); // proposes
-    world = world.hear(b, a, Step.PROMISED).act(b).hear(a, b, Step.PROMISED).act(a).wipe(a);
-    world = world.hear(a, b, Step.NEW).hear(a, c, Step.NEW).act(a); // proposes another
-    world = world.hear(c, a, Step.PROMISED).act(c).hear(a, c, Step.PROMISED).act(a);
-    assertThat(world.nodes().get(c).disk().step()).as("c's promise").isEqualTo(Step.PROMISED);
-    checkInvariants(world);
-    checkInvariants(world.settle());
-  }
-
-  @Test
-  void a_node_wiped_after_the_group_was_formed_is_refused_and_the_others_go_on() {
-    FormationWorld formed = FormationWorld.empty(1).settle();
-    for (FormationWorld world : formed.next()) {
-      if (world.wipesLeft() == 0) {
-        FormationWorld settled = world.settle();
-        for (int i = 0; i < 3; i++) {
-          boolean wiped = settled.nodes().get(i).incarnation() == 2;
-          assertThat(settled.decide(i))
-              .isInstanceOf(wiped ? Decision.Refuse.class : Decision.Start.class);
+      for (FormationWorld next : world.next()) {
+        if (reachedFrom.putIfAbsent(next, world) == null) {
+          open.add(next);
         }
       }
     }
-  }
-
-  private static void checkInvariants(FormationWorld world) {
-    assertThat(world.everFormed()).as("groups ever formed in %s", world).hasSizeLessThan(2);
-    for (Node node : world.nodes()) {
-      Proposal promised = node.disk().proposal();
-      assertThat(promised == null || promised.admits(node.id(), node.incarnation()))
-          .as("%s promised only what admits its own data directory", node)
-          .isTrue();
-    }
-  }
-
-  private static int explore(FormationWorld start, Consumer<FormationWorld> check) {
-    Set<List<Node>> seen = new HashSet<>();
-    ArrayDeque<FormationWorld> open = new ArrayDeque<>(List.of(start));
-    while (!open.isEmpty()) {
-      FormationWorld world = open.poll();
-      // What was said follows from what is on the disks while no disk is lost, so the nodes tell
-      // worlds apart.
-      if (seen.add(world.nodes())) {
-        check.accept(world);
-        open.addAll(world.next());
-      }
-    }
-    return seen.size();
+    return "";
   }
 }

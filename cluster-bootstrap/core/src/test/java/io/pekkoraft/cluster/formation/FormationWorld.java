@@ -1,178 +1,273 @@
 package io.pekkoraft.cluster.formation;
 
-import io.pekkoraft.cluster.formation.Decision.Form;
-import io.pekkoraft.cluster.formation.Decision.Promise;
-import io.pekkoraft.cluster.formation.FormationEvent.Formed;
-import io.pekkoraft.cluster.formation.FormationEvent.Promised;
+import io.pekkoraft.cluster.formation.FormationState.Step;
+import io.pekkoraft.cluster.formation.StartFacts.Fact;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.rules.AutopilotSettings;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * All nodes of a formation and all that was ever said, as a value: what can happen next is a list
- * of other worlds. Whatever was said once can be heard at any time, any number of times, or never;
- * so loss, delay, repetition and reordering need no step of their own.
+ * The disks of all nodes of a group, and all that was ever said, as a value. What can happen next
+ * is a set of other worlds, by the real {@link StartRule} and {@link BootstrapDecider}.
  *
- * @param nodes by their place in the list
- * @param said every statement that ever left a node
- * @param everFormed every group that any node ever recorded as formed, on disks that are wiped by
- *     now too
- * @param wipesLeft how many more disks may be lost
+ * <p>Whatever was said once, a permission too, can be heard at any time, any number of times, or
+ * never. At each step a node has any memory that it could have gathered since its last start. So
+ * lost, late, repeated and reordered messages and crashes need no steps of their own.
+ *
+ * @param nodes the founders, followed by the members that join later
+ * @param permission of the one {@code raft init}; null before that
+ * @param everFormed every group that a founder has stored, on disks that are wiped by now too
  */
 record FormationWorld(
-    List<Node> nodes, Set<Statement> said, Set<Proposal> everFormed, int wipesLeft) {
-
-  /**
-   * One node: its disk, and what it has heard in this run. A crash clears the latter.
-   *
-   * @param incarnation of its data directory
-   */
-  record Node(NodeId id, long incarnation, FormationState disk, Map<NodeId, Statement> heard) {}
+    Rules rules,
+    List<Node> nodes,
+    Set<Statement> said,
+    @Nullable Permission permission,
+    Set<Proposal> everFormed) {
 
   static final MemberList LIST =
       new MemberList(List.of(entry("a", 2551), entry("b", 2552), entry("c", 2553)));
+
+  private static final List<String> LATER = List.of("d", "e");
+
+  /**
+   * What stays the same in a search.
+   *
+   * @param joins whether the founders are set to join; the later members always are
+   * @param reaches whether a member that runs answers each founder that asks for the group
+   */
+  record Rules(int founders, boolean joins, Wipes wipes, boolean reaches) {}
+
+  /** How the founders lose their disks, each once. With them, later members may at any time. */
+  enum Wipes {
+    NONE,
+    TOGETHER,
+    ONE_BY_ONE
+  }
+
+  record Node(NodeId id, boolean wasWiped, boolean isReplacement, FormationState disk) {
+
+    Identity identity() {
+      return new Identity("test", "kv", id, 1 + (wasWiped ? 2 : 0) + (isReplacement ? 1 : 0));
+    }
+
+    Node after(FormationEvent event) {
+      return new Node(id, wasWiped, isReplacement, disk.apply(event));
+    }
+
+    /** The group in which it votes; null if there is none. */
+    @Nullable Proposal runs() {
+      return disk.step() == Step.FORMED || disk.step() == Step.JOINED ? disk.proposal() : null;
+    }
+
+    @Override
+    public String toString() {
+      Proposal own = disk.proposal();
+      return "%s#%d %s%s"
+          .formatted(
+              id, identity().incarnation(), disk.step(), own == null ? "" : " " + own.group());
+    }
+  }
 
   static MemberList.Entry entry(String id, int port) {
     return new MemberList.Entry(NodeId.of(id), "pekko://pekko-raft@127.0.0.1:" + port);
   }
 
-  static FormationWorld empty(int wipes) {
-    List<Node> nodes = new ArrayList<>();
-    for (NodeId id : LIST.ids()) {
-      nodes.add(new Node(id, 1, FormationState.INITIAL, Map.of()));
-    }
-    FormationWorld world = new FormationWorld(List.copyOf(nodes), Set.of(), Set.of(), wipes);
-    for (Node node : nodes) {
-      world = world.saying(node);
-    }
-    return world;
+  static FormationWorld empty(Rules rules) {
+    List<Node> nodes =
+        Stream.concat(LIST.ids().stream().limit(rules.founders), LATER.stream().map(NodeId::of))
+            .map(id -> new Node(id, false, false, FormationState.INITIAL))
+            .toList();
+    return new FormationWorld(rules, nodes, Set.of(), null, Set.of()).withStatements();
   }
 
-  /**
-   * Every world that is one step away: something heard, decided and stored, a crash, a lost disk.
-   */
-  List<FormationWorld> next() {
-    List<FormationWorld> next = new ArrayList<>();
+  Set<Proposal> runningGroups() {
+    return nodes.stream().map(Node::runs).filter(Objects::nonNull).collect(Collectors.toSet());
+  }
+
+  /** Every other world that is one step away. */
+  Set<FormationWorld> next() {
+    Set<FormationWorld> next = new HashSet<>();
     for (int i = 0; i < nodes.size(); i++) {
       Node node = nodes.get(i);
-      for (Statement statement : said) {
-        if (!statement.sender().node().equals(node.id())) {
-          next.add(hear(i, statement));
-        }
+      for (Node after : steps(node)) {
+        next.add(with(i, after));
       }
-      if (!node.heard().isEmpty()) {
-        next.add(with(i, new Node(node.id(), node.incarnation(), node.disk(), Map.of())));
-      }
-      next.add(act(i));
-      if (wipesLeft > 0) {
-        next.add(wipe(i));
+      if (!node.wasWiped
+          && (rules.wipes == Wipes.ONE_BY_ONE
+              || (rules.wipes == Wipes.TOGETHER && !isFounder(node)))) {
+        next.add(with(i, wiped(node)));
       }
     }
+    List<Node> founders = nodes.subList(0, rules.founders);
+    if (rules.wipes == Wipes.TOGETHER && !founders.get(0).wasWiped) {
+      List<Node> left = nodes.stream().map(node -> isFounder(node) ? wiped(node) : node).toList();
+      next.add(new FormationWorld(rules, left, said, permission, everFormed).withStatements());
+    }
+    if (rules.joins
+        && permission == null
+        && founders.stream().allMatch(node -> StartRule.decide(facts(node)).canForm())) {
+      next.add(new FormationWorld(rules, nodes, said, init(founders), everFormed).withStatements());
+    }
+    next.remove(this);
     return next;
   }
 
-  FormationWorld hear(int i, Statement statement) {
-    Node node = nodes.get(i);
-    Map<NodeId, Statement> heard = new HashMap<>(node.heard());
-    heard.put(statement.sender().node(), statement);
-    return with(i, new Node(node.id(), node.incarnation(), node.disk(), Map.copyOf(heard)));
+  /** A later member's directories need not be told apart, because it promises nothing. */
+  private Node wiped(Node node) {
+    return new Node(node.id, isFounder(node), false, FormationState.INITIAL);
   }
 
-  /** As {@link #hear(int, Statement)}, of what a node said at a step, in the newest such run. */
-  FormationWorld hear(int i, int teller, FormationState.Step step) {
-    NodeId id = nodes.get(teller).id();
-    return hear(
-        i,
-        said.stream()
-            .filter(statement -> statement.sender().node().equals(id) && statement.step() == step)
-            .max(Comparator.comparing(statement -> statement.sender().incarnation()))
-            .orElseThrow());
+  private static Permission init(List<Node> founders) {
+    return new Permission(
+        new Configuration(
+            founders.stream()
+                .map(
+                    node ->
+                        new Member(
+                            node.id,
+                            node.identity().incarnation(),
+                            Objects.requireNonNull(LIST.address(node.id))))
+                .toList()));
   }
 
-  /**
-   * The node decides, stores what it decided, and says so. A crash before the write is the world in
-   * which this step is not.
-   */
-  FormationWorld act(int i) {
-    Node node = nodes.get(i);
-    Decision decision = decide(i);
-    FormationEvent event;
-    if (decision instanceof Promise promise) {
-      event = new Promised(promise.proposal());
-    } else if (decision instanceof Form form) {
-      event = new Formed(form.proposal());
-    } else {
-      return this;
-    }
-    Node after = new Node(node.id(), node.incarnation(), node.disk().apply(event), node.heard());
-    return with(i, after).saying(after);
-  }
-
-  Decision decide(int i) {
-    Node node = nodes.get(i);
-    return new BootstrapDecider(identity(node), LIST, drawn(node), false)
-        .decide(node.disk(), node.heard());
-  }
-
-  FormationWorld wipe(int i) {
-    Node node = nodes.get(i);
-    Node wiped = new Node(node.id(), node.incarnation() + 1, FormationState.INITIAL, Map.of());
-    FormationWorld after = with(i, wiped);
-    return new FormationWorld(after.nodes, after.said, after.everFormed, wipesLeft - 1)
-        .saying(wiped);
-  }
-
-  /** Every node runs, hears what all the others now say, and acts, until nothing changes. */
-  FormationWorld settle() {
-    FormationWorld before;
-    FormationWorld world = this;
-    do {
-      before = world;
-      for (int i = 0; i < world.nodes.size(); i++) {
-        for (Node other : world.nodes) {
-          if (!other.id().equals(world.nodes.get(i).id())) {
-            world = world.hear(i, statement(other));
-          }
-        }
-        world = world.act(i);
+  /** What the node may have on its disk after one decision. */
+  private Set<Node> steps(Node node) {
+    Set<Node> steps = new HashSet<>();
+    if (mayForm(node)) {
+      for (Map<NodeId, Statement> heard : allHeardBy(node)) {
+        steps.add(after(node, decider(node).decide(node.disk, heard)));
       }
-    } while (!world.equals(before));
-    return world;
+    }
+    if (node.disk.step() == Step.NEW) {
+      for (Proposal group : everFormed) {
+        Identity teller = nodes.get(0).identity();
+        MembersReply reply = new MembersReply(teller, group, group.configuration(), false);
+        Node told = after(node, decider(node).join(reply, facts(node), AutopilotSettings.OFF));
+        // Until it is admitted, a later member affects nobody.
+        steps.add(isFounder(node) ? told : admitted(told).orElse(node));
+      }
+    }
+    admitted(node).ifPresent(steps::add);
+    steps.remove(node);
+    return steps;
+  }
+
+  private Optional<Node> admitted(Node node) {
+    return node.disk.step().isJoining() && runningGroups().contains(node.disk.proposal())
+        ? Optional.of(node.after(new FormationEvent.Joined()))
+        : Optional.empty();
+  }
+
+  private static Node after(Node node, Decision decision) {
+    if (decision instanceof Decision.Promise promise) {
+      return node.after(new FormationEvent.Promised(promise.proposal()));
+    }
+    if (decision instanceof Decision.Form form) {
+      return node.after(new FormationEvent.Formed(form.proposal()));
+    }
+    if (decision instanceof Decision.Join join) {
+      return node.after(new FormationEvent.Joins(join.proposal(), join.as()));
+    }
+    boolean comesBack = decision instanceof Decision.Refuse refuse && refuse.hasLost();
+    return comesBack && !node.isReplacement
+        ? new Node(node.id, node.wasWiped, true, FormationState.INITIAL)
+        : node;
+  }
+
+  private boolean isFounder(Node node) {
+    return !LATER.contains(node.id.value());
+  }
+
+  /** Those of a node that has just started. */
+  private StartFacts facts(Node node) {
+    return StartFacts.NONE
+        .with(Fact.JOINS, rules.joins || !isFounder(node))
+        .with(Fact.LISTS_ONLY_ITSELF, rules.founders == 1 && isFounder(node))
+        .with(Fact.IS_REPLACEMENT, node.isReplacement)
+        .with(node.disk, node.identity());
+  }
+
+  /** Whether any memory that the node could have lets it help to form a group. */
+  private boolean mayForm(Node node) {
+    StartFacts started = facts(node);
+    return Stream.of(
+            started,
+            started.with(
+                Fact.IS_PERMITTED, permission != null && permission.isFor(node.identity())))
+        .flatMap(
+            facts ->
+                Stream.of(
+                    facts,
+                    facts
+                        .with(Fact.HAS_ASKED, true)
+                        .with(Fact.WAS_TOLD, rules.reaches && !runningGroups().isEmpty())))
+        .anyMatch(facts -> StartRule.decide(facts) == Start.FORM);
+  }
+
+  /** Each choice of at most one statement from each other founder. */
+  private List<Map<NodeId, Statement>> allHeardBy(Node node) {
+    List<Map<NodeId, Statement>> choices = new ArrayList<>(List.of(Map.of()));
+    for (Statement statement : said) {
+      NodeId sender = statement.sender().node();
+      for (Map<NodeId, Statement> choice : List.copyOf(choices)) {
+        if (!sender.equals(node.id) && !choice.containsKey(sender)) {
+          Map<NodeId, Statement> more = new TreeMap<>(choice);
+          more.put(sender, statement);
+          choices.add(more);
+        }
+      }
+    }
+    return choices;
+  }
+
+  private MemberList list(Node node) {
+    return new MemberList(
+        isFounder(node)
+            ? LIST.entries().subList(0, rules.founders)
+            : List.of(LIST.entries().get(0), entry(node.id.value(), 2559)));
+  }
+
+  /** Each data directory draws another incarnation for the group. */
+  private BootstrapDecider decider(Node node) {
+    return new BootstrapDecider(node.identity(), list(node), node.identity().incarnation());
   }
 
   private FormationWorld with(int i, Node node) {
     List<Node> changed = new ArrayList<>(nodes);
     changed.set(i, node);
-    Set<Proposal> formed = everFormed;
-    Proposal proposal = node.disk().proposal();
-    if (proposal != null && node.disk().step().isFormed() && !formed.contains(proposal)) {
-      formed = new HashSet<>(formed);
-      formed.add(proposal);
+    Set<Proposal> formed = new HashSet<>(everFormed);
+    if (node.disk.step() == Step.FORMED) {
+      formed.add(node.disk.proposal());
     }
-    return new FormationWorld(List.copyOf(changed), said, Set.copyOf(formed), wipesLeft);
+    return new FormationWorld(rules, changed, said, permission, formed).withStatements();
   }
 
-  private FormationWorld saying(Node node) {
-    Set<Statement> more = new HashSet<>(said);
-    more.add(statement(node));
-    return new FormationWorld(nodes, Set.copyOf(more), everFormed, wipesLeft);
+  /** Each founder says at once all that it may say, which allows the most steps. */
+  private FormationWorld withStatements() {
+    Set<Statement> all = new HashSet<>(said);
+    for (Node node : nodes.subList(0, rules.founders)) {
+      if (node.disk.step() != Step.NEW || mayForm(node)) {
+        all.add(new Statement(node.identity(), "pekko://s@h:1", list(node), node.disk, false));
+      }
+    }
+    return new FormationWorld(rules, nodes, all, permission, everFormed);
   }
 
-  private static Statement statement(Node node) {
-    return new Statement(identity(node), "pekko://s@h:1", LIST, node.disk(), false);
-  }
-
-  private static Identity identity(Node node) {
-    return new Identity("test", "kv", node.id(), node.incarnation());
-  }
-
-  /** Every data directory would draw another one. */
-  private static long drawn(Node node) {
-    return node.incarnation() * 1000 + node.id().value().charAt(0);
+  @Override
+  public String toString() {
+    return nodes + (permission == null ? "" : " after init");
   }
 }

@@ -21,6 +21,7 @@ import io.pekkoraft.message.Bytes;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -45,6 +46,23 @@ class AdminCodecTest {
           new RemoteQuestion.Transfer("stock", A, SOON),
           new RemoteQuestion.Transfer("stock", null, SOON),
           new RemoteQuestion.Why("stock"));
+
+  static final List<RemoteQuestion> FORMING_QUESTIONS =
+      List.of(
+          new RemoteQuestion.Founding(List.of("orders", "stock"), Map.of("stock", ONE)),
+          new RemoteQuestion.Init(List.of("stock"), SOON));
+
+  static final List<RemoteAnswer> FORMING_ANSWERS =
+      List.of(
+          new RemoteAnswer.Founding(
+              "shop",
+              A,
+              true,
+              Map.of(
+                  "stock",
+                  new RemoteAnswer.Founder(7, RemoteAnswer.Founder.Stage.WAITS, "a backup"))),
+          new RemoteAnswer.Init(
+              List.of("a", "b"), List.of("stock"), List.of("b is silent"), List.of("a backup")));
 
   private static final RaftStatus STATUS =
       new RaftStatus(
@@ -117,6 +135,19 @@ class AdminCodecTest {
     assertThat(serializer.fromBinary(serializer.toBinary(sent), serializer.manifest(sent)))
         .isEqualTo(sent);
     assertThat(serializer.identifier()).isEqualTo(1_746_203_927);
+  }
+
+  @Test
+  void questions_and_answers_about_forming_come_back_and_survive_changed_bytes() {
+    SplittableRandom random = new SplittableRandom(1);
+    for (RemoteQuestion question : FORMING_QUESTIONS) {
+      assertThat(AdminCodec.question(AdminCodec.of(question))).isEqualTo(question);
+      mutate(AdminCodec.of(question), AdminCodec::question, random);
+    }
+    for (RemoteAnswer answer : FORMING_ANSWERS) {
+      assertThat(AdminCodec.answer(AdminCodec.of(answer))).isEqualTo(answer);
+      mutate(AdminCodec.of(answer), AdminCodec::answer, random);
+    }
   }
 
   @Test

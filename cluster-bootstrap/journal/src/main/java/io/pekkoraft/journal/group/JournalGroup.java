@@ -10,6 +10,7 @@ import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.cluster.ServiceContext;
 import io.pekkoraft.cluster.SystemGroup;
 import io.pekkoraft.cluster.SystemService;
+import io.pekkoraft.cluster.SystemService.Meters;
 import io.pekkoraft.cluster.SystemServices;
 import io.pekkoraft.cluster.member.ProcessContext;
 import io.pekkoraft.journal.client.JournalClients;
@@ -50,11 +51,16 @@ public final class JournalGroup implements SystemService {
     this.here = context.here();
     this.hasMembers = awaited != null;
     this.settings = settings;
+    String journal = settings.partitioning().journal();
+    boolean isEmpty = heldGroups.stream().noneMatch(group -> EarlierJournal.isPart(journal, group));
+    String backup =
+        hasMembers && isEmpty
+            ? EarlierJournal.backup(here.system().settings().config(), journal)
+            : "";
     this.partitions =
         settings.partitioning().groups().stream()
-            .map(name -> new JournalPartition(context, settings, name))
+            .map(name -> new JournalPartition(context, settings, name, backup))
             .toList();
-    String journal = settings.partitioning().journal();
     PlacementSettings placing = settings.placement();
     if (placing == null) {
       PlacementGroup.requireNeverUsed(journal, heldGroups);
@@ -62,7 +68,8 @@ public final class JournalGroup implements SystemService {
     this.placement =
         placing == null
             ? null
-            : new PlacementGroup(here, context.groups(), journal, placing, partitions, heldGroups);
+            : new PlacementGroup(
+                here, context.groups(), journal, placing, partitions, heldGroups, backup);
   }
 
   /**

@@ -61,6 +61,7 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
   private final LocalGroups groups;
   private final JournalConfiguration settings;
   private final String name;
+  private final String earlierBackup;
 
   /** Null in a process without a member. */
   private final @Nullable AwaitedGroups awaited;
@@ -68,7 +69,12 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
   private volatile @Nullable GroupRoute route;
   private volatile @Nullable Hosted hosted;
 
-  JournalPartition(ServiceContext context, JournalConfiguration settings, String name) {
+  /**
+   * @param earlierBackup see {@link EarlierJournal#backup}
+   */
+  JournalPartition(
+      ServiceContext context, JournalConfiguration settings, String name, String earlierBackup) {
+    this.earlierBackup = earlierBackup;
     this.context = context;
     this.here = context.here();
     this.groups = context.groups();
@@ -224,7 +230,8 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
     data.beforeReplacing(name(), store::release);
     GroupPolicy policy = isPlaced() ? GroupPolicy.PLACED_PARTITION : GroupPolicy.PARTITION;
     JournalMachine machine = new JournalMachine(store, settings.partitioning().count(), policy);
-    LocalMember member = groups.start(options.apply(RaftGroupSetup.of(name(), machine)));
+    LocalMember member =
+        groups.start(options.apply(RaftGroupSetup.of(name(), machine)), earlierBackup);
     hosted = new Hosted(member, store);
     return member;
   }

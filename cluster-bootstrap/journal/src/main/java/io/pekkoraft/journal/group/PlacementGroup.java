@@ -48,13 +48,15 @@ final class PlacementGroup implements SystemGroup {
   private final String journal;
   private final PlacementSettings settings;
   private final List<JournalPartition> partitions;
-  private final boolean isFirstStart;
+  private final String earlierBackup;
+  private final boolean hasData;
   private final boolean isBeingTurnedOn;
   private @Nullable TableClient table;
   private volatile @Nullable PlacementAgent agent;
 
   /**
    * @param held the groups in the data directory
+   * @param earlierBackup see {@link EarlierJournal#backup}
    */
   PlacementGroup(
       ProcessContext here,
@@ -62,15 +64,15 @@ final class PlacementGroup implements SystemGroup {
       String journal,
       PlacementSettings settings,
       List<JournalPartition> partitions,
-      List<String> held) {
+      List<String> held,
+      String earlierBackup) {
+    this.earlierBackup = earlierBackup;
     this.here = here;
     this.groups = groups;
     this.journal = journal;
     this.settings = settings;
     this.partitions = partitions;
-    boolean hasData =
-        held.contains(name()) || partitions.stream().anyMatch(it -> held.contains(it.name()));
-    this.isFirstStart = !hasData && !here.joins();
+    this.hasData = held.stream().anyMatch(group -> EarlierJournal.isPart(journal, group));
     this.isBeingTurnedOn = hasData && !held.contains(name());
   }
 
@@ -135,13 +137,14 @@ final class PlacementGroup implements SystemGroup {
   private LocalMember host(DataDirectory data) {
     FounderMark founder;
     try {
-      founder = new FounderMark(data.files(), journal, isFirstStart);
+      founder = new FounderMark(data.files(), journal, !hasData);
     } catch (IOException failed) {
       throw OperatorException.configuration(
           "the data directory " + data.path() + " cannot be used: " + failed);
     }
     NodeObservers.startsEarly(here.system(), name());
-    LocalMember member = groups.start(RaftGroupSetup.of(name(), new PlacementMachine()));
+    LocalMember member =
+        groups.start(RaftGroupSetup.of(name(), new PlacementMachine()), earlierBackup);
     var node = new PlacementTable.StorageNode(settings.zone(), settings.replicas(), false);
     PlacementAgent started = new PlacementAgent(here, member, node, founder, partitions);
     started.start();

@@ -4,21 +4,22 @@ import io.pekkoraft.persistence.file.Storage;
 import java.io.IOException;
 
 /**
- * An empty file in the data directory of a listed member that has started without any data of the
- * journal. It is removed once the node has seen all partitions in the table. Only a node with the
- * mark forms partitions, so a table that is lost later does not bring back empty ones.
+ * An empty file in the data directory of a node that has started without any data of the journal.
+ * It is removed once the node has seen all partitions in the table. A node forms partitions only if
+ * it has the mark and is a founder of the placement group. So the partitions need no permission of
+ * their own, and neither lost disks nor a lost table bring back empty ones.
  */
 public final class FounderMark {
   private final Storage directory;
   private final String file;
   private boolean isSet;
 
-  /** Reads the mark, or creates it at a first start. Blocks. */
-  public FounderMark(Storage directory, String journal, boolean isFirstStart) throws IOException {
+  /** Reads the mark, or creates it for a node without data. Blocks. */
+  public FounderMark(Storage directory, String journal, boolean isEmpty) throws IOException {
     this.directory = directory;
     this.file = "FOUNDING-" + journal;
     isSet = directory.list().contains(file);
-    if (isFirstStart && !isSet) {
+    if (isEmpty && !isSet) {
       directory.create(file).close();
       isSet = true;
     }

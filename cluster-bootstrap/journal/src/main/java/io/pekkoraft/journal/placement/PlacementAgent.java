@@ -115,7 +115,7 @@ public final class PlacementAgent {
     }
     CompletionStage<PlacementTable> known = CompletableFuture.completedFuture(registered(table));
     for (ReplicaKeeper keeper : keepers) {
-      keeper.follow(table, founder.isSet());
+      keeper.follow(table, isFounding());
       known =
           known.thenCombine(
               keeper.status(), (next, own) -> own.map(it -> keeper.report(next, it)).orElse(next));
@@ -123,6 +123,10 @@ public final class PlacementAgent {
     return known
         .thenCombineAsync(member.status(), this::planned, here.mayBlock())
         .thenCompose(next -> write(table, next));
+  }
+
+  private boolean isFounding() {
+    return founder.isSet() && member.isFounder();
   }
 
   /** A process that only learns stores no partitions. */
@@ -143,7 +147,7 @@ public final class PlacementAgent {
   }
 
   private CompletionStage<Duration> write(PlacementTable table, PlacementTable next) {
-    boolean isIdle = next.equals(table) && next.move() == null && !founder.isSet();
+    boolean isIdle = next.equals(table) && next.move() == null && !isFounding();
     return client
         .replace(table, next, TIMEOUT)
         .thenApply(

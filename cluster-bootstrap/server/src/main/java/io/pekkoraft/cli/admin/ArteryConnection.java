@@ -221,6 +221,35 @@ public final class ArteryConnection implements AutoCloseable {
         .toCompletableFuture();
   }
 
+  /**
+   * Has the process form groups, as {@link RemoteQuestion.Init} says.
+   *
+   * @param member as for {@link #open}
+   */
+  public RemoteAnswer.Init init(String member, List<String> groups, Duration timeout) {
+    String process = locate(member).process();
+    RemoteAnswer answer =
+        await(
+            RemoteAdmin.of(system)
+                .ask(process, new RemoteQuestion.Init(groups, timeout), timeout.plus(ENDS_WITHIN))
+                .exceptionallyCompose(
+                    silent ->
+                        CompletableFuture.failedFuture(
+                            new IOException(
+                                groups.isEmpty()
+                                    ? process
+                                        + " does not answer raft init, which needs pekko-raft 0.4.0"
+                                        + " or newer there"
+                                    : process
+                                        + " has not said whether the groups were formed. Run raft"
+                                        + " init again")))
+                .toCompletableFuture());
+    if (answer instanceof RemoteAnswer.Init init) {
+      return init;
+    }
+    throw notFound(process + " is still starting. Run raft init again");
+  }
+
   private record Located(String process, RemoteAnswer.Groups groups) {}
 
   private Located locate(String member) {

@@ -4,7 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pekkoraft.cli.admin.RequestFailedException;
 import io.pekkoraft.server.json.Json;
+import java.io.BufferedReader;
+import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.lang.reflect.Method;
@@ -95,6 +98,12 @@ public final class Console {
   public synchronized void note(String line) {
     clearProgress();
     err.println(line);
+  }
+
+  /** Asks whether to go on, and returns whether the answer is yes. */
+  public boolean isConfirmed() throws IOException {
+    say("Say yes to go on (--yes says it beforehand):");
+    return "yes".equals(new BufferedReader(new InputStreamReader(in, UTF_8)).readLine());
   }
 
   /** Reports a failure after a few words of introduction, and returns the usual exit code. */

@@ -1,13 +1,9 @@
 package io.pekkoraft.cli.offline;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.pekkoraft.cli.admin.RequestFailedException;
 import io.pekkoraft.cli.command.Console;
 import io.pekkoraft.cluster.LostMajority;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -68,7 +64,7 @@ public final class RecoverCommand extends RebuildCommand {
       console.say(
           "  no other process can take part any more with the data directory that it has: stop all"
               + " that still run");
-      if (!yes && !isConfirmed(console)) {
+      if (!yes && !console.isConfirmed()) {
         return console.fail(
             RequestFailedException.refused("NotConfirmed", "the answer was not yes"),
             List.of("nothing was changed"));
@@ -97,10 +93,5 @@ public final class RecoverCommand extends RebuildCommand {
               + " (bin/run-node ID --join)");
       return DONE;
     }
-  }
-
-  private static boolean isConfirmed(Console console) throws IOException {
-    console.say("Say yes to go on (--yes says it beforehand):");
-    return "yes".equals(new BufferedReader(new InputStreamReader(console.in(), UTF_8)).readLine());
   }
 }

@@ -1,0 +1,105 @@
+package io.pekkoraft.cluster;
+
+import io.pekkoraft.cluster.remote.RemoteAnswer;
+import io.pekkoraft.cluster.remote.RemoteAnswer.Founder;
+import io.pekkoraft.cluster.remote.RemoteAnswer.Founder.Stage;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.observe.GroupNames;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What the founders have answered about their groups, and what follows from that.
+ *
+ * @param answers by founder; complete unless there is a silence
+ * @param silences one sentence for each founder that has given no usable answer
+ */
+record FounderSurvey(
+    Map<NodeId, RemoteAnswer.Founding> answers,
+    Map<NodeId, String> addresses,
+    List<String> silences) {
+
+  /** The groups that some founder has started, and that none runs. */
+  List<String> unformed() {
+    return answers.values().stream()
+        .flatMap(answer -> answer.groups().keySet().stream())
+        .distinct()
+        .filter(group -> !exists(group))
+        .sorted()
+        .toList();
+  }
+
+  boolean exists(String group) {
+    return members(group).anyMatch(member -> member.stage() == Stage.RUNS);
+  }
+
+  private Stream<Founder> members(String group) {
+    return answers.values().stream()
+        .flatMap(answer -> Stream.ofNullable(answer.groups().get(group)));
+  }
+
+  /** Whether every founder has answered that its member waits for the group. */
+  boolean canForm(String group) {
+    return silences.isEmpty() && obstacle(group).isEmpty();
+  }
+
+  /** Returns why these groups cannot be formed now, in a few sentences. */
+  List<String> obstacles(List<String> groups) {
+    List<String> ofGroups = groups.stream().flatMap(group -> obstacle(group).stream()).toList();
+    List<String> all = new ArrayList<>(silences);
+    ofGroups.stream().limit(GroupNames.FEW).forEach(all::add);
+    if (ofGroups.size() > GroupNames.FEW) {
+      all.add((ofGroups.size() - GroupNames.FEW) + " more groups cannot be formed");
+    }
+    return all;
+  }
+
+  private Optional<String> obstacle(String group) {
+    for (RemoteAnswer.Founding answer : answers.values()) {
+      Founder member = answer.groups().get(group);
+      if (member == null) {
+        return Optional.of(
+            "%s: '%s' has not started this group. Start it on all founders"
+                .formatted(group, answer.node()));
+      }
+      if (member.stage() != Stage.WAITS) {
+        return Optional.of(
+            "%s: '%s' cannot form this group: %s".formatted(group, answer.node(), member.remark()));
+      }
+    }
+    Configuration founders = silences.isEmpty() ? founders(group) : null;
+    return founders != null && founders.hasTooManyWitnesses()
+        ? Optional.of(group + ": " + founders.tooManyWitnesses())
+        : Optional.empty();
+  }
+
+  /** Returns the founders of a group that {@link #canForm}, each with its data directory. */
+  Configuration founders(String group) {
+    List<Member> founders = new ArrayList<>();
+    answers.forEach(
+        (id, answer) ->
+            founders.add(
+                new Member(
+                    id,
+                    Objects.requireNonNull(answer.groups().get(group)).incarnation(),
+                    Objects.requireNonNull(addresses.get(id)),
+                    answer.witness())));
+    return new Configuration(founders);
+  }
+
+  /** Returns the backups of earlier histories that the founders of these groups have found. */
+  List<String> backups(List<String> groups) {
+    return groups.stream()
+        .flatMap(this::members)
+        .map(Founder::remark)
+        .filter(remark -> !remark.isEmpty())
+        .distinct()
+        .toList();
+  }
+}

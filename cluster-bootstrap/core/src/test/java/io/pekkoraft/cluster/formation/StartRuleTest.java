@@ -1,0 +1,159 @@
+package io.pekkoraft.cluster.formation;
+
+import static io.pekkoraft.cluster.formation.Start.BEGIN;
+import static io.pekkoraft.cluster.formation.Start.FORM;
+import static io.pekkoraft.cluster.formation.Start.JOIN;
+import static io.pekkoraft.cluster.formation.Start.REFUSE_FOREIGN_JOURNAL;
+import static io.pekkoraft.cluster.formation.Start.REFUSE_LOST_JOURNAL;
+import static io.pekkoraft.cluster.formation.Start.RESUME;
+import static io.pekkoraft.cluster.formation.Start.RETURN;
+import static io.pekkoraft.cluster.formation.Start.WAIT_FOR_ANSWERS;
+import static io.pekkoraft.cluster.formation.Start.WAIT_FOR_PERMISSION;
+import static io.pekkoraft.cluster.formation.StartFacts.Fact.BESIDE_BACKUPS;
+import static io.pekkoraft.cluster.formation.StartFacts.Fact.FOREIGN_PROMISE;
+import static io.pekkoraft.cluster.formation.StartFacts.Fact.HAD_MEMBER;
+import static io.pekkoraft.cluster.formation.StartFacts.Fact.HAS_ASKED;
+import static io.pekkoraft.cluster.formation.StartFacts.Fact.HAS_RUN;
+import static io.pekkoraft.cluster.formation.StartFacts.Fact.IS_PERMITTED;
+import static io.pekkoraft.cluster.formation.StartFacts.Fact.IS_REPLACEMENT;
+import static io.pekkoraft.cluster.formation.StartFacts.Fact.JOINS;
+import static io.pekkoraft.cluster.formation.StartFacts.Fact.LEARNS;
+import static io.pekkoraft.cluster.formation.StartFacts.Fact.LISTS_ONLY_ITSELF;
+import static io.pekkoraft.cluster.formation.StartFacts.Fact.WAS_TOLD;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.cluster.formation.FormationState.Step;
+import io.pekkoraft.cluster.formation.StartFacts.Fact;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Each statement is checked for every possible input. */
+class StartRuleTest {
+  private static final List<StartFacts> ALL = all();
+
+  private static List<StartFacts> all() {
+    List<StartFacts> all = new ArrayList<>();
+    for (Step step : Step.values()) {
+      all.add(new StartFacts(step, Set.of()));
+    }
+    for (Fact fact : Fact.values()) {
+      List.copyOf(all).forEach(facts -> all.add(facts.with(fact, true)));
+    }
+    return all;
+  }
+
+  private static Set<Start> startsOf(Predicate<StartFacts> which) {
+    return ALL.stream().filter(which).map(StartRule::decide).collect(Collectors.toSet());
+  }
+
+  private static Predicate<StartFacts> at(Step... steps) {
+    return facts -> List.of(steps).contains(facts.step());
+  }
+
+  private static Predicate<StartFacts> any(Fact... some) {
+    return facts -> Stream.of(some).anyMatch(facts::has);
+  }
+
+  private static Predicate<StartFacts> none(Fact... some) {
+    return any(some).negate();
+  }
+
+  /** It has stored nothing, and has no evidence of an earlier group. */
+  private static final Predicate<StartFacts> FRESH =
+      at(Step.NEW).and(none(FOREIGN_PROMISE, HAS_RUN, IS_REPLACEMENT, HAD_MEMBER, WAS_TOLD));
+
+  @Test
+  void every_start_is_reached() {
+    assertThat(ALL).hasSize(Step.values().length << Fact.values().length);
+    assertThat(startsOf(facts -> true)).containsExactlyInAnyOrder(Start.values());
+  }
+
+  @Test
+  void with_join_or_beside_backups_nothing_but_a_permission_leads_to_a_promise() {
+    assertThat(startsOf(at(Step.NEW).and(any(JOINS, BESIDE_BACKUPS)).and(none(IS_PERMITTED))))
+        .contains(WAIT_FOR_PERMISSION)
+        .doesNotContain(FORM, WAIT_FOR_ANSWERS, BEGIN, RESUME);
+  }
+
+  @Test
+  void a_member_with_evidence_of_its_group_forms_none_even_if_it_is_permitted_to() {
+    assertThat(startsOf(at(Step.NEW).and(any(WAS_TOLD, HAD_MEMBER, HAS_RUN))))
+        .containsOnly(JOIN, RETURN, REFUSE_LOST_JOURNAL, REFUSE_FOREIGN_JOURNAL);
+  }
+
+  @Test
+  void only_a_sole_founder_without_join_promises_before_it_has_asked() {
+    assertThat(
+            startsOf(at(Step.NEW).and(none(HAS_ASKED)).and(any(JOINS).or(none(LISTS_ONLY_ITSELF)))))
+        .contains(WAIT_FOR_ANSWERS)
+        .doesNotContain(FORM);
+    assertThat(startsOf(FRESH.and(any(LISTS_ONLY_ITSELF)).and(none(JOINS, BESIDE_BACKUPS))))
+        .containsOnly(FORM);
+  }
+
+  @Test
+  void a_first_start_forms_by_itself_with_only_a_list_and_otherwise_when_it_is_permitted() {
+    Predicate<StartFacts> hasAsked = FRESH.and(any(HAS_ASKED));
+    assertThat(startsOf(hasAsked.and(none(JOINS, BESIDE_BACKUPS)))).containsOnly(FORM);
+    assertThat(startsOf(hasAsked.and(any(IS_PERMITTED)).and(none(LEARNS)))).containsOnly(FORM);
+  }
+
+  @Test
+  void a_learner_is_no_founder() {
+    assertThat(startsOf(FRESH.and(any(JOINS)).and(any(LEARNS)))).containsOnly(JOIN);
+  }
+
+  /** A damaged log refuses a new group too, so a replacement alone is no evidence of a group. */
+  @Test
+  void a_member_that_replaces_one_which_never_ran_can_be_a_founder_but_no_sole_one() {
+    Predicate<StartFacts> replacement =
+        at(Step.NEW)
+            .and(any(IS_REPLACEMENT))
+            .and(any(HAS_ASKED))
+            .and(none(FOREIGN_PROMISE, HAS_RUN, HAD_MEMBER, WAS_TOLD, JOINS, BESIDE_BACKUPS));
+    assertThat(startsOf(replacement.and(none(LISTS_ONLY_ITSELF)))).containsOnly(FORM);
+    assertThat(startsOf(replacement.and(any(LISTS_ONLY_ITSELF)))).containsOnly(RETURN);
+  }
+
+  @Test
+  void a_member_that_has_run_never_begins_with_an_empty_journal() {
+    assertThat(startsOf(at(Step.NEW).and(any(HAS_RUN)).and(none(FOREIGN_PROMISE))))
+        .containsOnly(REFUSE_LOST_JOURNAL);
+    assertThat(
+            startsOf(
+                at(Step.STARTED, Step.JOINED)
+                    .or(at(Step.JOINS, Step.LEARNS, Step.RETURNS).and(any(HAS_RUN)))
+                    .and(none(FOREIGN_PROMISE))))
+        .containsOnly(RESUME);
+  }
+
+  @Test
+  void what_is_stored_decides_whatever_the_settings_and_the_others_say() {
+    assertThat(startsOf(at(Step.PROMISED).and(none(FOREIGN_PROMISE)))).containsOnly(FORM);
+    assertThat(
+            startsOf(
+                at(Step.FORMED)
+                    .or(at(Step.JOINS, Step.LEARNS, Step.RETURNS).and(none(HAS_RUN)))
+                    .and(none(FOREIGN_PROMISE))))
+        .containsOnly(BEGIN);
+  }
+
+  @Test
+  void the_journal_of_another_directory_is_refused() {
+    assertThat(startsOf(any(FOREIGN_PROMISE))).containsOnly(REFUSE_FOREIGN_JOURNAL);
+
+    Proposal group = FormationSerializerTest.PROPOSAL;
+    Identity founder = FormationSerializerTest.STATEMENT.sender();
+    Identity other = new Identity("demo", "kv", founder.node(), founder.incarnation() + 1);
+    FormationState started = new FormationState(Step.STARTED, group);
+    FormationState joined = new FormationState(Step.JOINED, group);
+    assertThat(StartFacts.NONE.with(started, other).has(FOREIGN_PROMISE)).isTrue();
+    assertThat(StartFacts.NONE.with(started, founder).has(FOREIGN_PROMISE)).isFalse();
+    assertThat(StartFacts.NONE.with(joined, other).has(FOREIGN_PROMISE)).isFalse();
+  }
+}

@@ -1,0 +1,187 @@
+package io.pekkoraft.journal.entities;
+
+import static io.pekkoraft.journal.entities.PlacedJournal.each;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.bootstrap.local.RaftTool;
+import io.pekkoraft.cluster.FreePorts;
+import io.pekkoraft.cluster.backup.StoredBackup;
+import io.pekkoraft.failover.ChildProcess;
+import io.pekkoraft.failover.Report;
+import io.pekkoraft.testing.Waiting;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Processes with the journal on RocksDB lose their data directories, and a supervisor restarts
+ * them.
+ */
+@Tag("extended")
+@Tag("journal")
+class LostDisksIT {
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final String ALL = "abcdefg";
+  private static final String JOIN = "pekko-raft.node.join = true\n";
+
+  private static final String SETTINGS =
+      """
+      include classpath("pekko-raft-journal.conf")
+      pekko.actor.provider = remote
+      pekko.remote.artery.canonical { hostname = 127.0.0.1, port = %d }
+      pekko-raft {
+        node { id = %s, data-dir = "%s", members = %s }
+        journal.store { cache = 4 MiB, write-buffers = 8 MiB }
+        persistence.journal.segment-size = 4 MiB
+      }
+      """;
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path directory;
+
+  private final List<Integer> ports = FreePorts.take(ALL.length());
+  private final Map<String, ChildProcess> processes = new TreeMap<>();
+  private final BlockingQueue<Report> reports = new LinkedBlockingQueue<>();
+  private int starts;
+
+  @AfterEach
+  void stop() {
+    kill(String.join("", processes.keySet()));
+  }
+
+  @Test
+  void the_founders_zone_loses_its_disks_and_its_nodes_return_to_the_journal() throws Exception {
+    String placed = "pekko-raft.journal { replicas = 3, zone = %s }\n";
+    start("abc", "abc", placed.formatted("z1"));
+    await("abc", "health", "ready"::equals);
+    assertThat(ask("a", "old")).isEqualTo("old");
+    for (String id : each("defg")) {
+      start(id, "a" + id, JOIN + placed.formatted("de".contains(id) ? "z2" : "z3"));
+      await(id, "health", "ready"::equals);
+    }
+    await("d", "replicas", said -> said.matches("7 nodes, \\[[abc], [de], [fg]]"));
+    await(ALL, "health", "ready"::equals);
+
+    kill("abc");
+    assertThat(ask("d", "+d")).isEqualTo("old+d");
+    start("abc", "abc", placed.formatted("z1"));
+
+    await(ALL, "health", "ready"::equals);
+    assertThat(ask("a", "+a")).isEqualTo("old+d+a");
+    assertThat(ask("g", "+g")).isEqualTo("old+d+a+g");
+  }
+
+  @Test
+  void all_disks_are_lost_and_the_nodes_wait_beside_their_backups() throws Exception {
+    Path backups = Files.createDirectory(directory.resolve("backups"));
+    String schedule = "pekko-raft.backup { every = 2 s, directory = \"%s\" }\n".formatted(backups);
+    start("abc", "abc", schedule);
+    await("abc", "health", "ready"::equals);
+    assertThat(ask("a", "old")).isEqualTo("old");
+    Waiting.await("a backup")
+        .atMost(PATIENCE)
+        .until(() -> !StoredBackup.in(backups, any -> true, unusable -> {}).isEmpty());
+
+    kill("abc");
+    start("abc", "abc", schedule);
+
+    assertThatAllWait("there is a backup of an earlier one");
+    assertThat(init()).contains("warning: there is a backup", "formed: journal");
+    await("abc", "health", "ready"::equals);
+  }
+
+  @Test
+  void with_join_the_journal_is_formed_by_init_and_not_by_a_loss_of_all_disks() throws Exception {
+    start("abc", "abc", JOIN);
+    await("abc", "health", said -> said.contains("raft init"));
+    assertThat(init()).contains("formed: journal");
+    await("abc", "health", "ready"::equals);
+    assertThat(ask("a", "old")).isEqualTo("old");
+
+    kill("abc");
+    start("abc", "abc", JOIN);
+
+    assertThatAllWait("restore a backup");
+  }
+
+  private void assertThatAllWait(String reason) throws InterruptedException {
+    await("abc", "health", said -> said.contains(reason));
+    assertThat(ask("a", "new")).isEqualTo("no answer");
+    for (String id : each("abc")) {
+      assertThat(ask(id, "health")).contains(reason, "raft init");
+    }
+  }
+
+  private String init() {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    int code = RaftTool.run(out, "init", "--yes", "--member", "diaries@127.0.0.1:" + ports.get(0));
+    assertThat(code).as(out.toString(UTF_8)).isZero();
+    return out.toString(UTF_8);
+  }
+
+  /** Each start has a new, empty data directory. */
+  private void start(String ids, String listed, String settings) throws IOException {
+    List<String> members =
+        each(listed).stream()
+            .map(
+                one ->
+                    "{ id = %s, host = 127.0.0.1, port = %d }"
+                        .formatted(one, ports.get(ALL.indexOf(one))))
+            .toList();
+    for (String id : each(ids)) {
+      Path own = Files.createDirectory(directory.resolve(id + "-" + ++starts));
+      String config =
+          SETTINGS.formatted(ports.get(ALL.indexOf(id)), id, own.resolve("data"), members);
+      processes.put(
+          id,
+          ChildProcess.start(
+              List.of("env", "ROCKSDB_SHAREDLIB_DIR=" + own),
+              List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"),
+              LostDisksProcess.class,
+              List.of(config + settings),
+              own.resolve("log"),
+              reports::add));
+    }
+  }
+
+  private void kill(String ids) {
+    List<ChildProcess> killed = each(ids).stream().map(processes::remove).toList();
+    killed.forEach(ChildProcess::kill);
+    killed.forEach(process -> process.awaitEnd(PATIENCE));
+  }
+
+  private String ask(String id, String line) throws InterruptedException {
+    Objects.requireNonNull(processes.get(id)).tell(line);
+    Report answer = reports.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    assertThat(answer)
+        .as("the answer of %s; see %s", id, directory)
+        .isNotNull()
+        .matches(report -> report.kind().equals("answer"));
+    return String.join(" ", answer.fields());
+  }
+
+  private void await(String ids, String question, Predicate<String> wanted) {
+    for (String id : each(ids)) {
+      Waiting.await("%s at %s; see %s".formatted(question, id, directory))
+          .atMost(PATIENCE)
+          .pollInterval(Duration.ofMillis(200))
+          .until(() -> ask(id, question), wanted);
+    }
+  }
+}
