@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * client, the requests go there until the member passes a check or the others fail one. At each
  * switch the unanswered requests end with an unknown outcome, so that the caller repeats them.
  */
-public final class GroupRoute implements Route {
+public final class GroupRoute implements EpochRoute {
   private static final Logger LOG = LoggerFactory.getLogger(GroupRoute.class);
 
   /** How long the member may take for a request or a check, and the pause between two checks. */
@@ -43,7 +43,7 @@ public final class GroupRoute implements Route {
   private static final Duration REMOTE_PATIENCE = Duration.ofSeconds(2);
 
   /** The way to the members in other processes. */
-  public interface Remote extends Route {
+  public interface Remote extends EpochRoute {
     CompletionStage<Done> whenReady(Duration timeout);
 
     void close();
@@ -182,7 +182,7 @@ public final class GroupRoute implements Route {
       ResultType<R> type,
       EpochBinding epoch,
       Function<RaftClient, CompletionStage<R>> toMember,
-      Function<Route, CompletionStage<R>> toOthers) {
+      Function<EpochRoute, CompletionStage<R>> toOthers) {
     long present = epoch();
     if (!epoch.admits(present)) {
       return CompletableFuture.completedFuture(type.failed(Refusal.otherEpoch(present)));

@@ -35,6 +35,7 @@ class EpochSearchTest {
   private final Set<String> changes = new HashSet<>();
 
   private final List<Step> steps = new ArrayList<>();
+  private boolean hasChecks;
 
   EpochSearchTest() {
     steps.add(new Step("propose", EpochWorld::propose));
@@ -65,6 +66,10 @@ class EpochSearchTest {
     steps.add(new Step("the member answers", EpochWorld::memberAnswers));
     steps.add(new Step("the member passes a check", world -> world.checkMember(true)));
     steps.add(new Step("the member fails a check", world -> world.checkMember(false)));
+    hasChecks = true;
+    steps.removeIf(
+        step -> step.name.matches("(SECOND|THIRD) has none")); // the other searches have these
+
     for (Epoch own : Epoch.values()) {
       search(true, world -> world.useMember(own));
     }
@@ -76,7 +81,7 @@ class EpochSearchTest {
   @Tag("sweep")
   void a_placed_partition_has_the_formation_of_its_table_while_its_member_comes_and_goes() {
     steps.add(new Step("the member answers", EpochWorld::memberAnswers));
-    steps.removeIf(step -> step.name.endsWith("has none")); // the other searches have these
+
     List<Step> common = List.copyOf(steps);
     for (Epoch own : Epoch.values()) {
       steps.retainAll(common);
@@ -104,7 +109,7 @@ class EpochSearchTest {
           fail(world.violation + ", after " + path);
         }
         noteChanges(world.confirmed);
-        if (seen.add(world.finalState())) {
+        if (seen.add(world.finalState(hasChecks))) {
           open.add(path);
         }
       }

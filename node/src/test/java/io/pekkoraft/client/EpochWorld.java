@@ -99,7 +99,7 @@ final class EpochWorld {
 
   void propose() {
     if (command.isDone()) {
-      Route route = Objects.requireNonNull(journal == null ? connection : journal);
+      EpochRoute route = Objects.requireNonNull(journal == null ? connection : journal);
       command = route.proposeIn(EpochBinding.NONE, NOTHING, TIMEOUT).toCompletableFuture();
       var unused = command.thenAccept(this::ended);
     }
@@ -148,13 +148,21 @@ final class EpochWorld {
     }
   }
 
-  /** Equal for worlds that behave alike from now on. This world cannot be used afterwards. */
-  List<?> finalState() {
-    List<@Nullable Object> state = new ArrayList<>();
-    state.add(List.of(known.toString(), command.isDone(), !scheduler.hasTimer(), atMember == null));
-    state.add(member != null && hasFailedSinceCheck);
-    state.add(member != null && !scheduler.hasTimer() && memberIsHealthy);
-    state.add(member + " " + table + " " + formation + " " + connection);
+  /**
+   * Equal for worlds that behave alike from now on. This world cannot be used afterwards.
+   *
+   * @param hasChecks false if {@link #checkMember} is never called
+   */
+  List<?> finalState(boolean hasChecks) {
+    List<Object> state = new ArrayList<>();
+    state.add(List.of(known.toString(), command.isDone(), atMember == null));
+    state.add(
+        List.of(
+            formation == null, formation == Epoch.UNRELATED, confirmed.contains(Epoch.UNRELATED)));
+    state.add(member + " " + table + " " + connection);
+    if (hasChecks) {
+      state.add(List.of(hasFailedSinceCheck, scheduler.hasTimer() ? "due" : memberIsHealthy));
+    }
     if (journal != null) {
       state.add(journal.epoch());
       atMember = null;

@@ -4,7 +4,7 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.client.EpochBinding;
-import io.pekkoraft.client.Route;
+import io.pekkoraft.client.EpochRoute;
 import io.pekkoraft.journal.protocol.FieldInput;
 import io.pekkoraft.journal.protocol.JournalBatch;
 import io.pekkoraft.journal.protocol.JournalOperation;
@@ -31,12 +31,12 @@ import org.jspecify.annotations.Nullable;
  * present epoch. So only the first client needs the other partitions. A change of the lock stores
  * no item, and is sent at once. Thread-safe.
  */
-final class AlignedPartition implements Route {
+final class AlignedPartition implements EpochRoute {
   private static final byte[] LAST_EPOCH = new PageQuery.LastEpoch().encode();
   private static final byte[] LAST_STAMP = new PageQuery.LastStamp().encode();
 
-  private final Route own;
-  private final Map<String, Route> all;
+  private final EpochRoute own;
+  private final Map<String, EpochRoute> all;
   private final TimeAndChance time;
 
   /** The binding of the latest epoch that is aligned. */
@@ -45,7 +45,7 @@ final class AlignedPartition implements Route {
   /**
    * @param all the groups of all partitions, by their names
    */
-  AlignedPartition(Route own, Map<String, Route> all, TimeAndChance time) {
+  AlignedPartition(EpochRoute own, Map<String, EpochRoute> all, TimeAndChance time) {
     this.own = own;
     this.all = all;
     this.time = time;

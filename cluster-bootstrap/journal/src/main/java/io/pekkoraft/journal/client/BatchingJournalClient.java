@@ -2,7 +2,7 @@ package io.pekkoraft.journal.client;
 
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.client.ClientScheduler;
-import io.pekkoraft.client.Route;
+import io.pekkoraft.client.EpochRoute;
 import io.pekkoraft.journal.client.PendingChange.Kind;
 import io.pekkoraft.journal.protocol.EntityEvent;
 import io.pekkoraft.journal.protocol.EntitySnapshot;
@@ -50,12 +50,16 @@ public final class BatchingJournalClient implements JournalClient {
    *
    * @param group the way to the partition's group
    */
-  public BatchingJournalClient(ActorSystem<?> system, Route group, JournalClientSettings settings) {
+  public BatchingJournalClient(
+      ActorSystem<?> system, EpochRoute group, JournalClientSettings settings) {
     this(group, TimeAndChance.of(system), ClientScheduler.of(system), settings);
   }
 
   BatchingJournalClient(
-      Route group, TimeAndChance time, ClientScheduler scheduler, JournalClientSettings settings) {
+      EpochRoute group,
+      TimeAndChance time,
+      ClientScheduler scheduler,
+      JournalClientSettings settings) {
     this.settings = settings;
     this.link = new GroupLink(group, time, scheduler, settings.timeout());
     this.sender = new ChangeSender(link, settings, time.newBootId());

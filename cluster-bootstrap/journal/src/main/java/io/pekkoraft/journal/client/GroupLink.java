@@ -2,8 +2,8 @@ package io.pekkoraft.journal.client;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.client.ClientScheduler;
+import io.pekkoraft.client.EpochRoute;
 import io.pekkoraft.client.RetryPolicy;
-import io.pekkoraft.client.Route;
 import io.pekkoraft.journal.protocol.Partitioning;
 import io.pekkoraft.message.Refusal;
 import io.pekkoraft.time.TimeAndChance;
@@ -19,7 +19,7 @@ final class GroupLink {
   /** A request that has had no answer for this long may be lost, and is sent again. */
   private static final Duration ATTEMPT = Duration.ofSeconds(5);
 
-  private final Route group;
+  private final EpochRoute group;
   private final TimeAndChance time;
   private final ClientScheduler scheduler;
   private final Duration timeout;
@@ -27,7 +27,7 @@ final class GroupLink {
   private volatile GroupEpoch epoch;
   private volatile boolean closed;
 
-  GroupLink(Route group, TimeAndChance time, ClientScheduler scheduler, Duration timeout) {
+  GroupLink(EpochRoute group, TimeAndChance time, ClientScheduler scheduler, Duration timeout) {
     this.group = group;
     this.time = time;
     this.scheduler = scheduler;
@@ -43,7 +43,7 @@ final class GroupLink {
     return epoch;
   }
 
-  Route route() {
+  EpochRoute route() {
     return group;
   }
 

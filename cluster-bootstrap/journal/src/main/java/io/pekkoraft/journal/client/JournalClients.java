@@ -1,6 +1,6 @@
 package io.pekkoraft.journal.client;
 
-import io.pekkoraft.client.Route;
+import io.pekkoraft.client.EpochRoute;
 import io.pekkoraft.journal.protocol.FieldInput;
 import io.pekkoraft.journal.protocol.PageQuery;
 import io.pekkoraft.journal.protocol.Partitioning;
@@ -26,17 +26,17 @@ public final class JournalClients implements AutoCloseable {
   public JournalClients(
       ActorSystem<?> system,
       Partitioning partitioning,
-      List<? extends Route> groups,
+      List<? extends EpochRoute> groups,
       JournalClientSettings settings) {
     this.partitioning = partitioning;
-    Map<String, Route> byName = new LinkedHashMap<>();
+    Map<String, EpochRoute> byName = new LinkedHashMap<>();
     for (int i = 0; i < groups.size(); i++) {
       byName.put(partitioning.group(i), groups.get(i));
     }
     TimeAndChance time = TimeAndChance.of(system);
     this.clients =
         groups.stream()
-            .<Route>map(
+            .<EpochRoute>map(
                 group -> groups.size() == 1 ? group : new AlignedPartition(group, byName, time))
             .<JournalClient>map(group -> new BatchingJournalClient(system, group, settings))
             .toList();

@@ -6,7 +6,7 @@ import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.client.EpochBinding;
-import io.pekkoraft.client.Route;
+import io.pekkoraft.client.EpochRoute;
 import io.pekkoraft.cluster.DistantMember;
 import io.pekkoraft.cluster.config.AddressSettings;
 import io.pekkoraft.cluster.config.ContactPoints;
@@ -35,14 +35,15 @@ final class DistantJournal {
 
   private final ProcessContext here;
   private final String name;
-  private final Route group;
+  private final EpochRoute group;
   private final @Nullable String placementGroup;
 
   /**
    * @param placementGroup the group whose members are the storage nodes; null if this process knows
    *     them without asking
    */
-  DistantJournal(ProcessContext here, String name, Route group, @Nullable String placementGroup) {
+  DistantJournal(
+      ProcessContext here, String name, EpochRoute group, @Nullable String placementGroup) {
     this.here = here;
     this.name = name;
     this.group = group;

@@ -2,8 +2,8 @@ package io.pekkoraft.journal.group;
 
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.client.ClientScheduler;
+import io.pekkoraft.client.EpochRoute;
 import io.pekkoraft.client.GroupRoute;
-import io.pekkoraft.client.Route;
 import io.pekkoraft.client.WeakReads;
 import io.pekkoraft.cluster.AwaitedGroups;
 import io.pekkoraft.cluster.LocalGroups;
@@ -158,7 +158,7 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
     MemberStore store = present.store();
     // No other member may answer in its place.
     JournalClient ofMember =
-        new BatchingJournalClient(here.system(), Route.to(member), settings.client());
+        new BatchingJournalClient(here.system(), EpochRoute.to(member), settings.client());
     TimeAndChance time = TimeAndChance.of(here.system());
     long beganNanos = time.monotonicNanos();
     CompletableFuture<Done> purged =

@@ -4,9 +4,9 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.client.EpochBinding;
+import io.pekkoraft.client.EpochRoute;
 import io.pekkoraft.client.KnownEpochs;
 import io.pekkoraft.client.RemoteClient;
-import io.pekkoraft.client.Route;
 import io.pekkoraft.client.WeakReads;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.RaftMember;
@@ -59,8 +59,8 @@ final class JournalProcesses {
     long epochOfLastCommand;
     boolean losesEveryOtherOutcome;
 
-    Route around(Route group) {
-      return new Route() {
+    EpochRoute around(EpochRoute group) {
+      return new EpochRoute() {
         @Override
         public CompletionStage<Outcome> proposeIn(
             EpochBinding epoch, byte[] command, Duration timeout) {
@@ -101,9 +101,9 @@ final class JournalProcesses {
               system -> new BatchingJournalClient(system, traffic.around(group(system)), settings));
     }
 
-    private Route group(ActorSystem<?> system) {
+    private EpochRoute group(ActorSystem<?> system) {
       return MEMBERS.contains(process)
-          ? Route.to(member(process))
+          ? EpochRoute.to(member(process))
           : new RemoteClient(
               system,
               "events",

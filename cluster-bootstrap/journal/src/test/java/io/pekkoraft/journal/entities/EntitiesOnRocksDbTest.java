@@ -5,7 +5,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.ReadConsistency;
-import io.pekkoraft.client.Route;
+import io.pekkoraft.client.EpochRoute;
 import io.pekkoraft.cluster.BackedUpGroups;
 import io.pekkoraft.cluster.LostMajority;
 import io.pekkoraft.cluster.RaftMember;
@@ -247,7 +247,7 @@ class EntitiesOnRocksDbTest {
   static void readFromOwnMember(ActorSystem<?> system) throws Exception {
     JournalClientSettings settings = JournalClientSettings.of(LIMIT, 1 << 20);
     JournalClient client =
-        new BatchingJournalClient(system, Route.to(member(ready(system))), settings);
+        new BatchingJournalClient(system, EpochRoute.to(member(ready(system))), settings);
     try {
       await(client.eventsOf("Diary|1", 1, Long.MAX_VALUE, 10, ReadConsistency.linearizable()));
     } finally {

@@ -13,10 +13,10 @@ import java.util.concurrent.CompletionStage;
  * request names its epoch, and ends with {@link Refusal#OTHER_EPOCH} if the route has left that
  * one. Thread-safe.
  */
-public interface Route {
+public interface EpochRoute {
   /** A route that has no other way than this member. */
-  static Route to(RaftClient member) {
-    return new Route() {
+  static EpochRoute to(RaftClient member) {
+    return new EpochRoute() {
       @Override
       public long epoch() {
         return member.epoch();
