@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.cluster.RaftGroupSetup;
 import io.pekkoraft.cluster.RaftMember;
+import io.pekkoraft.cluster.formation.FormationMessage;
+import io.pekkoraft.structures.Structures;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import io.pekkoraft.testkit.fullstack.QuietLog;
@@ -119,5 +122,19 @@ class ReplacedGroupTest {
       assertThat(cluster.await("its status", LIMIT, status).reason())
           .contains("was recovered without this member");
     }
+  }
+
+  @Test
+  void a_group_that_was_never_recovered_tells_the_other_listed_nodes_nothing() {
+    List.of("a", "b", "c").forEach(cluster::start);
+    RaftGroupSetup alone = RaftGroupSetup.of("own", new Structures()).formedOn(List.of("a"));
+    RaftMember own = cluster.on("a", system -> PekkoRaft.get(system).start(alone));
+    cluster.elapse(Duration.ofSeconds(5));
+
+    cluster.hold(FormationMessage.class);
+    cluster.elapse(Duration.ofSeconds(2));
+
+    assertThat(own.leadership()).isNotNull();
+    assertThat(cluster.network().held()).isEmpty();
   }
 }

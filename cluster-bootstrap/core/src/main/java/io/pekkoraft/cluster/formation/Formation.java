@@ -68,7 +68,7 @@ public final class Formation {
   /** A reply has come from a process that is not where its teller is known to be. */
   record SaidElsewhere(String process, MembersReply reply) implements Command {}
 
-  record Hears(@Nullable NodeId leader) implements Command {}
+  record Hears(@Nullable NodeId leader, long term) implements Command {}
 
   /** A member speaks of another group, perhaps the one whose place this one took. */
   record HeardOther(NodeId member, GroupIdentity group) implements Command {}
@@ -208,8 +208,8 @@ public final class Formation {
    *
    * @param leader null while it hears none
    */
-  public void hears(@Nullable NodeId leader) {
-    tell(new Hears(leader));
+  public void hears(@Nullable NodeId leader, long term) {
+    tell(new Hears(leader, term));
   }
 
   /** The node's member has fallen asleep. These members can come or go without waking it. */

@@ -7,6 +7,7 @@ import io.pekkoraft.cluster.formation.Formation.Hears;
 import io.pekkoraft.cluster.formation.Formation.Internal;
 import io.pekkoraft.cluster.formation.Formation.Settings;
 import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.observe.GroupLogs;
@@ -34,6 +35,7 @@ final class MemberDiscovery {
   private final MemberAddresses addresses;
   private @Nullable Configuration members;
   private @Nullable NodeId leader;
+  private boolean leadsRecoveredGroup;
 
   MemberDiscovery(
       Settings settings,
@@ -116,10 +118,7 @@ final class MemberDiscovery {
   }
 
   private boolean hasQuestions(FormationState state) {
-    return mustAsk(state)
-        || addresses.hasDoubts()
-        || mayLackLeader()
-        || !mayBeReplaced(state).isEmpty();
+    return mustAsk(state) || addresses.hasDoubts() || mayLackLeader() || !mayBeReplaced().isEmpty();
   }
 
   private void keepRounds(FormationState state) {
@@ -139,19 +138,19 @@ final class MemberDiscovery {
       sender.askForMembers(state, addressesOfMembers());
     }
     sender.askForMembers(state, addresses.nextRound());
-    mayBeReplaced(state).forEach((id, address) -> tellMembers(state, id, address));
+    mayBeReplaced().forEach((id, address) -> tellMembers(state, id, address));
   }
 
   /**
-   * The listed nodes, with their addresses, that a recovered group lacks. They may still have a
-   * majority of the replaced group, which asks nobody and may not know this node's address. No
-   * other address is told, so that a trial restore with a list of its own stops nothing.
+   * The listed nodes, with their addresses, that the recovered group which this member leads lacks.
+   * They may still have a majority of the replaced group, which asks nobody and may not know this
+   * node's address. No other address is told, so that a trial restore with a list of its own stops
+   * nothing.
    */
-  private Map<NodeId, String> mayBeReplaced(FormationState state) {
-    Proposal proposal = state.proposal();
+  private Map<NodeId, String> mayBeReplaced() {
     Configuration present = members;
     Map<NodeId, String> lacking = new LinkedHashMap<>();
-    if (proposal != null && present != null && proposal.isRecovered() && isAdmitted()) {
+    if (present != null && leadsRecoveredGroup) {
       for (MemberList.Entry listed : settings.list().entries()) {
         String address = settings.book().address(listed.id());
         if (address != null
@@ -223,7 +222,7 @@ final class MemberDiscovery {
     if (addresses.hasDoubts()
         || mayLackLeader()
         || founderToTell(state) != null
-        || !mayBeReplaced(state).isEmpty()) {
+        || !mayBeReplaced().isEmpty()) {
       keepRounds(state);
     }
     askers.membersAre(now);
@@ -231,11 +230,16 @@ final class MemberDiscovery {
 
   void onHears(FormationState state, Hears now) {
     leader = now.leader();
+    // Only a recovery or restore raises the term that far.
+    leadsRecoveredGroup =
+        settings.identity().node().equals(leader) && now.term() >= GroupIdentity.TERMS;
     if (leader != null) {
       addresses.forgetOtherLogs();
     }
     if (!phase.isDeciding() && mustAsk(state)) {
       startAsking();
+    } else if (leadsRecoveredGroup) {
+      keepRounds(state);
     }
   }
 

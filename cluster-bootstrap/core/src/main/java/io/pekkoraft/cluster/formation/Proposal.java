@@ -22,12 +22,6 @@ public record Proposal(GroupIdentity group, Configuration configuration) {
     return member != null && member.incarnation() == incarnation;
   }
 
-  /** Whether a recovery or restore has made it. Those alone record no address for their founder. */
-  boolean isRecovered() {
-    return configuration.members().size() == 1
-        && configuration.members().get(0).address().isEmpty();
-  }
-
   /**
    * Returns whether the other group took the place of this one. Two restores of one backup in the
    * same second give the same identity: then the random incarnations of their founders decide.

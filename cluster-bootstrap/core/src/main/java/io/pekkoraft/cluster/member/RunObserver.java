@@ -108,13 +108,13 @@ final class RunObserver implements NodeObserver {
   public void roleChanged(Role from, Role to, long term, String reason) {
     role = to;
     if (to == Role.PRE_CANDIDATE) {
-      formation.hears(null);
+      formation.hears(null, term);
     }
   }
 
   @Override
   public void leaderKnown(NodeId leader, long term) {
-    formation.hears(leader);
+    formation.hears(leader, term);
   }
 
   @Override
