@@ -91,6 +91,13 @@ public final class BootstrapDecider {
         (known == null || !known.hasJoined())
             ? newcomer || (returns && (known != null || reply.awaited()))
             : returns && known.incarnation() != self.incarnation();
+    if (!mayJoin && known == null && reply.awaited()) {
+      return new Refuse(
+          exists(reply.proposal(), reply.teller().node())
+              + "NEEDS_READMISSION: '%s' was about to become a member of it, and has lost its data directory."
+                  .formatted(self.node()),
+          true);
+    }
     boolean learnt = known != null && !reply.awaited();
     boolean learns = (learner || learnt) && !reply.members().isVoter(self.node());
     boolean keepsVote = AutopilotRule.keepsVote(autopilot, reply.members(), self.node());

@@ -109,6 +109,18 @@ class BootstrapDeciderTest {
   }
 
   @Test
+  void a_node_that_loses_its_disk_during_its_admission_comes_back() {
+    Configuration others = PROPOSAL.configuration().without(NodeId.of("c"));
+    MembersReply reply = new MembersReply(identity("a", 1), PROPOSAL, others, true);
+    BootstrapDecider c = new BootstrapDecider(identity("c", 3), LIST, 1);
+    StartFacts replacement = StartFacts.NONE.with(StartFacts.Fact.IS_REPLACEMENT, true);
+
+    assertThat(((Refuse) c.join(reply, StartFacts.NONE, AutopilotSettings.OFF)).hasLost()).isTrue();
+    assertThat(c.join(reply, replacement, AutopilotSettings.OFF))
+        .isEqualTo(new Decision.Join(PROPOSAL, Step.JOINS));
+  }
+
+  @Test
   void a_promise_is_kept_even_if_another_group_was_formed() {
     Proposal other = proposal(77, 1, 1, 1);
     Statement a =
