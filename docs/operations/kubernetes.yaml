@@ -20,7 +20,7 @@ kind: StatefulSet
 metadata: { name: raft, labels: { app: raft } }
 spec:
   serviceName: raft
-  replicas: 3
+  replicas: 3 # as many as PEKKO_RAFT_MEMBERS lists
   podManagementPolicy: Parallel # no node is ready before a majority is there
   minReadySeconds: 10 # a rollout stops the next pod only after this one has stayed ready for so long
   selector: { matchLabels: { app: raft } }
@@ -35,19 +35,10 @@ spec:
       containers:
         - name: node
           image: pekko-raft:latest # yours
-          command: [bash, -c]
-          args:
-            - |
-              # These three form the group once. A pod beyond them joins it.
-              export PEKKO_RAFT_NODE_ID=$HOSTNAME
-              export PEKKO_RAFT_MEMBERS=raft-0@raft-0.raft:2551/8080,raft-1@raft-1.raft:2551/8080,raft-2@raft-2.raft:2551/8080
-              case $HOSTNAME in
-                raft-[012]) ;;
-                *) export PEKKO_RAFT_JOIN=true PEKKO_RAFT_MEMBERS=$PEKKO_RAFT_MEMBERS,$HOSTNAME@$HOSTNAME.raft:2551/8080 ;;
-              esac
-              # Under this memory limit the JVM would not choose G1 by itself. JAVA_OPTS overrides these options.
-              exec java-node -XX:+UseG1GC -XX:MaxRAMPercentage=60 -XX:+ExitOnOutOfMemoryError io.pekkoraft.bootstrap.Main
           env:
+            - { name: PEKKO_RAFT_NODE_ID, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
+            - { name: PEKKO_RAFT_MEMBERS, value: "raft-0@raft-0.raft:2551/8080,raft-1@raft-1.raft:2551/8080,raft-2@raft-2.raft:2551/8080" }
+            - { name: PEKKO_RAFT_JOIN, value: "true" } # only raft init forms the group, so lost volumes never do
             - { name: PEKKO_RAFT_DATA_DIR, value: /data/raft }
             - { name: PEKKO_RAFT_BIND_HOST, value: 0.0.0.0 }
             - { name: PEKKO_RAFT_HTTP_HOST, value: 0.0.0.0 }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A Kubernetes API server takes the file of the manual, every field of it. {@code
+ * A Kubernetes API server takes the files of the manual, every field of them. {@code
  * -Draft.kubernetes=DIR} says where {@code etcd}, {@code kube-apiserver} and {@code kubectl} are.
  */
 @Tag("extended")
@@ -30,8 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("machine")
 class KubernetesIT {
   private static final Path PROGRAMS = Path.of(System.getProperty("raft.kubernetes", ""));
-  private static final Path FILE =
-      Path.of("../docs/operations/kubernetes.yaml").toAbsolutePath().normalize();
+  private static final Path FILES = Path.of("../docs/operations").toAbsolutePath().normalize();
 
   @TempDir Path home;
 
@@ -104,7 +103,10 @@ class KubernetesIT {
         "the API server is ready",
         () -> kubectl(server, "get", "namespace", "default").run().exitCode() == 0,
         () -> servers.stream().map(RunningProgram::output).toList());
-    Program.Ended applied = kubectl(server, "apply", "--validate=strict", "-f", FILE).run();
-    assertThat(applied.exitCode()).as(applied.output()).isZero();
+    for (String file : List.of("kubernetes.yaml", "kubernetes-application.yaml")) {
+      Program.Ended applied =
+          kubectl(server, "apply", "--validate=strict", "-f", FILES.resolve(file)).run();
+      assertThat(applied.exitCode()).as(applied.output()).isZero();
+    }
   }
 }

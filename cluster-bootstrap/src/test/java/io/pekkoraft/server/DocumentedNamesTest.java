@@ -35,7 +35,7 @@ class DocumentedNamesTest {
       ConfigFactory.parseString(
           """
           pekko-raft.node { id = a, data-dir = /data, members = [ { id = a, host = h, port = 1 } ] }
-          KEY_STORE_PASSWORD = secret, TRUST_STORE_PASSWORD = secret
+          KEY_STORE_PASSWORD = secret, TRUST_STORE_PASSWORD = secret, POD_NAME = shop-0
           """);
 
   static List<Page> pages() throws IOException {
