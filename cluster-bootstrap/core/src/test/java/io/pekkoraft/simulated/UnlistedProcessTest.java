@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -132,7 +133,7 @@ class UnlistedProcessTest {
   }
 
   private long add(ApplicationCluster cluster, String id) {
-    return ask(cluster, id, raft -> counters.get(id).ask(1L));
+    return ask(cluster, id, raft -> Objects.requireNonNull(counters.get(id)).ask(1L));
   }
 
   private static String members(ApplicationCluster cluster) {

@@ -5,6 +5,7 @@ import static io.pekkoraft.journal.entities.SimulatedEntities.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.RaftHealth;
+import io.pekkoraft.cluster.MembershipReport;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.journal.RaftJournal;
@@ -12,6 +13,7 @@ import io.pekkoraft.log.Configuration;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -26,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * tests follow the procedures of {@code docs/operations/kubernetes.md}.
  */
 @Tag("slow")
+@SuppressWarnings("NullAway.Init") // each test starts the pods with its own settings
 class SharedConfigurationTest {
   private static final String UNPLACED = "pekko-raft.journal.partitions = 2";
   private static final String PLACED = "pekko-raft.journal { partitions = 2, replicas = 3 }";
@@ -113,7 +116,8 @@ class SharedConfigurationTest {
         entities.await(cluster.on("a", system -> RaftJournal.get(system).retire(id, LIMIT)));
         awaitSettled();
       }
-      assertThat(ask("a", raft -> raft.removeMember(id, LIMIT)).isDone()).isTrue();
+      MembershipReport removal = ask("a", raft -> raft.removeMember(id, LIMIT));
+      assertThat(removal.isDone()).as(removal::toString).isTrue();
     }
     for (String id : each("ed")) {
       cluster.terminate(id);
@@ -138,17 +142,21 @@ class SharedConfigurationTest {
             .processes(6)
             .config(settings)
             .config(
-                "pekko-raft { node.unlisted = client, coordination.start = at-once,"
-                    + " heartbeat-interval = 100 ms }");
+                """
+                pekko-raft.node { unlisted = client, join = true }
+                pekko-raft { coordination.start = at-once, heartbeat-interval = 100 ms }
+                """);
     for (String id : each("abcdef")) {
       kit = kit.config(id, list("abc"));
     }
     entities = SimulatedEntities.start(kit);
     cluster = entities.cluster();
+    cluster.elapse(Duration.ofSeconds(2));
+    assertThat(ask("d", PekkoRaft::health).ready()).as("a client before the forming").isFalse();
+    List<String> formed = ask("d", raft -> raft.form(LIMIT));
+    assertThat(formed).contains("coordination");
     each("def").forEach(cluster::crash);
     each("abc").forEach(this::awaitReady);
-    configure("abc");
-    roll("cba");
   }
 
   private static String list(String ids) {
@@ -160,8 +168,7 @@ class SharedConfigurationTest {
   }
 
   private void configure(String listed) {
-    String settings = list(listed) + "pekko-raft.node.join = true";
-    cluster.names().forEach(id -> cluster.configure(id, settings));
+    cluster.names().forEach(id -> cluster.configure(id, list(listed)));
   }
 
   private void roll(String ids) {
