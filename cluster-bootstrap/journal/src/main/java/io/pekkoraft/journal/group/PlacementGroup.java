@@ -22,14 +22,17 @@ import io.pekkoraft.journal.placement.PlacementTable;
 import io.pekkoraft.journal.placement.TableClient;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.node.NodeObservers;
+import io.pekkoraft.time.Deadlines;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +45,8 @@ final class PlacementGroup implements SystemGroup {
   private static final String TABLE_UNKNOWN =
       "this group has not answered whether the node still stores partitions, so no group was"
           + " changed. Check that a majority of the storage nodes runs, and try again";
+  private static final Duration LONGEST_DELETION = Duration.ofSeconds(5);
+  private static final Duration PAUSE = Duration.ofMillis(100);
 
   private final ProcessContext here;
   private final LocalGroups groups;
@@ -155,23 +160,65 @@ final class PlacementGroup implements SystemGroup {
   /** Refuses the removal if the node would stay a member of a partition that is elsewhere. */
   CompletionStage<MembershipReport> guardRemoval(
       NodeId id, Duration timeout, Function<Duration, CompletionStage<MembershipReport>> removal) {
-    if (groups.data() == null
-        || id.equals(here.configuration().id())
-        || partitions.stream().allMatch(it -> it.hosted() != null)) {
+    if (groups.data() == null || id.equals(here.configuration().id())) {
       return removal.apply(timeout);
     }
     ClientScheduler clock = ClientScheduler.of(here.system());
-    long deadline = clock.monotonicNanos() + RequestQueue.bounded(timeout).toNanos();
-    return table()
-        .update(UnaryOperator.identity(), timeout)
-        .thenApply(present -> refusals(present, id))
-        .exceptionally(silent -> Map.of(name(), TABLE_UNKNOWN))
+    Duration bounded = RequestQueue.bounded(timeout);
+    long deadline = clock.monotonicNanos() + bounded.toNanos();
+    Supplier<Duration> left =
+        () -> Duration.ofNanos(Math.max(0, deadline - clock.monotonicNanos()));
+    return afterDeletions(Collections.min(List.of(bounded.dividedBy(2), LONGEST_DELETION)))
+        .thenCompose(deleted -> refusals(id, left.get()))
         .thenCompose(
             refusals ->
                 refusals.isEmpty()
-                    ? removal.apply(
-                        Duration.ofNanos(Math.max(0, deadline - clock.monotonicNanos())))
+                    ? removal.apply(left.get())
                     : CompletableFuture.completedFuture(ServiceContext.notDone(refusals)));
+  }
+
+  /**
+   * Waits until the copies that have just moved away are deleted. Such a copy would count as stored
+   * here, but could change no members.
+   */
+  private CompletionStage<Done> afterDeletions(Duration longest) {
+    CompletableFuture<Done> over =
+        Deadlines.complete(here.system(), new CompletableFuture<>(), longest, Done::done);
+    completeUnlessLeaving(over);
+    return over;
+  }
+
+  private void completeUnlessLeaving(CompletableFuture<Done> over) {
+    CompletionStage<Boolean> isAnyLeaving = CompletableFuture.completedFuture(false);
+    for (JournalPartition partition : partitions) {
+      LocalMember copy = partition.hosted();
+      if (copy != null) {
+        isAnyLeaving =
+            isAnyLeaving.thenCombine(
+                copy.status(), (other, status) -> other || status.removed() || copy.isStopped());
+      }
+    }
+    var unused =
+        isAnyLeaving.thenAccept(
+            isLeaving -> {
+              if (isLeaving && !over.isDone() && !here.isEnding().getAsBoolean()) {
+                var unusedTimer =
+                    Deadlines.complete(here.system(), new CompletableFuture<>(), PAUSE, Done::done)
+                        .thenRun(() -> completeUnlessLeaving(over));
+              } else {
+                over.complete(Done.done());
+              }
+            });
+  }
+
+  private CompletionStage<Map<String, String>> refusals(NodeId id, Duration timeout) {
+    if (partitions.stream().allMatch(it -> it.hosted() != null)) {
+      return CompletableFuture.completedFuture(Map.of());
+    }
+    return table()
+        .update(UnaryOperator.identity(), timeout)
+        .thenApply(present -> refusals(present, id))
+        .exceptionally(silent -> Map.of(name(), TABLE_UNKNOWN));
   }
 
   private Map<String, String> refusals(PlacementTable present, NodeId id) {
