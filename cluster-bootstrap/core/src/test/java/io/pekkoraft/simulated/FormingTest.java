@@ -21,6 +21,7 @@ import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
@@ -61,7 +62,7 @@ class FormingTest {
   private String failureOf(String at, Function<PekkoRaft, CompletionStage<?>> call) {
     Throwable failure = ask(at, raft -> call.apply(raft).handle((done, thrown) -> thrown));
     assertThat(failure).hasCauseInstanceOf(TimeoutException.class);
-    return failure.getMessage();
+    return String.valueOf(failure.getMessage());
   }
 
   private void startFounders(String settings) {
@@ -239,7 +240,9 @@ class FormingTest {
     GroupIdentity formed = grow();
     group.change(
         "d",
-        all -> all.withLearner(all.member(NodeId.of("b"))).withLearner(all.member(NodeId.of("c"))));
+        all ->
+            all.withLearner(Objects.requireNonNull(all.member(NodeId.of("b"))))
+                .withLearner(Objects.requireNonNull(all.member(NodeId.of("c")))));
     FOUNDERS.forEach(cluster::crash);
     FOUNDERS.forEach(id -> cluster.machine(id).disk().wipe());
     group.write("d");

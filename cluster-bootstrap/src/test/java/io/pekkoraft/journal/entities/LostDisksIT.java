@@ -161,7 +161,8 @@ class LostDisksIT {
   }
 
   private void kill(String ids) {
-    List<ChildProcess> killed = each(ids).stream().map(processes::remove).toList();
+    List<ChildProcess> killed =
+        each(ids).stream().map(id -> Objects.requireNonNull(processes.remove(id))).toList();
     killed.forEach(ChildProcess::kill);
     killed.forEach(process -> process.awaitEnd(PATIENCE));
   }

@@ -9,6 +9,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -74,7 +75,7 @@ class FormationExplorationTest {
       FormationWorld world = open.remove();
       if (wanted.test(world)) {
         Deque<String> way = new ArrayDeque<>();
-        for (; !world.equals(first); world = reachedFrom.get(world)) {
+        for (; !world.equals(first); world = Objects.requireNonNull(reachedFrom.get(world))) {
           way.push(world.toString());
         }
         return first + "\n" + String.join("\n", way);

@@ -94,7 +94,9 @@ record FormationWorld(
   }
 
   Set<Proposal> runningGroups() {
-    return nodes.stream().map(Node::runs).filter(Objects::nonNull).collect(Collectors.toSet());
+    return nodes.stream()
+        .flatMap(node -> Stream.ofNullable(node.runs()))
+        .collect(Collectors.toSet());
   }
 
   /** Every other world that is one step away. */
@@ -250,7 +252,7 @@ record FormationWorld(
     changed.set(i, node);
     Set<Proposal> formed = new HashSet<>(everFormed);
     if (node.disk.step() == Step.FORMED) {
-      formed.add(node.disk.proposal());
+      formed.add(Objects.requireNonNull(node.disk.proposal()));
     }
     return new FormationWorld(rules, changed, said, permission, formed).withStatements();
   }

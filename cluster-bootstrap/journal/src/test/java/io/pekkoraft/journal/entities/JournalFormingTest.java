@@ -15,6 +15,7 @@ import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -143,7 +144,8 @@ class JournalFormingTest {
       for (String id : each("ab")) {
         RaftMember table = journal.member("d", "journal-placement");
         Configuration present = journal.ask("d", any -> table.status()).configuration();
-        Configuration fewer = present.withLearner(present.member(NodeId.of(id)));
+        Configuration fewer =
+            present.withLearner(Objects.requireNonNull(present.member(NodeId.of(id))));
         journal.ask("d", any -> table.changeMembers(present, fewer, LIMIT));
       }
 
