@@ -39,11 +39,16 @@ public final class Backup {
 
   /** The same, for a process whose node has another id than its machine. */
   void restoreAt(String process, String id) {
+    restoreAt(process, id, "");
+  }
+
+  /** The same, under another cluster name. */
+  void restoreAt(String process, String id, String name) {
     try {
       Path disk = Files.createTempDirectory(directory, "restored");
       Instant time = Instant.parse("2026-01-01T00:00:00Z").plus(cluster.now());
       BackedUpGroups.of(List.of(file), unusable -> {})
-          .restore(NodeId.of(id), "", disk.resolve("data"), false, new Random(1)::nextLong, time);
+          .restore(NodeId.of(id), name, disk.resolve("data"), false, new Random(1)::nextLong, time);
       cluster.machine(process).disk().putBack(Disk.Copy.readFrom(disk));
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -1,0 +1,118 @@
+package io.pekkoraft.simulated;
+
+import static io.pekkoraft.simulated.Tallies.bytes;
+import static io.pekkoraft.simulated.Tallies.count;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.client.MemberLookup;
+import io.pekkoraft.cluster.DistantGroup;
+import io.pekkoraft.message.ClientEnvelope;
+import io.pekkoraft.message.ClientMessage.View;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A restored group runs beside the group of its backup. */
+@ExtendWith(QuietLog.class)
+class RestoreBesideTest {
+  private static final Duration SHORT = Duration.ofSeconds(3);
+
+  @TempDir Path files;
+
+  private static String at(String machine) {
+    return "pekko://application@" + machine + ":2551";
+  }
+
+  private static Outcome add(Tallies tallies, DistantGroup client) {
+    return tallies.in("d", () -> client.propose(bytes("add"), SHORT));
+  }
+
+  @Test
+  void a_trial_under_another_cluster_name_takes_no_client_from_a_group_with_a_leader() {
+    try (Tallies tallies = new Tallies(kit -> kit.processes(5))) {
+      ApplicationCluster cluster = tallies.cluster;
+      DistantGroup client =
+          cluster.on("d", system -> DistantGroup.at(system, "tally", at("a"), at("e")));
+      assertThat(count(add(tallies, client))).isEqualTo(1);
+      Backup backup = new Backup(cluster, "a", tallies.member("a"), files);
+      assertThat(count(add(tallies, client))).isEqualTo(2);
+
+      cluster.crash("e");
+      backup.restoreAt("e", "a", "trial");
+      cluster.configure(
+          "e",
+          "pekko-raft.node { id = a, cluster = trial, members = [{id = a, host = e, port = 2551}] }");
+      cluster.start("e");
+      cluster.elapse(Duration.ofSeconds(5));
+      Outcome during = add(tallies, client);
+      cluster.crash("e");
+      cluster.elapse(Duration.ofSeconds(10));
+      Outcome after = add(tallies, client);
+
+      assertThat(List.of(during, after))
+          .map(it -> it.isAnswered() ? "count " + count(it) : it.toString())
+          .containsExactly("count 3", "count 4");
+    }
+  }
+
+  @Test
+  void a_restored_group_that_is_awake_stops_the_old_members() {
+    assertStopsOldMembers("off");
+  }
+
+  @Test
+  void a_restored_group_that_sleeps_stops_the_old_members() {
+    assertStopsOldMembers("2 s");
+  }
+
+  private void assertStopsOldMembers(String sleepAfter) {
+    try (Tallies tallies = new Tallies(kit -> kit.config("pekko-raft.sleep.after = " + sleepAfter))) {
+      ApplicationCluster cluster = tallies.cluster;
+      assertThat(count(add(tallies, tallies.client()))).isEqualTo(1);
+      Backup backup = new Backup(cluster, "a", tallies.member("a"), files);
+      List.of("a", "b", "c", "d").forEach(cluster::crash);
+      backup.restoreAt("d", "a");
+      cluster.configure(
+          "d",
+          """
+          pekko-raft.node.id = a
+          pekko-raft.node.members = [
+            {id = a, host = d, port = 2551},
+            {id = b, host = b, port = 2551},
+            {id = c, host = c, port = 2551}]
+          """);
+      cluster.start("d");
+      cluster.elapse(Duration.ofSeconds(10));
+
+      List.of("b", "c").forEach(cluster::start);
+      cluster.elapse(Duration.ofSeconds(75));
+
+      assertThat(tallies.in("b", () -> tallies.member("b").propose(bytes("add"), SHORT)))
+          .isInstanceOf(Outcome.MemberFailed.class);
+    }
+  }
+
+  /** A member of 0.2.0 names no members of the coordination group, and its grants show no epoch. */
+  @Test
+  void a_coordinator_of_0_2_0_is_believed_after_an_upgraded_member_has_named_the_epoch() {
+    try (Tallies tallies = new Tallies()) {
+      MemberLookup lookup =
+          tallies.cluster.on(
+              "d",
+              system -> new MemberLookup(system, "coordination", () -> List.of(at("a"), at("b"))));
+      View ofOldLeader = new View(0, 0, "", "no member", List.of(), List.of());
+      View ofUpgraded = new View(0, 0, "", "no member", List.of(at("a"), at("b")), List.of(), 7);
+      lookup.onAnswer(new ClientEnvelope(at("a"), 1, false, ofOldLeader), "");
+      lookup.onAnswer(new ClientEnvelope(at("b"), 1, false, ofUpgraded), "");
+      lookup.onAnswer(new ClientEnvelope(at("a"), 1, false, ofOldLeader), "");
+
+      assertThat(lookup.mayBeCurrent(at("a"), epoch -> false)).isTrue();
+    }
+  }
+}
