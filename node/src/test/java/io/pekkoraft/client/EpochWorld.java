@@ -30,6 +30,9 @@ final class EpochWorld {
   private static final Duration TIMEOUT = Duration.ofHours(1);
   private static final byte[] NOTHING = {};
 
+  /** An answer names the epoch that gave it by its position here. */
+  private static final List<Epoch> EPOCHS = List.of(Epoch.values());
+
   /** Within a formation, each replaces those before it. The last successor's number runs over. */
   enum Epoch {
     FIRST(0x7000_0000_0000_0001L),
@@ -122,7 +125,7 @@ final class EpochWorld {
     if (atMember != null && member != null) {
       CompletableFuture<Outcome> answer = atMember;
       atMember = null;
-      answer.complete(new Outcome.Committed(member.ordinal(), NOTHING));
+      answer.complete(new Outcome.Committed(EPOCHS.indexOf(member), NOTHING));
     }
   }
 
@@ -137,7 +140,7 @@ final class EpochWorld {
   private void ended(Outcome outcome) {
     hasFailedSinceCheck |= !outcome.isAnswered();
     if (outcome instanceof Outcome.Committed committed) {
-      Epoch by = Epoch.values()[(int) committed.index()];
+      Epoch by = EPOCHS.get((int) committed.index());
       if (known.stream().anyMatch(other -> other.replaces(by))) {
         violation = by + " has confirmed a command, although the client knows " + known;
       } else if (journal != null && formation != null && !by.isRelatedTo(formation)) {
@@ -186,7 +189,10 @@ final class EpochWorld {
                 switch (method.getName()) {
                   case "epoch" -> epoch.number;
                   case "leadership" -> null;
-                  case "propose" -> atMember = new CompletableFuture<>();
+                  case "propose" -> {
+                    atMember = new CompletableFuture<>();
+                    yield atMember;
+                  }
                   case "read" ->
                       CompletableFuture.completedFuture(
                           memberIsHealthy
@@ -208,7 +214,7 @@ final class EpochWorld {
       this.epochs = epochs;
       group = new RemoteGroup("group", "", WeakReads.IN_TURN, epochs, queue, to -> message -> {});
       sender = new RequestSender(queue, group, new SendWindow(8, () -> 0, pause -> {}));
-      group.discovered(Stream.of(Epoch.values()).map(Epoch::name).collect(Collectors.toSet()));
+      group.discovered(EPOCHS.stream().map(Epoch::name).collect(Collectors.toSet()));
       connection = this;
     }
 
@@ -226,7 +232,7 @@ final class EpochWorld {
     /** Each member answers all that it was sent, whichever epoch it was meant for. */
     void answer() {
       for (RemoteMember from : group.contacts()) {
-        Outcome done = new Outcome.Committed(Epoch.valueOf(from.process).ordinal(), NOTHING);
+        Outcome done = new Outcome.Committed(EPOCHS.indexOf(Epoch.valueOf(from.process)), NOTHING);
         List.copyOf(from.sent.keySet())
             .forEach(id -> sender.onAnswered(from, new PeerMessage.Answered(id, done)));
       }

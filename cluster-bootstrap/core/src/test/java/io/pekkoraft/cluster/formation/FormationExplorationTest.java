@@ -19,30 +19,27 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Searches all that can happen to one, two or three founders and two later members. */
 class FormationExplorationTest {
-  private static final Predicate<FormationWorld> MORE_GROUPS_THAN_INITS =
-      world -> world.everFormed().size() > (world.permission() == null ? 0 : 1);
-  private static final Predicate<FormationWorld> TWO_GROUPS_RUN =
-      world -> world.runningGroups().size() > 1;
-
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
   void with_join_one_init_gives_at_most_one_group_and_nothing_else_gives_any(int founders) {
-    assertThat(find(new Rules(founders, true, Wipes.ONE_BY_ONE, false), MORE_GROUPS_THAN_INITS))
+    assertThat(
+            find(new Rules(founders, true, Wipes.ONE_BY_ONE, false), this::hasMoreGroupsThanInits))
         .isEmpty();
   }
 
   @Test
   @Tag("sweep")
   void founders_without_join_form_no_second_group_while_a_member_of_the_first_reaches_them() {
-    assertThat(find(new Rules(2, false, Wipes.ONE_BY_ONE, true), TWO_GROUPS_RUN)).isEmpty();
+    assertThat(find(new Rules(2, false, Wipes.ONE_BY_ONE, true), this::runsTwoGroups)).isEmpty();
   }
 
   /** Without {@code join}, three founders that lose their disks one by one have too many states. */
   @Test
   @Tag("sweep")
   void both_hold_for_three_founders() {
-    assertThat(find(new Rules(3, true, Wipes.ONE_BY_ONE, false), MORE_GROUPS_THAN_INITS)).isEmpty();
-    assertThat(find(new Rules(3, false, Wipes.TOGETHER, true), TWO_GROUPS_RUN)).isEmpty();
+    assertThat(find(new Rules(3, true, Wipes.ONE_BY_ONE, false), this::hasMoreGroupsThanInits))
+        .isEmpty();
+    assertThat(find(new Rules(3, false, Wipes.TOGETHER, true), this::runsTwoGroups)).isEmpty();
   }
 
   @ParameterizedTest
@@ -62,8 +59,9 @@ class FormationExplorationTest {
   @Test
   @Tag("sweep")
   void without_join_a_sole_founder_and_founders_that_are_cut_off_can_form_a_second_group() {
-    assertThat(find(new Rules(1, false, Wipes.ONE_BY_ONE, true), TWO_GROUPS_RUN)).isNotEmpty();
-    assertThat(find(new Rules(2, false, Wipes.ONE_BY_ONE, false), TWO_GROUPS_RUN)).isNotEmpty();
+    assertThat(find(new Rules(1, false, Wipes.ONE_BY_ONE, true), this::runsTwoGroups)).isNotEmpty();
+    assertThat(find(new Rules(2, false, Wipes.ONE_BY_ONE, false), this::runsTwoGroups))
+        .isNotEmpty();
   }
 
   /** Returns the shortest way to such a world, one line for each step; empty if there is none. */
@@ -87,5 +85,13 @@ class FormationExplorationTest {
       }
     }
     return "";
+  }
+
+  private boolean hasMoreGroupsThanInits(FormationWorld world) {
+    return world.everFormed().size() > (world.permission() == null ? 0 : 1);
+  }
+
+  private boolean runsTwoGroups(FormationWorld world) {
+    return world.runningGroups().size() > 1;
   }
 }

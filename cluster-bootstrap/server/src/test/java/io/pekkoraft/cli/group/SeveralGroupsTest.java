@@ -33,13 +33,13 @@ import org.junit.jupiter.api.Test;
  */
 class SeveralGroupsTest {
   private static final Duration PATIENT = Duration.ofMinutes(1);
-  private static final RequestFailedException NOT_FOUND =
+  private final RequestFailedException notFound =
       RequestFailedException.refused("NotFound", "'d' is no member of the group");
-  private static final RequestFailedException NO_LEADER =
+  private final RequestFailedException noLeader =
       RequestFailedException.refused("NoLeader", "no leader is known");
-  private static final RequestFailedException NO_MAJORITY =
+  private final RequestFailedException noMajority =
       RequestFailedException.refused("NoLiveMajority", "too few answer");
-  private static final RequestFailedException UNKNOWN =
+  private final RequestFailedException unknown =
       new RequestFailedException("Indeterminate", "unknown", "no answer in time");
 
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -48,17 +48,17 @@ class SeveralGroupsTest {
 
   @Test
   void a_removal_names_the_groups_that_had_the_member() {
-    group("journal", UNKNOWN, NOT_FOUND);
-    group("orders", NOT_FOUND);
-    group("coordination", NO_LEADER);
+    group("journal", unknown, notFound);
+    group("orders", notFound);
+    group("coordination", noLeader);
     assertThat(remove(PATIENT)).isZero();
     assertThat(lines()).endsWith("groups: journal, coordination", "d is no member any more");
   }
 
   @Test
   void a_removal_fails_if_no_group_has_the_member() {
-    group("journal", NOT_FOUND);
-    group("coordination", NOT_FOUND);
+    group("journal", notFound);
+    group("coordination", notFound);
     assertThat(remove(PATIENT)).isEqualTo(1);
     assertThat(lines())
         .containsExactly("not done: d is no member of any of the groups [journal, coordination]");
@@ -66,16 +66,16 @@ class SeveralGroupsTest {
 
   @Test
   void one_group_that_refuses_fails_the_removal_while_the_others_go_on() {
-    group("journal", NO_LEADER);
-    group("coordination", NO_MAJORITY);
+    group("journal", noLeader);
+    group("coordination", noMajority);
     assertThat(remove(PATIENT)).isEqualTo(1);
     assertThat(lines()).endsWith("not done: coordination: too few answer. It is done in [journal]");
   }
 
   @Test
   void an_unknown_outcome_in_one_group_makes_the_whole_outcome_unknown() {
-    group("journal", NO_MAJORITY);
-    group("coordination", UNKNOWN);
+    group("journal", noMajority);
+    group("coordination", unknown);
     assertThat(remove(Duration.ZERO)).isEqualTo(1);
     assertThat(lines())
         .last()
