@@ -66,6 +66,17 @@ public record GroupIdentity(String cluster, String group, long incarnation) {
     return new GroupIdentity(cluster, group, incarnation + (growth << UPPER));
   }
 
+  /**
+   * Returns the incarnation that a copy of a group has in a cluster of another name. The two
+   * descend from different formations, so no client takes the copy for a successor. The result is
+   * not random, because the copy has to recognize the epochs that its state names.
+   */
+  @InternalApi
+  public static long copiedTo(String cluster, long incarnation) {
+    int formation = (int) incarnation + (cluster.hashCode() << 1 | 1);
+    return incarnation >>> UPPER << UPPER | Integer.toUnsignedLong(formation);
+  }
+
   /** Returns whether both have the same cluster name and group name, in any incarnation. */
   @InternalApi
   public boolean hasSameNames(GroupIdentity other) {

@@ -328,11 +328,14 @@ public final class BackedUpGroups {
       GroupDirectory directory = data.group(before.group());
       NodeState state = state(directory, backup);
       long term = RecoveredGroup.termAfter(backup.header().last().term());
+      String cluster = data.owner().cluster();
+      long incarnation =
+          cluster.equals(before.cluster())
+              ? before.incarnation()
+              : GroupIdentity.copiedTo(cluster, before.incarnation());
       GroupIdentity restored =
           RecoveredGroup.identity(
-              new GroupIdentity(data.owner().cluster(), before.group(), before.incarnation()),
-              term,
-              time);
+              new GroupIdentity(cluster, before.group(), incarnation), term, time);
       RecoveredGroup.write(directory, log, above(restored, replaced, time), state, term);
     }
   }

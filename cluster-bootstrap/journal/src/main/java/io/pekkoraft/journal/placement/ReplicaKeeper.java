@@ -86,7 +86,11 @@ final class ReplicaKeeper {
   void follow(PlacementTable table, boolean isFounding) {
     Replicas reported = table.partitions().get(name());
     if (reported != null) {
-      replica.expectEpoch(reported.epoch());
+      LocalMember member = replica.hosted();
+      replica.expectEpoch(
+          member == null
+              ? reported.epoch()
+              : epochOf(reported, member.identity().cluster(), member.epoch()));
     }
     if (work.isDone() && whyForeign.isEmpty()) {
       work =
@@ -173,7 +177,20 @@ final class ReplicaKeeper {
     Replicas known = table.partitions().get(name());
     return known != null
         && own.incarnation() != 0
-        && !EpochRule.follows(EpochRule.relate(known.epoch(), own.incarnation()), true, true);
+        && !follows(epochOf(known, own.cluster(), own.incarnation()), own.incarnation());
+  }
+
+  /**
+   * The epoch that the table means. After a restore under another cluster name, it names the
+   * original's epoch until the partition's leader has reported.
+   */
+  private static long epochOf(Replicas known, String cluster, long own) {
+    long ofCopy = GroupIdentity.copiedTo(cluster, known.epoch());
+    return follows(ofCopy, own) ? ofCopy : known.epoch();
+  }
+
+  private static boolean follows(long known, long own) {
+    return EpochRule.follows(EpochRule.relate(known, own), true, true);
   }
 
   private CompletionStage<Done> stopForeign(LocalMember member, GroupIdentity own) {

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.cluster.BackedUpGroups;
 import io.pekkoraft.cluster.LostMajority;
+import io.pekkoraft.cluster.directory.PartitionNames;
 import io.pekkoraft.cluster.member.LocalMember;
 import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.placement.PlacementTable;
@@ -295,6 +296,34 @@ class PlacementAfterLossTest {
       Files.createFile(disk.resolve("data/FOUNDING-journal"));
       startWith(journal, "a", disk);
       assertThat(journal.append("a", "2")).containsExactly("12", "2");
+    }
+  }
+
+  @Test
+  void a_restore_under_another_cluster_name_uses_its_partitions_and_takes_no_client()
+      throws IOException {
+    try (PlacedJournal journal = new PlacedJournal(1)) {
+      journal.append(CLIENT, "1");
+      journal.settle();
+      List<Path> backups = new ArrayList<>();
+      for (String group : List.of("journal", PartitionNames.placementGroupOf("journal"))) {
+        Path backup = files.resolve(group + ".backup");
+        journal.ask("a", own -> journal.member("a", group).backup(backup, LIMIT));
+        backups.add(backup);
+      }
+      each("abc").forEach(journal::wipe);
+      Path disk = Files.createDirectory(files.resolve("disk"));
+      BackedUpGroups.of(backups, System.err::println)
+          .restore(
+              NodeId.of("a"), "trial", disk.resolve("data"), false, new Random(1)::nextLong, TIME);
+      journal.cluster.configure(
+          "a", PlacedJournal.settings("a", "a", false) + "pekko-raft.node.cluster = trial");
+      startWith(journal, "a", disk);
+      journal.cluster.elapse(Duration.ofSeconds(5));
+
+      assertThat(journal.health("a").reason()).isEmpty();
+      assertThat(journal.append("a", "2")).containsExactly("12");
+      assertThat(journal.health(CLIENT).reason()).contains("was formed separately");
     }
   }
 }
