@@ -25,7 +25,11 @@ public final class MemberLookup {
   private final Clients clients;
   private final KnownEpochs epochs = KnownEpochs.ofAnyFormation();
 
-  /** The processes whose member is of a version that names no epoch here. */
+  /**
+   * The processes that have named no members in their latest answer. If such a process leads, it
+   * runs 0.2.0, whose messages show no epoch. A message cannot tell that by itself: the counter of
+   * 0.2.0 grows into the bits of the epoch on the fourth day of a term.
+   */
   private final Set<String> withoutEpoch = ConcurrentHashMap.newKeySet();
 
   private long number;
@@ -75,17 +79,18 @@ public final class MemberLookup {
    * @param leader address of the process that is known to lead; empty if there is none
    */
   public void onAnswer(ClientEnvelope answer, String leader) {
-    if (!(answer.message() instanceof View view)
-        || view.members().isEmpty()
-        || !addresses().contains(answer.process())) {
+    if (!(answer.message() instanceof View view) || !addresses().contains(answer.process())) {
       return;
     }
-    epochs.heard(view.epoch(), false, false);
-    if (view.epoch() == 0) {
+    if (view.members().isEmpty()) {
       withoutEpoch.add(answer.process());
-    } else {
-      withoutEpoch.remove(answer.process());
+      return;
     }
+    if (answer.process().equals(leader)) {
+      withoutEpoch.clear(); // the others are no longer asked, and may only have been starting
+    }
+    withoutEpoch.remove(answer.process());
+    epochs.heard(view.epoch(), false, false);
     Set<String> next = new TreeSet<>(answer.process().equals(leader) ? Set.of(leader) : learned);
     next.addAll(view.members());
     learned = next;

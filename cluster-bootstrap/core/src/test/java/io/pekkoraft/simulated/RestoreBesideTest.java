@@ -22,6 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(QuietLog.class)
 class RestoreBesideTest {
   private static final Duration SHORT = Duration.ofSeconds(3);
+  private static final List<String> BOTH = List.of(at("a"), at("b"));
+  private static final long EPOCH = 7;
 
   @TempDir Path files;
 
@@ -47,7 +49,8 @@ class RestoreBesideTest {
       backup.restoreAt("e", "a", "trial");
       cluster.configure(
           "e",
-          "pekko-raft.node { id = a, cluster = trial, members = [{id = a, host = e, port = 2551}] }");
+          "pekko-raft.node { id = a, cluster = trial, members = [{id = a, host = e, port = 2551}]"
+              + " }");
       cluster.start("e");
       cluster.elapse(Duration.ofSeconds(5));
       Outcome during = add(tallies, client);
@@ -72,7 +75,8 @@ class RestoreBesideTest {
   }
 
   private void assertStopsOldMembers(String sleepAfter) {
-    try (Tallies tallies = new Tallies(kit -> kit.config("pekko-raft.sleep.after = " + sleepAfter))) {
+    try (Tallies tallies =
+        new Tallies(kit -> kit.config("pekko-raft.sleep.after = " + sleepAfter))) {
       ApplicationCluster cluster = tallies.cluster;
       assertThat(count(add(tallies, tallies.client()))).isEqualTo(1);
       Backup backup = new Backup(cluster, "a", tallies.member("a"), files);
@@ -102,17 +106,35 @@ class RestoreBesideTest {
   @Test
   void a_coordinator_of_0_2_0_is_believed_after_an_upgraded_member_has_named_the_epoch() {
     try (Tallies tallies = new Tallies()) {
-      MemberLookup lookup =
-          tallies.cluster.on(
-              "d",
-              system -> new MemberLookup(system, "coordination", () -> List.of(at("a"), at("b"))));
-      View ofOldLeader = new View(0, 0, "", "no member", List.of(), List.of());
-      View ofUpgraded = new View(0, 0, "", "no member", List.of(at("a"), at("b")), List.of(), 7);
-      lookup.onAnswer(new ClientEnvelope(at("a"), 1, false, ofOldLeader), "");
-      lookup.onAnswer(new ClientEnvelope(at("b"), 1, false, ofUpgraded), "");
-      lookup.onAnswer(new ClientEnvelope(at("a"), 1, false, ofOldLeader), "");
+      MemberLookup lookup = lookupThatKnowsEpoch(tallies);
+      answer(lookup, "a", List.of(), 0);
 
       assertThat(lookup.mayBeCurrent(at("a"), epoch -> false)).isTrue();
     }
+  }
+
+  /** A member of 0.3.0 names the members but no epoch, and its grants show the epoch. */
+  @Test
+  void a_coordinator_of_0_3_0_is_believed_only_if_it_shows_the_present_epoch() {
+    try (Tallies tallies = new Tallies()) {
+      MemberLookup lookup = lookupThatKnowsEpoch(tallies);
+      answer(lookup, "a", List.of(), 0); // while it starts
+      answer(lookup, "a", BOTH, 0);
+
+      assertThat(lookup.mayBeCurrent(at("a"), epoch -> epoch == EPOCH)).isTrue();
+      assertThat(lookup.mayBeCurrent(at("a"), epoch -> epoch != EPOCH)).isFalse();
+    }
+  }
+
+  private static MemberLookup lookupThatKnowsEpoch(Tallies tallies) {
+    MemberLookup lookup =
+        tallies.cluster.on("d", system -> new MemberLookup(system, "coordination", () -> BOTH));
+    answer(lookup, "b", BOTH, EPOCH);
+    return lookup;
+  }
+
+  private static void answer(MemberLookup lookup, String from, List<String> members, long epoch) {
+    View view = new View(0, 0, "", "no member", members, List.of(), epoch);
+    lookup.onAnswer(new ClientEnvelope(at(from), 1, false, view), "");
   }
 }
