@@ -56,6 +56,7 @@ public final class GroupRoute implements EpochRoute {
   }
 
   private final String group;
+  private final boolean listsOnlyItself;
   private final byte[] smallQuery;
   private final Function<KnownEpochs, Remote> connect;
   private final ClientScheduler scheduler;
@@ -76,15 +77,18 @@ public final class GroupRoute implements EpochRoute {
   /**
    * Creates a route. Call {@link #use} before the first request.
    *
+   * @param listsOnlyItself whether the settings name no member but this process's
    * @param smallQuery a query that any member answers quickly
    * @param connect starts a remote client
    */
   public GroupRoute(
       String group,
+      boolean listsOnlyItself,
       byte[] smallQuery,
       Function<KnownEpochs, Remote> connect,
       ClientScheduler scheduler) {
     this.group = group;
+    this.listsOnlyItself = listsOnlyItself;
     this.smallQuery = smallQuery;
     this.connect = connect;
     this.scheduler = scheduler;
@@ -129,15 +133,16 @@ public final class GroupRoute implements EpochRoute {
   }
 
   /**
-   * The own member counts even without a leader. Its epoch changes only when it gives up a group
-   * that it had formed by mistake, and returns to the real one.
+   * The own member counts even without a leader. That of a node which lists only itself may give up
+   * a group that it had formed by mistake, and return to the real one. Any other member changes its
+   * epoch only after it has lost its data, when it joins whichever group it finds.
    */
   private synchronized void hearMember() {
     long named = member == null ? 0 : member.epoch();
-    if (memberEpoch == 0) {
-      epochs.heard(named, true, false);
-    } else if (named != memberEpoch) {
+    if (listsOnlyItself && memberEpoch != 0 && named != memberEpoch) {
       epochs.expect(named);
+    } else {
+      epochs.heard(named, true, false);
     }
     memberEpoch = named;
   }

@@ -76,7 +76,8 @@ final class EpochWorld {
   private boolean memberIsHealthy;
 
   EpochWorld(boolean isJournal) {
-    journal = isJournal ? new GroupRoute("group", NOTHING, Connection::new, scheduler) : null;
+    journal =
+        isJournal ? new GroupRoute("group", false, NOTHING, Connection::new, scheduler) : null;
     if (!isJournal) {
       connection = new Connection(KnownEpochs.ofAnyFormation());
     }

@@ -183,6 +183,7 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
       present =
           new GroupRoute(
               name,
+              here.list().ids().size() == 1,
               new PageQuery.LastStamp().encode(),
               // A replay reads page after page, so one member that is behind would delay it.
               epochs -> context.findMembers(name, WeakReads.AT_LEADER, epochs),
