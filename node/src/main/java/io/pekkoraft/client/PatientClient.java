@@ -29,7 +29,7 @@ public final class PatientClient {
   private final RaftClient client;
   private final ClientScheduler scheduler;
   private final SessionPool<RaftSession> sessions;
-  private final LeaderWait leaderWait;
+  private final Retries untilLed;
 
   private final int maxRequests;
   private final AtomicInteger outstanding = new AtomicInteger();
@@ -45,7 +45,7 @@ public final class PatientClient {
     this.sessions =
         new SessionPool<>(
             () -> client.session(TIME_TO_LIVE), TIME_TO_LIVE, true, scheduler, RequestTracer.NONE);
-    this.leaderWait = new LeaderWait(scheduler::monotonicNanos, scheduler::sleep);
+    this.untilLed = Retries.untilLed(scheduler::monotonicNanos, scheduler::sleep);
   }
 
   public RaftClient underlying() {
@@ -166,7 +166,7 @@ public final class PatientClient {
     Function<Duration, CompletionStage<R>> unlessEnded =
         left ->
             attempt.apply(left).thenApply(result -> type.mapFailure(result, PatientClient::ended));
-    return leaderWait
+    return untilLed
         .retry(type, Duration.ofNanos(endNanos - scheduler.monotonicNanos()), unlessEnded)
         .thenApply(
             result ->
@@ -177,7 +177,8 @@ public final class PatientClient {
    * A member that has stopped and a closed client say {@code NoLeader}, but no wait helps there.
    */
   private static Outcome ended(Outcome failure) {
-    return failure instanceof Outcome.NoLeader none && Refusal.of(none) != Refusal.NO_LEADER
+    return failure instanceof Outcome.NoLeader none
+            && (Refusal.MEMBER_STOPPED.isCauseOf(none) || Refusal.CLOSED.isCauseOf(none))
         ? new Outcome.MemberFailed(none.reason())
         : failure;
   }

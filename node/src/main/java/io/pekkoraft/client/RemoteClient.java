@@ -216,7 +216,8 @@ public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCl
 
   private CompletionStage<RaftHealth> health() {
     if (retries.isClosed() || queue.isClosed()) {
-      String reason = retries.isClosed() ? "this client was closed" : "this client has ended";
+      String reason =
+          retries.isClosed() ? Refusal.CLIENT_CLOSED.reason() : Refusal.CLIENT_ENDED.reason();
       return CompletableFuture.completedFuture(new RaftHealth(false, false, reason));
     }
     return actor.health();

@@ -5,7 +5,6 @@ import io.pekkoraft.message.Refusal;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class RetriedRequest<R> {
   /** An answer that is not there by then may be lost; each further attempt has twice the time. */
-  private static final long FIRST_ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(2);
+  static final Duration FIRST_ATTEMPT = Duration.ofSeconds(2);
 
   final CompletableFuture<R> answer = new CompletableFuture<>();
 
@@ -37,7 +36,7 @@ abstract class RetriedRequest<R> {
   /** How the latest attempt failed; null while it is under way. */
   private volatile @Nullable Outcome latest;
 
-  private long attemptNanos = FIRST_ATTEMPT_NANOS;
+  private long attemptNanos;
   private long attemptEndNanos;
 
   /**
@@ -49,6 +48,7 @@ abstract class RetriedRequest<R> {
       boolean hasOtherMembers,
       ResultType<R> type,
       Duration timeout,
+      Duration firstAttempt,
       Function<Duration, CompletionStage<R>> attempt) {
     this.clock = clock;
     this.policy = policy;
@@ -56,6 +56,7 @@ abstract class RetriedRequest<R> {
     this.type = type;
     this.timeout = timeout;
     this.attempt = attempt;
+    this.attemptNanos = firstAttempt.toNanos();
     this.deadlineNanos = clock.getAsLong() + RequestQueue.bounded(timeout).toNanos();
   }
 

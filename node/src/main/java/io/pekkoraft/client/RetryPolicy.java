@@ -16,7 +16,7 @@ public enum RetryPolicy {
    */
   public boolean retries(Refusal cause, boolean hasOtherMembers) {
     return switch (cause) {
-      case NO_LEADER, MEMBER_STOPPED -> true;
+      case NO_LEADER, MEMBER_STOPPED, MEMBER_REMOVED -> true;
       case OVERLOADED, TIMED_OUT -> this != UNTIL_LED;
       case UNANSWERED -> this == IDEMPOTENT;
       case MEMBER_FAILED -> hasOtherMembers;

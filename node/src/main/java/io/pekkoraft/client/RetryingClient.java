@@ -137,6 +137,7 @@ public final class RetryingClient {
           channel.isRemote(),
           type,
           timeout,
+          FIRST_ATTEMPT,
           channel.tracer().carried(attempt));
     }
 

@@ -25,6 +25,7 @@ import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.ReadRequest;
+import io.pekkoraft.message.Refusal;
 import io.pekkoraft.observe.DecisionHistory;
 import io.pekkoraft.observe.FlightRecorder;
 import io.pekkoraft.observe.StatusTexts;
@@ -52,7 +53,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The handle of a member that runs here. */
 final class LocalRaftGroup implements HostedMember {
-  private static final String STOPPED = "this member has stopped";
+  private static final String STOPPED = Refusal.MEMBER_HAS_STOPPED.reason();
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
 
   /** So many requests are asked about. */

@@ -10,7 +10,7 @@ import org.apache.pekko.annotation.InternalApi;
  * <p>Between a member and the code that acts lie the wire and the public {@code RaftClient}, which
  * have room for an {@link Outcome} only. Where its kinds do not tell two causes apart, the outcome
  * carries the cause as a fixed phrase of its reason. This class alone writes and reads the phrases.
- * All releases use the same ones, so they must never change.
+ * Members of earlier releases send them too, so they must never change.
  */
 @InternalApi
 public enum Refusal {
@@ -24,6 +24,8 @@ public enum Refusal {
   MEMBER_FAILED,
   /** The member was stopped, or is stopping. */
   MEMBER_STOPPED,
+  /** The member was removed from its group, and so hears no leader. */
+  MEMBER_REMOVED,
   /** Another session can take the command. */
   SESSION_ENDED,
   /** The request is bound to an epoch that its client is not in. */
@@ -37,14 +39,21 @@ public enum Refusal {
   private static final String OF_OTHER_EPOCH = "this request belongs to another epoch than ";
   private static final String WAS_CLOSED = "this client was closed";
 
-  public static final Outcome MEMBER_IS_STOPPING = new Outcome.NoLeader("this member is stopping");
-  public static final Outcome MEMBER_HAS_STOPPED = new Outcome.NoLeader("this member has stopped");
-  public static final Outcome HANDLE_CLOSED = new Outcome.Rejected("this handle was closed");
-  public static final Outcome CLIENT_CLOSED = new Outcome.Rejected(WAS_CLOSED);
-  public static final Outcome CLIENT_ENDED = new Outcome.NoLeader("this client has ended");
+  public static final Outcome.NoLeader MEMBER_IS_STOPPING =
+      new Outcome.NoLeader("this member is stopping");
+  public static final Outcome.NoLeader MEMBER_HAS_STOPPED =
+      new Outcome.NoLeader("this member has stopped");
+  public static final Outcome.NoLeader MEMBER_WAS_REMOVED =
+      new Outcome.NoLeader(
+          "this member was removed from the group. To add it again, start it with"
+              + " pekko-raft.node.join = true and an empty data directory");
+  public static final Outcome.Rejected HANDLE_CLOSED =
+      new Outcome.Rejected("this handle was closed");
+  public static final Outcome.Rejected CLIENT_CLOSED = new Outcome.Rejected(WAS_CLOSED);
+  public static final Outcome.NoLeader CLIENT_ENDED = new Outcome.NoLeader("this client has ended");
 
   /** {@code Rejected} would tell an application to open another session, which is refused too. */
-  public static final Outcome CLIENT_OF_SESSION_CLOSED = new Outcome.NoLeader(WAS_CLOSED);
+  public static final Outcome.NoLeader CLIENT_OF_SESSION_CLOSED = new Outcome.NoLeader(WAS_CLOSED);
 
   public static final Outcome SESSION_CLOSED = sessionEnded("this session was closed");
 
@@ -76,6 +85,8 @@ public enum Refusal {
     if (failure instanceof Outcome.NoLeader) {
       if (failure.equals(MEMBER_IS_STOPPING) || failure.equals(MEMBER_HAS_STOPPED)) {
         return MEMBER_STOPPED;
+      } else if (failure.equals(MEMBER_WAS_REMOVED)) {
+        return MEMBER_REMOVED;
       }
       boolean isClosed = failure.equals(CLIENT_ENDED) || failure.equals(CLIENT_OF_SESSION_CLOSED);
       return isClosed ? CLOSED : NO_LEADER;
@@ -95,6 +106,16 @@ public enum Refusal {
       return INVALID;
     }
     throw new IllegalArgumentException("the request has not failed: " + failure);
+  }
+
+  /** Returns why a request has failed, for people. */
+  public static String describe(Outcome failure) {
+    if (failure instanceof Outcome.NoLeader none) {
+      return none.reason();
+    } else if (failure instanceof Outcome.Rejected rejected) {
+      return rejected.reason();
+    }
+    return failure instanceof Outcome.MemberFailed failed ? failed.reason() : failure.toString();
   }
 
   private static Refusal ofRejection(Outcome.Rejected rejected) {

@@ -2,6 +2,7 @@ package io.pekkoraft.role;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.message.Refusal;
 import io.pekkoraft.role.apply.Applying;
 import io.pekkoraft.role.apply.ResultCheck;
 import io.pekkoraft.role.context.NodeContext;
@@ -189,8 +190,7 @@ public final class Subsystems {
 
   /** The member's actor has stopped. */
   void stopped() {
-    String reason = "this member has stopped";
-    held.failed(reason, new Outcome.NoLeader(reason));
+    held.failed(Refusal.MEMBER_HAS_STOPPED.reason(), Refusal.MEMBER_HAS_STOPPED);
     replies.stopWaiting();
   }
 }

@@ -2,6 +2,7 @@ package io.pekkoraft.structures;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.TypedOutcome;
+import io.pekkoraft.message.Refusal;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -121,7 +122,7 @@ public final class RaftHolding {
             .propose(Layout.command(release), timeout)
             .thenApply(
                 outcome -> {
-                  if (outcome instanceof Outcome.Rejected) { // the session is over, and so is this
+                  if (Refusal.SESSION_ENDED.isCauseOf(outcome)) { // and so has this grant
                     return new TypedOutcome.Answered<>(0, Done.done());
                   }
                   if (!(outcome instanceof Outcome.Committed)) {

@@ -8,9 +8,10 @@ import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.api.TypedOutcome;
 import io.pekkoraft.callback.Completions;
 import io.pekkoraft.callback.UserCode;
-import io.pekkoraft.client.LeaderWait;
 import io.pekkoraft.client.RequestQueue;
 import io.pekkoraft.client.ResultType;
+import io.pekkoraft.client.Retries;
+import io.pekkoraft.message.Refusal;
 import io.pekkoraft.time.Deadlines;
 import io.pekkoraft.time.RequestTimeout;
 import io.pekkoraft.time.TimeAndChance;
@@ -60,7 +61,7 @@ public final class RaftStructures implements AutoCloseable {
   private final Duration defaultTimeout;
   private final ChangeFeed feed;
   private final Executor callbacks;
-  private final LeaderWait untilLed;
+  private final Retries untilLed;
   private final String owner;
   private final AtomicLong owners = new AtomicLong();
   private @Nullable SessionLease lease;
@@ -80,7 +81,7 @@ public final class RaftStructures implements AutoCloseable {
     this.defaultTimeout = RequestTimeout.of(system);
     this.feed = new ChangeFeed(this, system, client, here);
     this.callbacks = Completions.of(system).executor();
-    this.untilLed = new LeaderWait(time::monotonicNanos, this::pause);
+    this.untilLed = Retries.untilLed(time::monotonicNanos, this::pause);
     this.owner = system.address().toString();
   }
 
@@ -262,7 +263,7 @@ public final class RaftStructures implements AutoCloseable {
         .retry(ResultType.COMMAND, until(deadlineNanos), left -> present.propose(bytes, left))
         .thenCompose(
             outcome -> {
-              if (!(outcome instanceof Outcome.Rejected) || isClosed()) {
+              if (!Refusal.SESSION_ENDED.isCauseOf(outcome) || isClosed()) {
                 return CompletableFuture.completedFuture(new Said(present, outcome));
               }
               SessionLease next = lease();

@@ -2,6 +2,7 @@ package io.pekkoraft.structures;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftSession;
+import io.pekkoraft.message.Refusal;
 import io.pekkoraft.rules.ClockDrift;
 import io.pekkoraft.time.Deadlines;
 import io.pekkoraft.time.TimeAndChance;
@@ -92,7 +93,7 @@ final class SessionLease {
     return session.epoch();
   }
 
-  /** As {@link RaftSession#propose}; what is {@code Rejected} ends it. */
+  /** As {@link RaftSession#propose}; the lease ends if the session turns out to be over. */
   CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
     long sentNanos = time.monotonicNanos();
     return session
@@ -101,7 +102,7 @@ final class SessionLease {
             outcome -> {
               if (outcome instanceof Outcome.Committed) {
                 prove(sentNanos);
-              } else if (outcome instanceof Outcome.Rejected) {
+              } else if (Refusal.SESSION_ENDED.isCauseOf(outcome)) {
                 end();
               }
               return outcome;

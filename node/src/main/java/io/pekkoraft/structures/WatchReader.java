@@ -3,9 +3,9 @@ package io.pekkoraft.structures;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.RaftGroup;
-import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.message.Refusal;
 import io.pekkoraft.structures.Answer.Item;
 import io.pekkoraft.structures.WatchFailure.Reason;
 import io.pekkoraft.time.Deadlines;
@@ -185,23 +185,17 @@ public final class WatchReader {
     if (CoordinatedShutdown.get(origin.system()).getShutdownReason().isPresent()) {
       return now(terminating());
     }
-    if (why instanceof Outcome.Rejected rejected) {
-      return now(new Failed(Reason.MEMBER_GONE, rejected.reason()));
-    }
-    if (!(origin.client() instanceof RaftGroup member)) {
-      return unavailable(why, after, askedNanos); // a remote client tries the other members
-    }
-    if (why instanceof Outcome.MemberFailed failed) {
-      return now(new Failed(Reason.MEMBER_GONE, failed.reason()));
-    }
-    return member
-        .status()
-        .thenComposeAsync(
-            status ->
-                status.removed() || status.role() == RaftStatus.Role.FAILED
-                    ? now(new Failed(Reason.MEMBER_GONE, status.reason()))
-                    : unavailable(why, after, askedNanos),
-            origin.executor());
+    boolean isGone =
+        switch (Refusal.of(why)) {
+          case CLOSED, INVALID, OTHER_EPOCH, SESSION_ENDED -> true;
+          // A remote client tries the other members.
+          case MEMBER_FAILED, MEMBER_STOPPED, MEMBER_REMOVED ->
+              origin.client() instanceof RaftGroup;
+          case NO_LEADER, OVERLOADED, TIMED_OUT, UNANSWERED -> false;
+        };
+    return isGone
+        ? now(new Failed(Reason.MEMBER_GONE, Refusal.describe(why)))
+        : unavailable(why, after, askedNanos);
   }
 
   private CompletionStage<Result> unavailable(Outcome why, long after, long askedNanos) {

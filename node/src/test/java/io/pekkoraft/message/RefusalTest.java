@@ -3,6 +3,13 @@ package io.pekkoraft.message;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.Outcome;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class RefusalTest {
@@ -21,6 +28,7 @@ class RefusalTest {
     assertThat(Refusal.of(Refusal.otherEpoch(-1))).isEqualTo(Refusal.OTHER_EPOCH);
     assertThat(Refusal.of(Refusal.MEMBER_IS_STOPPING)).isEqualTo(Refusal.MEMBER_STOPPED);
     assertThat(Refusal.of(Refusal.MEMBER_HAS_STOPPED)).isEqualTo(Refusal.MEMBER_STOPPED);
+    assertThat(Refusal.of(Refusal.MEMBER_WAS_REMOVED)).isEqualTo(Refusal.MEMBER_REMOVED);
     assertThat(Refusal.of(Refusal.HANDLE_CLOSED)).isEqualTo(Refusal.CLOSED);
     assertThat(Refusal.of(Refusal.CLIENT_CLOSED)).isEqualTo(Refusal.CLOSED);
     assertThat(Refusal.of(Refusal.CLIENT_ENDED)).isEqualTo(Refusal.CLOSED);
@@ -39,5 +47,23 @@ class RefusalTest {
 
     assertThat(Refusal.of(new Outcome.Indeterminate("lost; asked again: " + quoted)))
         .isEqualTo(Refusal.UNANSWERED);
+  }
+
+  @Test
+  void no_other_class_has_a_copy_of_a_phrase() throws IOException {
+    Pattern phrase =
+        Pattern.compile(
+            "\"this (member (is stopping\"|has stopped\"|was removed from)"
+                + "|(client|handle) (was closed|has ended)\"|request belongs to another epoch)"
+                + "|; open another\"");
+    List<String> having = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(Path.of("src/main/java"))) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        if (phrase.matcher(Files.readString(file)).find()) {
+          having.add(String.valueOf(file.getFileName()));
+        }
+      }
+    }
+    assertThat(having).containsExactly("Refusal.java");
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftSession;
+import io.pekkoraft.message.Refusal;
 import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -105,5 +106,21 @@ class SessionLeaseTest {
     var unusedToo = lease.propose(new byte[1], TIME_TO_LIVE);
     assertThat(lease.isProven()).isFalse();
     assertThat(told).isCompleted();
+  }
+
+  @Test
+  void a_command_that_is_rejected_for_its_own_sake_leaves_the_session_alone() {
+    SessionLease lease = lease("");
+    session.answer.complete(new Outcome.Rejected("entry 7 is skipped on all members"));
+    var unused = lease.propose(new byte[1], TIME_TO_LIVE);
+    assertThat(lease.isOver()).isFalse();
+  }
+
+  @Test
+  void the_lease_ends_with_its_session() {
+    SessionLease lease = lease("");
+    session.answer.complete(Refusal.sessionEnded("it has expired"));
+    var unused = lease.propose(new byte[1], TIME_TO_LIVE);
+    assertThat(lease.isOver()).isTrue();
   }
 }

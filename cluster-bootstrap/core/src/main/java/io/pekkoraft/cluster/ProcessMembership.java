@@ -2,10 +2,12 @@ package io.pekkoraft.cluster;
 
 import com.typesafe.config.Config;
 import io.pekkoraft.api.MembershipOutcome;
+import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.callback.Completions;
-import io.pekkoraft.client.RequestQueue;
+import io.pekkoraft.client.ResultType;
+import io.pekkoraft.client.Retries;
 import io.pekkoraft.cluster.MembershipReport.GroupResult;
 import io.pekkoraft.cluster.MembershipReport.Status;
 import io.pekkoraft.cluster.member.LocalMember;
@@ -15,6 +17,7 @@ import io.pekkoraft.cluster.membership.MembersResponse;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.Refusal;
 import io.pekkoraft.time.Deadlines;
 import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
@@ -33,7 +36,7 @@ final class ProcessMembership {
   private static final Duration PAUSE = Duration.ofMillis(200);
 
   /** After this time an attempt is repeated with the members as they are by then. */
-  private static final Duration LONGEST_ATTEMPT = Duration.ofSeconds(5);
+  private static final Duration FIRST_ATTEMPT = Duration.ofSeconds(5);
 
   /** The refusals that a leader gives after it has waited for members that may still come. */
   private static final Set<String> WAITS_FOR_MEMBERS = Set.of("NotCaughtUp", "NoLiveMajority");
@@ -99,9 +102,7 @@ final class ProcessMembership {
       BiFunction<LocalMember, Configuration, Configuration> edit,
       boolean removesSelf,
       Duration timeout) {
-    long deadlineNanos =
-        time.monotonicNanos()
-            + RequestQueue.bounded(Objects.requireNonNull(timeout, "timeout")).toNanos();
+    Objects.requireNonNull(timeout, "timeout");
     Map<String, CompletableFuture<GroupResult>> results = new TreeMap<>();
     GroupResult notStarted = new GroupResult(Status.NOT_DONE, NOT_STARTED);
     held.forEach(name -> results.put(name, CompletableFuture.completedFuture(notStarted)));
@@ -109,7 +110,7 @@ final class ProcessMembership {
         .forEach(
             (name, member) -> {
               UnaryOperator<Configuration> ofGroup = present -> edit.apply(member, present);
-              results.put(name, new InGroup(member, ofGroup, removesSelf, deadlineNanos).begin());
+              results.put(name, new InGroup(member, ofGroup, removesSelf).change(timeout));
             });
     CompletionStage<MembershipReport> report =
         CompletableFuture.allOf(results.values().toArray(CompletableFuture<?>[]::new))
@@ -127,45 +128,52 @@ final class ProcessMembership {
     private final RaftGroup member;
     private final UnaryOperator<Configuration> edit;
     private final boolean removesSelf;
-    private final long deadlineNanos;
-    private final CompletableFuture<GroupResult> result = new CompletableFuture<>();
 
     /** An attempt has asked for other members than those that it found. */
     private boolean hasAskedForChange;
 
-    /** An attempt has ended without a known outcome. */
-    private boolean mayBeDone;
+    /** Why the latest attempt has failed. */
+    private String detail = "";
 
-    InGroup(
-        RaftGroup member,
-        UnaryOperator<Configuration> edit,
-        boolean removesSelf,
-        long deadlineNanos) {
+    InGroup(RaftGroup member, UnaryOperator<Configuration> edit, boolean removesSelf) {
       this.member = member;
       this.edit = edit;
       this.removesSelf = removesSelf;
-      this.deadlineNanos = deadlineNanos;
     }
 
-    CompletableFuture<GroupResult> begin() {
-      attempt();
-      return result;
+    CompletableFuture<GroupResult> change(Duration timeout) {
+      return Retries.idempotent(FIRST_ATTEMPT, PAUSE, time::monotonicNanos, this::sleep)
+          .retry(ResultType.COMMAND, timeout, this::neededAfter, this::attempt)
+          .thenApply(this::resultOf)
+          .toCompletableFuture();
     }
 
-    private void attempt() {
+    private CompletionStage<Boolean> sleep(Duration pause) {
+      return here.isEnding().getAsBoolean()
+          ? CompletableFuture.completedFuture(false)
+          : Deadlines.complete(here.system(), new CompletableFuture<>(), pause, () -> true);
+    }
+
+    /** An attempt with too little time would only replace the reason by an unknown outcome. */
+    private Duration neededAfter(Outcome failure) {
+      return Refusal.TIMED_OUT.isCauseOf(failure) ? shortestWaitForMembers : PAUSE;
+    }
+
+    private CompletionStage<Outcome> attempt(Duration timeout) {
+      long endNanos = time.monotonicNanos() + timeout.toNanos();
       CompletableFuture<RaftStatus> status = member.status().toCompletableFuture().copy();
-      var unused =
-          Deadlines.fail(here.system(), status, left(), "this process's member has not answered")
-              .thenCompose(this::attempt)
-              .exceptionally(
-                  failure ->
-                      MembersResponse.refused(
-                          "Refused",
-                          Objects.requireNonNullElse(failure.getCause(), failure).toString()))
-              .thenAccept(this::onResponse);
+      return Deadlines.fail(
+              here.system(), status, timeout, "this process's member has not answered")
+          .thenCompose(own -> attempt(own, endNanos))
+          .exceptionally(
+              failure ->
+                  MembersResponse.refused(
+                      "Refused",
+                      Objects.requireNonNullElse(failure.getCause(), failure).toString()))
+          .thenApply(response -> outcomeOf(response, timeout));
     }
 
-    private CompletionStage<MembersResponse> attempt(RaftStatus status) {
+    private CompletionStage<MembersResponse> attempt(RaftStatus status, long endNanos) {
       MembersResponse done = MembersResponse.done(null, Map.of());
       if (status.removed() && removesSelf) {
         return CompletableFuture.completedFuture(done);
@@ -174,44 +182,37 @@ final class ProcessMembership {
         return CompletableFuture.completedFuture(
             MembersResponse.refused("Refused", status.reason()));
       }
-      return MemberChange.attempt(status, edit, this::ask, changed -> done);
+      return MemberChange.attempt(
+          status, edit, (present, wanted) -> ask(present, wanted, endNanos), changed -> done);
     }
 
     /** The leader is asked even if nothing seems to change, because this member may lag. */
-    private CompletionStage<MembershipOutcome> ask(Configuration present, Configuration wanted) {
+    private CompletionStage<MembershipOutcome> ask(
+        Configuration present, Configuration wanted, long endNanos) {
       hasAskedForChange |= !present.isSameAs(wanted);
-      Duration left = left();
-      return member.changeMembers(
-          present, wanted, left.compareTo(LONGEST_ATTEMPT) < 0 ? left : LONGEST_ATTEMPT);
+      Duration left = Duration.ofNanos(Math.max(0, endNanos - time.monotonicNanos()));
+      return member.changeMembers(present, wanted, left);
     }
 
-    private void onResponse(MembersResponse response) {
+    private Outcome outcomeOf(MembersResponse response, Duration timeout) {
+      detail = response.detail();
       if (response.isDone()) {
-        result.complete(new GroupResult(hasAskedForChange ? Status.CHANGED : Status.UNCHANGED, ""));
-        return;
-      }
-      mayBeDone |= response.done().equals(MembersResponse.MAY_BE_DONE);
-      if (isWorthRepeating(response) && !here.isEnding().getAsBoolean()) {
-        var unused =
-            Deadlines.complete(here.system(), new CompletableFuture<>(), PAUSE, () -> true)
-                .thenRun(this::attempt);
-      } else {
-        result.complete(
-            new GroupResult(mayBeDone ? Status.UNKNOWN : Status.NOT_DONE, response.detail()));
-      }
-    }
-
-    /** An attempt with too little time would only replace the reason by an unknown outcome. */
-    private boolean isWorthRepeating(MembersResponse response) {
-      if (WAITS_FOR_MEMBERS.contains(response.outcome())) {
-        return left().minus(PAUSE).compareTo(shortestWaitForMembers) > 0;
+        return new Outcome.Committed(0, new byte[0]);
+      } else if (response.done().equals(MembersResponse.MAY_BE_DONE)) {
+        return new Outcome.Indeterminate(detail);
+      } else if (WAITS_FOR_MEMBERS.contains(response.outcome())) {
+        return new Outcome.TimedOut(timeout);
       }
       return MembersResponse.isTemporary(response.outcome(), response.done())
-          && left().minus(PAUSE).compareTo(PAUSE) > 0;
+          ? new Outcome.Overloaded(PAUSE)
+          : new Outcome.Rejected(detail);
     }
 
-    private Duration left() {
-      return Duration.ofNanos(Math.max(0, deadlineNanos - time.monotonicNanos()));
+    private GroupResult resultOf(Outcome outcome) {
+      if (outcome.isAnswered()) {
+        return new GroupResult(hasAskedForChange ? Status.CHANGED : Status.UNCHANGED, "");
+      }
+      return new GroupResult(outcome.mayBeDone() ? Status.UNKNOWN : Status.NOT_DONE, detail);
     }
   }
 }

@@ -2,6 +2,7 @@ package io.pekkoraft.role.identity;
 
 import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.message.Refusal;
 import io.pekkoraft.role.context.NodeContext;
 import org.jspecify.annotations.Nullable;
 
@@ -51,8 +52,7 @@ public final class OwnMembership {
   /** Why this node is no member; empty if it is one. */
   public String reason(boolean fetchesSnapshot) {
     if (isRemoved()) {
-      return "this member was removed from the group. To add it again, start it with"
-          + " pekko-raft.node.join = true and an empty data directory";
+      return Refusal.MEMBER_WAS_REMOVED.reason();
     }
     if (isInConfiguration()) {
       return "";

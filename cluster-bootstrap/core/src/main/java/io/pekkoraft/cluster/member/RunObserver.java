@@ -8,6 +8,7 @@ import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.Header;
 import io.pekkoraft.message.PeerMessage;
+import io.pekkoraft.message.Refusal;
 import io.pekkoraft.persistence.JournalRefusedException;
 import io.pekkoraft.persistence.Readmission;
 import io.pekkoraft.role.NodeObserver;
@@ -97,10 +98,7 @@ final class RunObserver implements NodeObserver {
   @Override
   public void removed() {
     lifecycle.log(
-        Level.INFO,
-        membership.identity().group()
-            + ": this member was removed from the group. To add it again, start it with"
-            + " pekko-raft.node.join = true and an empty data directory");
+        Level.INFO, membership.identity().group() + ": " + Refusal.MEMBER_WAS_REMOVED.reason());
     formation.removed();
   }
 

@@ -5,7 +5,9 @@ import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.client.ClientScheduler;
-import io.pekkoraft.client.RequestQueue;
+import io.pekkoraft.client.ResultType;
+import io.pekkoraft.client.Retries;
+import io.pekkoraft.message.Refusal;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -16,7 +18,10 @@ import java.util.function.UnaryOperator;
 /** Reads and changes the {@link PlacementTable}, through a member or a remote client. */
 public record TableClient(RaftClient group, ClientScheduler scheduler) {
   private static final Duration PAUSE = Duration.ofMillis(100);
-  private static final Duration LONGEST_ATTEMPT = Duration.ofSeconds(2);
+  private static final Duration FIRST_ATTEMPT = Duration.ofSeconds(2);
+
+  private static final Outcome NOT_REPLACED =
+      new Outcome.Indeterminate("the change was not confirmed, or another one came first");
 
   /** Makes one attempt to read the present table. */
   CompletionStage<Optional<PlacementTable>> read(Duration timeout) {
@@ -49,48 +54,37 @@ public record TableClient(RaftClient group, ClientScheduler scheduler) {
    */
   public CompletionStage<PlacementTable> update(
       UnaryOperator<PlacementTable> change, Duration timeout) {
-    CompletableFuture<PlacementTable> result = new CompletableFuture<>();
-    attempt(change, scheduler.monotonicNanos() + RequestQueue.bounded(timeout).toNanos(), result);
-    return scheduler.handOver(result);
+    return scheduler.handOver(
+        Retries.idempotent(FIRST_ATTEMPT, PAUSE, scheduler::monotonicNanos, scheduler::sleep)
+            .retry(ResultType.COMMAND, timeout, left -> attempt(change, left))
+            .thenCompose(TableClient::tableOf));
   }
 
-  private void attempt(
-      UnaryOperator<PlacementTable> change,
-      long deadline,
-      CompletableFuture<PlacementTable> result) {
-    var unused =
-        read(timeLeft(deadline))
-            .thenCompose(
-                present -> {
-                  if (present.isEmpty()) {
-                    return CompletableFuture.completedFuture(false);
-                  }
-                  PlacementTable next = change.apply(present.get());
-                  return replace(present.get(), next, timeLeft(deadline))
-                      .thenApply(isDone -> isDone && result.complete(next));
-                })
-            .thenCompose(
-                isDone ->
-                    result.isDone() || timeLeft(deadline).compareTo(PAUSE) <= 0
-                        ? CompletableFuture.completedFuture(false)
-                        : scheduler.sleep(PAUSE))
-            .whenComplete(
-                (triesAgain, failure) -> {
-                  if (failure != null) {
-                    result.completeExceptionally(failure);
-                  } else if (triesAgain) {
-                    attempt(change, deadline, result);
-                  } else if (!result.isDone()) {
-                    result.completeExceptionally(
-                        new TimeoutException(
-                            "The journal's placement group has not answered in time. Check that a"
-                                + " majority of the storage nodes runs, and try again."));
-                  }
-                });
+  /** If it succeeds, its result is the new table. */
+  private CompletionStage<Outcome> attempt(UnaryOperator<PlacementTable> change, Duration timeout) {
+    long endNanos = scheduler.monotonicNanos() + timeout.toNanos();
+    return group
+        .read(new byte[0], ReadConsistency.linearizable(), timeout)
+        .thenCompose(
+            read -> {
+              if (!(read instanceof ReadOutcome.Answered answered)) {
+                return CompletableFuture.completedFuture(((ReadOutcome.Refused) read).why());
+              }
+              PlacementTable present = TableFormat.decode(answered.answer());
+              PlacementTable next = change.apply(present);
+              Outcome done = new Outcome.Committed(answered.index(), TableFormat.encode(next));
+              Duration left = Duration.ofNanos(Math.max(0, endNanos - scheduler.monotonicNanos()));
+              return replace(present, next, left).thenApply(isDone -> isDone ? done : NOT_REPLACED);
+            });
   }
 
-  private Duration timeLeft(long deadline) {
-    long nanos = Math.max(0, deadline - scheduler.monotonicNanos());
-    return Duration.ofNanos(Math.min(nanos, LONGEST_ATTEMPT.toNanos()));
+  private static CompletionStage<PlacementTable> tableOf(Outcome outcome) {
+    return outcome instanceof Outcome.Committed done
+        ? CompletableFuture.completedFuture(TableFormat.decode(done.result()))
+        : CompletableFuture.failedFuture(
+            new TimeoutException(
+                "The journal's placement group has not answered in time. Check that a majority of"
+                    + " the storage nodes runs, and try again. The last attempt: "
+                    + Refusal.describe(outcome)));
   }
 }
