@@ -66,14 +66,19 @@ public final class VoterCountRule {
     return new Change(tooFew ? members.withVoter(member) : members.withLearner(member), reason);
   }
 
-  /** A full member before a witness, then the one that has been steady for longest. */
+  /**
+   * The standby that has been steady for longest. A witness leaves the place to a full member even
+   * if that is not ready: it may be the voter whose place it is, on its way back from a lost disk.
+   */
   private static Optional<Member> toPromote(
       AutopilotSettings settings, Configuration members, Function<NodeId, Seen> seen) {
+    boolean hasFullStandby =
+        members.learners().stream()
+            .anyMatch(learner -> !learner.witness() && !learner.onlyLearns());
     return AutopilotRule.standbys(settings, members, seen)
+        .filter(standby -> !(standby.witness() && hasFullStandby))
         .filter(standby -> !members.withVoter(standby).hasTooManyWitnesses())
-        .max(
-            Comparator.comparing((Member standby) -> !standby.witness())
-                .thenComparingLong(standby -> seen.apply(standby.id()).steadyNanos()));
+        .max(Comparator.comparingLong(standby -> seen.apply(standby.id()).steadyNanos()));
   }
 
   /** The voter that the group misses least: a silent one, a witness, or the least steady one. */

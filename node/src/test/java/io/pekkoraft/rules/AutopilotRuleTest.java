@@ -233,6 +233,32 @@ class AutopilotRuleTest {
     assertThat(AutopilotRule.keepsVote(AutopilotSettings.OFF, configuration("abc"), lost)).isTrue();
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "ab+W  | W=60  | W",
+        "ab+Wc | c=5   | c",
+        "ab+Wc | c=0   |",
+        "ab+Wc | c-600 |",
+      })
+  void a_witness_leaves_a_free_place_to_a_full_member(
+      String members, String seen, @Nullable String promoted) {
+    AutopilotSettings replaces =
+        new AutopilotSettings(
+            Duration.ofSeconds(60), null, 3, Duration.ZERO, List.of(), Duration.ZERO);
+    Configuration present = configuration(members);
+    Decision decision =
+        VoterCountRule.decide(
+            replaces,
+            NodeId.of("a"),
+            present,
+            id -> seen(seen).getOrDefault(id, WELL),
+            60 * SECOND);
+    assertThat(decision instanceof Change change ? change.wanted() : present)
+        .isEqualTo(promoted == null ? present : present.withVoter(member(promoted)));
+  }
+
   @Test
   void one_thing_is_done_at_a_time_and_who_is_gone_comes_first() {
     AutopilotSettings settings =

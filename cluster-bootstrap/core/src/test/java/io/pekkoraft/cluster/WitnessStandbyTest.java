@@ -7,7 +7,9 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.PeerMessage;
 import org.junit.jupiter.api.Test;
 
-/** Three voters and the standby d, which is a witness; c loses its disk, and is slow to catch up. */
+/**
+ * Three voters and the standby d, which is a witness; c loses its disk, and is slow to catch up.
+ */
 class WitnessStandbyTest {
   @Test
   void a_witness_does_not_keep_the_place_of_a_full_member() {
@@ -32,6 +34,7 @@ class WitnessStandbyTest {
       assertThat(group.status("a").configuration().isVoter(NodeId.of("c")))
           .as(group.members("a"))
           .isTrue();
+      assertThat(group.status("a").configuration().voterCount()).isEqualTo(3);
     }
   }
 }
