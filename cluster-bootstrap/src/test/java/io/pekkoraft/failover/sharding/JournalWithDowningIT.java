@@ -35,6 +35,11 @@ class JournalWithDowningIT {
   private static final int SHARDS = 6;
   private static final int ENTITIES = SHARDS + 1; // one is a singleton
 
+  /**
+   * For each entity and node. Without a limit, a slow machine never works off a fault's backlog.
+   */
+  private static final int OPEN_WRITES = 4;
+
   private interface Fault {
     /** Begins the fault, and returns what ends it. */
     AutoCloseable begin(String node) throws Exception;
@@ -50,6 +55,7 @@ class JournalWithDowningIT {
     logs = directory;
     cluster = new ShardedCluster(network.addresses(), Map.of(), directory, SHARDS, 0);
     cluster.configureDefaults(network);
+    cluster.throttleAt(OPEN_WRITES);
     cluster.writeEvery(20);
   }
 

@@ -90,6 +90,7 @@ final class ShardedCluster implements AutoCloseable {
   private BiConsumer<String, Report> listener = (id, report) -> {};
   private String database = "";
   private int writeEveryMillis;
+  private int openWrites = Integer.MAX_VALUE;
   private int sweep;
   private int restarts;
 
@@ -150,9 +151,14 @@ final class ShardedCluster implements AutoCloseable {
     this.listener = listener;
   }
 
+  /** A node writes only once a second to an entity for which it has this many writes open. */
+  void throttleAt(int openWrites) {
+    this.openWrites = openWrites;
+  }
+
   void writeEvery(int millis) {
     writeEveryMillis = millis;
-    processes.values().forEach(process -> process.tell("write " + millis));
+    processes.values().forEach(process -> process.tell("write " + millis + " " + openWrites));
   }
 
   private String hostAndPort(String id, String hostKey) {

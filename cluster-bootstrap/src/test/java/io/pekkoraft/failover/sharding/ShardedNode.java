@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -64,7 +65,8 @@ import org.slf4j.LoggerFactory;
  *   <li>{@code sweep ID}: reads each entity until it answers, and then reports {@code swept}
  *   <li>{@code read ID}: reports each event of the journal as {@code stored}, and then {@code
  *       swept}
- *   <li>{@code write MILLIS}: adds events at this pace, without retries; 0 ends that
+ *   <li>{@code write MILLIS OPEN}: adds events at this pace, without retries, but only one each
+ *       second to an entity with OPEN unanswered writes; {@code write 0} ends that
  *   <li>{@code load COUNT}: from now on keeps that many writes under way
  *   <li>{@code yield 0 NODE}: hands the groups that it leads to the node
  *   <li>{@code slow MILLIS}: delays each flush of a {@link SlowDisk}
@@ -76,6 +78,7 @@ public final class ShardedNode {
   static final String SYSTEM = "sharded";
   static final String SINGLETON = "singleton";
   static final Duration RETRY = Duration.ofMillis(100);
+  private static final Duration THROTTLED = Duration.ofSeconds(1);
 
   /** Of Pekko's default dispatcher, on any machine. */
   private static final int MOST_THREADS = 64;
@@ -85,13 +88,19 @@ public final class ShardedNode {
   private final ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), SYSTEM);
   private final long incarnation = Cluster.get(system).selfUniqueAddress().longUid();
   private final AtomicLong writes = new AtomicLong();
-  private final AtomicInteger unanswered = new AtomicInteger();
+  private final Map<String, Writes> byEntity = new ConcurrentHashMap<>();
   private final int shards;
   private final boolean isCompared;
   private final List<String> entities;
   private final Map<String, ActorRef<ShardingEnvelope<String>>> regions = new HashMap<>();
   private final Map<String, ActorRef<String>> singletons = new HashMap<>();
   private @Nullable Cancellable writing;
+
+  /** This node's writes to one entity. */
+  private static final class Writes {
+    final AtomicInteger open = new AtomicInteger();
+    volatile long lastNanos;
+  }
 
   /** The id of an entity is that of its shard, except in a crowd, where a suffix follows. */
   private static final class ShardPerEntity
@@ -213,7 +222,7 @@ public final class ShardedNode {
         System.nanoTime(),
         steady ? members.size() : 0,
         members.stream().mapToLong(member -> member.uniqueAddress().longUid()).sum(),
-        writing == null && unanswered.get() == 0);
+        writing == null && byEntity.values().stream().allMatch(to -> to.open.get() == 0));
     ledGroups().forEach((name, group) -> Report.say("leads", name));
   }
 
@@ -237,7 +246,11 @@ public final class ShardedNode {
         if (writing != null) {
           writing.cancel();
         }
-        writing = number == 0 ? null : every(Duration.ofMillis(number), this::write);
+        writing =
+            number == 0
+                ? null
+                : every(
+                    Duration.ofMillis(number), () -> writeThrottled(Integer.parseInt(words[2])));
       }
       case "load" -> IntStream.range(0, number).forEach(writer -> keepWriting());
       case "yield" ->
@@ -286,10 +299,25 @@ public final class ShardedNode {
     return entities.get((int) (number % entities.size()));
   }
 
-  private CompletionStage<Long> write() {
+  /**
+   * The writes never stop, because an instance that outlives its right to run shows only when it
+   * gets one. They time out, so one each second is a bound too.
+   */
+  private void writeThrottled(int open) {
     long number = writes.getAndIncrement();
+    Writes to = byEntity.get(entity(number));
+    if (to == null
+        || to.open.get() < open
+        || System.nanoTime() - to.lastNanos >= THROTTLED.toNanos()) {
+      write(number);
+    }
+  }
+
+  private CompletionStage<Long> write(long number) {
     String entity = entity(number);
-    unanswered.incrementAndGet();
+    Writes to = byEntity.computeIfAbsent(entity, any -> new Writes());
+    to.open.incrementAndGet();
+    to.lastNanos = System.nanoTime();
     if (isCompared) {
       Report.say("asked", entity, number, System.nanoTime());
     }
@@ -301,12 +329,13 @@ public final class ShardedNode {
               } else if (isCompared) {
                 Report.say("answered", entity, number, System.nanoTime());
               }
-              unanswered.decrementAndGet();
+              to.open.decrementAndGet();
             });
   }
 
   private void keepWriting() {
-    write().whenCompleteAsync((count, failure) -> keepWriting(), system.executionContext());
+    write(writes.getAndIncrement())
+        .whenCompleteAsync((count, failure) -> keepWriting(), system.executionContext());
   }
 
   private void sweep(int id) {
