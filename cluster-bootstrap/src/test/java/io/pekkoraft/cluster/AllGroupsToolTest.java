@@ -85,7 +85,9 @@ class AllGroupsToolTest {
 
     awaitHealth("1 of 2 groups is failing: coordination.");
     Said said = raft("health", "--json");
-    assertThat(said.text()).contains("\"writable\":false", "\"groups\":{\"counter\":{");
+    assertThat(said.text())
+        .contains("\"groups\":{\"coordination\":{", ",\"counter\":{")
+        .endsWith("\"writable\":false}\n");
     assertThat(said.code()).isEqualTo(1);
     assertThat(raft("health", "--group", "counter").code()).isZero();
   }
@@ -103,10 +105,14 @@ class AllGroupsToolTest {
     awaitSettled(journal, 3);
     awaitHealth("5 of 5 groups are healthy");
 
-    Said early = raft("remove", "d");
-    assertThat(early.text()).contains("d still stores the partitions [journal-", "retire");
-    assertThat(early.code()).isEqualTo(1);
-    assertThat(raft("members", "--group", "journal-placement").text()).contains("\nd ");
+    // The process that is asked lacks one of the partitions of d, and has all of its own.
+    for (String command : List.of("remove d", "replace a b", "remove a")) {
+      String[] words = command.split(" ", -1);
+      Said early = raft(words);
+      assertThat(early.text()).contains(words[1] + " still stores the partitions [jou", "retire");
+      assertThat(early.code()).isEqualTo(1);
+    }
+    assertThat(raft("members", "--group", "journal-placement").text()).contains("\na ", "\nd ");
 
     journal.retire("d", PATIENCE).toCompletableFuture().join();
     awaitSettled(journal, 4);

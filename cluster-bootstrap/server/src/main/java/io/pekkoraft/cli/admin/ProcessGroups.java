@@ -102,6 +102,15 @@ public final class ProcessGroups {
     return partitions;
   }
 
+  /** Returns all partitions of a placed journal, wherever they are stored. */
+  public Map<String, Group> placed() {
+    Map<String, Group> partitions = new TreeMap<>(all());
+    List<String> placements = placementGroups();
+    partitions.keySet().removeIf(name -> !placements.contains(placementGroupOf(name)));
+    partitions.putAll(placedElsewhere());
+    return partitions;
+  }
+
   private List<String> placementGroups() {
     return names.all().stream().filter(name -> name.endsWith(PLACEMENT_SUFFIX)).toList();
   }

@@ -36,9 +36,13 @@ public final class MemberChanges {
     return found;
   }
 
-  /** As {@code PekkoRaft.removeMember}: the node would stay a voter of those partitions. */
-  private static void requireNoPartitionElsewhere(String id, ProcessGroups groups) {
-    Set<String> stored = mayHave(id, groups.placedElsewhere()).keySet();
+  /**
+   * Returns the groups to take a node out of. Only the placement changes the members of placed
+   * partitions, so the node must have left them all.
+   */
+  private static Map<String, Group> groupsToLeave(String id, ProcessGroups groups) {
+    Map<String, Group> placed = groups.placed();
+    Set<String> stored = mayHave(id, placed).keySet();
     if (!stored.isEmpty()) {
       throw RequestFailedException.refused(
           "Refused",
@@ -47,6 +51,9 @@ public final class MemberChanges {
                   + " then repeat this")
               .formatted(id, GroupNames.brief(stored)));
     }
+    Map<String, Group> others = new LinkedHashMap<>(groups.all());
+    others.keySet().removeAll(placed.keySet());
+    return others;
   }
 
   abstract static class ChangeCommand extends GroupCommand {
@@ -108,8 +115,7 @@ public final class MemberChanges {
 
     @Override
     int runWithSeveral(Console console, ProcessGroups groups) {
-      requireNoPartitionElsewhere(id, groups);
-      return new Change(console, groups.all(), Deadline.in(wait)).remove(id);
+      return new Change(console, groupsToLeave(id, groups), Deadline.in(wait)).remove(id);
     }
   }
 
@@ -138,8 +144,7 @@ public final class MemberChanges {
 
     @Override
     int runWithSeveral(Console console, ProcessGroups groups) {
-      requireNoPartitionElsewhere(old, groups);
-      return replace(console, groups.all());
+      return replace(console, groupsToLeave(old, groups));
     }
 
     /** The old member stays in all groups until the new one is in all of them. */
