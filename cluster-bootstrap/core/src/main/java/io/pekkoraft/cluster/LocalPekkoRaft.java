@@ -182,7 +182,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
       ClientDirectory.requireNoMember(provider, configuration.dataDirectory());
       return null;
     }
-    boolean hasOthers = configuration.members().size() > 1 || joins(system);
+    boolean hasOthers = configuration.members().size() > 1;
     return DataDirectory.open(
         provider,
         configuration.dataDirectory(),

@@ -45,7 +45,7 @@ public record Ownership(LocalNode owner, Map<String, Long> incarnations) {
    *
    * @param witness whether the node is one; a directory is a witness's for good, or never
    * @param comesBack whether the node comes back by itself when it has lost something
-   * @param knowsOthers whether its settings name other members, or it is to join them
+   * @param knowsOthers whether its settings name other members
    */
   public record Claim(
       String cluster, NodeId node, boolean witness, boolean comesBack, boolean knowsOthers) {

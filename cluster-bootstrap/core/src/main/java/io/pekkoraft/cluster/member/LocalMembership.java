@@ -72,8 +72,8 @@ final class LocalMembership {
     this.here = here;
     this.directory = data.group(group);
     this.growth = new GrowthMark(data.files(), group);
-    this.wasGrown = isSoleFounder() && growth.isSet();
-    this.isAlone = isSoleFounder() && !directory.isLater() && !wasGrown;
+    this.wasGrown = listsOnlyItself() && growth.isSet();
+    this.isAlone = listsOnlyItself() && !directory.isLater() && !wasGrown;
   }
 
   Identity identity() {
@@ -101,6 +101,11 @@ final class LocalMembership {
 
   boolean isAsConfigured() {
     return participation instanceof Participation.Configured;
+  }
+
+  /** Whether the settings name no other member, so that only the directory can know of one. */
+  boolean listsOnlyItself() {
+    return here.list().ids().size() == 1;
   }
 
   boolean isSoleFounder() {
@@ -186,7 +191,7 @@ final class LocalMembership {
             Fact.LEARNS,
             here.configuration().learner()
                 || (participation instanceof Participation.Joins joins && joins.asLearner()))
-        .with(Fact.LISTS_ONLY_ITSELF, here.list().ids().size() == 1)
+        .with(Fact.LISTS_ONLY_ITSELF, listsOnlyItself())
         .with(Fact.BESIDE_BACKUPS, !earlierBackup().isEmpty());
   }
 

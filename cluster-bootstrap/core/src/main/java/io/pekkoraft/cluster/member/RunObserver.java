@@ -73,8 +73,10 @@ final class RunObserver implements NodeObserver {
     here.admitted().accept(members);
     membership.membersLogged(members);
     formation.membersAre(members);
-    if (membership.isSoleFounder()) {
-      if (!membership.isAlone() && membership.isAsConfigured() && !hasWarned.getAndSet(true)) {
+    if (membership.listsOnlyItself()) {
+      boolean couldFormAgain =
+          membership.isSoleFounder() && !membership.isAlone() && membership.isAsConfigured();
+      if (couldFormAgain && !hasWarned.getAndSet(true)) {
         lifecycle.log(Level.WARN, membership.identity().group() + ": " + COULD_FORM_AGAIN);
       }
       here.mayBlock().execute(() -> lifecycle.unlessStopped(membership::updateGrowthMark));
