@@ -10,6 +10,7 @@ import io.pekkoraft.cluster.DistantGroup;
 import io.pekkoraft.cluster.OperatedGroup;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.RaftGroupSetup;
+import io.pekkoraft.cluster.formation.MembersReply;
 import io.pekkoraft.cluster.formation.Statement;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
@@ -267,6 +268,23 @@ class FormingTest {
 
     assertThat(FOUNDERS).allMatch(id -> group.status(id).group().incarnation() == 0);
     assertThat(group.failures).anyMatch(why -> why.contains("'a' is not a member of it"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {600, 750, 900})
+  void a_process_that_connects_late_has_a_whole_round_to_answer(int afterMillis) {
+    group.form("a", "b", "c");
+    grow();
+    group.lead("d", "a", "b", "c", "e");
+    group.change(
+        "d", all -> all.without(NodeId.of("a")).without(NodeId.of("b")).without(NodeId.of("c")));
+    cluster.network().delay(it -> it.message() instanceof MembersReply, Duration.ofMillis(400));
+    wipeFounders();
+    cluster.elapse(Duration.ofMillis(afterMillis));
+    cluster.on("d", system -> DistantGroup.at(system, "other", "pekko://application@a:2551"));
+    group.elapse(5);
+
+    assertThat(FOUNDERS).allMatch(id -> group.status(id).group().incarnation() == 0);
   }
 
   @Test

@@ -74,9 +74,6 @@ public final class FormationActor
   /** Statements of nodes that are not listed: kept for the message only, so few are enough. */
   private static final int MAX_UNLISTED = 16;
 
-  /** A founder asks for so many rounds whether its group exists, before it helps to form it. */
-  private static final int ROUNDS_OF_ASKING = 2;
-
   private final Settings settings;
   private final FormationListener listener;
   private final Predicate<Proposal> mayRun;
@@ -380,7 +377,7 @@ public final class FormationActor
 
   private void enter(Start next, FormationState state) {
     if (start == null && next.canForm()) {
-      awaitAnswers(ROUNDS_OF_ASKING);
+      awaitAnswers();
     } else if (start != null && next == Start.FORM) {
       sender.tellAll(founders(state), state, true); // the others may be waiting for this node alone
     }
@@ -389,18 +386,18 @@ public final class FormationActor
     listener.starts(next);
   }
 
-  private void awaitAnswers(int rounds) {
-    timers.startSingleTimer(Internal.ANSWERS_DUE, settings.askAgainAfter().multipliedBy(rounds));
+  private void awaitAnswers() {
+    timers.startSingleTimer(Internal.ANSWERS_DUE, settings.askAgainAfter());
   }
 
-  /** A process that has only just connected gets a round to answer too. */
+  /** A founder asks for two rounds, and for more until each connected process has had one. */
   private Effect<FormationEvent, FormationState> onAnswersDue(FormationState state) {
-    if (sender.hasAskedAllStrangers()) {
+    if (sender.haveAllHadTimeToAnswer()) {
       facts = facts.with(Fact.HAS_ASKED, true);
       return decide(state);
     }
-    sender.askStrangers();
-    awaitAnswers(1);
+    sender.beginTimeToAnswer();
+    awaitAnswers();
     return Effect().none();
   }
 

@@ -24,6 +24,9 @@ final class FormationSender {
   /** The connected processes outside the address book that have been asked for the group. */
   private Set<String> askedStrangers = Set.of();
 
+  /** Those that had been asked at the last {@link #beginTimeToAnswer}; null before the first. */
+  private @Nullable Set<String> awaitedStrangers;
+
   FormationSender(ActorSystem<?> system, Settings settings, ActorRef<Formation.Command> self) {
     this.system = system;
     Pacers pacers = Host.of(system).pacers();
@@ -97,13 +100,22 @@ final class FormationSender {
    * this process whether or not its settings list them. But they could belong to another cluster,
    * so the question never asks for an admission.
    */
-  void askStrangers() {
+  private void askStrangers() {
     askedStrangers = strangers();
     askForMembers(FormationState.INITIAL, askedStrangers);
   }
 
-  boolean hasAskedAllStrangers() {
-    return askedStrangers.containsAll(strangers());
+  /** Makes sure that all processes which are connected now have been asked. */
+  void beginTimeToAnswer() {
+    if (!askedStrangers.containsAll(strangers())) {
+      askStrangers();
+    }
+    awaitedStrangers = askedStrangers;
+  }
+
+  /** Whether no process has connected since the last {@link #beginTimeToAnswer}. */
+  boolean haveAllHadTimeToAnswer() {
+    return awaitedStrangers != null && awaitedStrangers.containsAll(strangers());
   }
 
   private Set<String> strangers() {
