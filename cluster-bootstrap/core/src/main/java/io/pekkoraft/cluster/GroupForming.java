@@ -183,8 +183,7 @@ final class GroupForming implements RemoteAdmin.Forming {
       permitted.keySet().retainAll(new HashSet<>(open));
       for (String group : open) {
         if (!permitted.containsKey(group) && survey.canForm(group)) {
-          GroupLogs.of(here.system())
-              .log(LOG, Level.INFO, group, group + ": " + founders + " may form this group");
+          logPermission(group, survey.backups(List.of(group)));
           permitted.put(group, survey.founders(group));
         }
       }
@@ -195,6 +194,17 @@ final class GroupForming implements RemoteAdmin.Forming {
                 .formatted(GroupNames.brief(List.copyOf(permitted.keySet()))));
       }
       return result(wanted.stream().filter(survey::exists).toList(), obstacles, List.of());
+    }
+
+    private void logPermission(String group, List<String> backups) {
+      String line = group + ": " + founders + " may form this group";
+      GroupLogs logs = GroupLogs.of(here.system());
+      if (backups.isEmpty()) {
+        logs.log(LOG, Level.INFO, group, line);
+      } else {
+        String warning = ", empty, although there is a backup of earlier data: ";
+        logs.log(LOG, Level.WARN, group, line + warning + String.join("; ", backups));
+      }
     }
 
     private RemoteAnswer.Init result(

@@ -144,7 +144,8 @@ public abstract class PekkoRaft implements Extension {
    *
    * <p>Call it once, in any process, when a person has decided that the groups are new. <b>Never
    * call it whenever a process starts</b>, because it would then form empty groups after a loss of
-   * disks. A group that one of the listed processes runs is left as it is.
+   * disks. A group that one of the listed processes runs is left as it is. A journal is formed even
+   * beside the backups of an earlier one, and this process then logs a warning that names them.
    *
    * @param timeout how long to wait until all listed processes have started the same groups, and
    *     those are formed

@@ -5,12 +5,13 @@ import io.pekkoraft.cluster.backup.BackupSchedule;
 import io.pekkoraft.cluster.backup.StoredBackup;
 import io.pekkoraft.cluster.directory.PartitionNames;
 import java.io.IOException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Finds the evidence that a journal has existed, in a process that has none of its data. */
 final class EarlierJournal {
-  private static final Logger LOG = LoggerFactory.getLogger(EarlierJournal.class);
 
   private EarlierJournal() {}
 
@@ -21,22 +22,31 @@ final class EarlierJournal {
         || group.equals(PartitionNames.placementGroupOf(journal));
   }
 
-  /** Names one of the journal's backups in the directory of the schedule; empty if none. Blocks. */
+  /**
+   * Names one of the journal's backups in the directory of the schedule, or else what cannot be
+   * read there and could be one. Empty if there is neither. Blocks.
+   */
   static String backup(Config config, String journal) {
     BackupSchedule.Settings schedule = BackupSchedule.Settings.of(config);
     if (schedule.every().isZero()) {
       return "";
     }
+    List<String> unreadable = new ArrayList<>();
     try {
-      return StoredBackup.in(schedule.directory(), any -> true, why -> LOG.debug("{}", why))
-          .stream()
+      return StoredBackup.in(schedule.directory(), any -> true, unreadable::add).stream()
           .filter(backup -> isPart(journal, backup.group().group()))
           .findFirst()
           .map(StoredBackup::toString)
-          .orElse("");
-    } catch (IOException unreadable) {
-      LOG.debug("no backups can be read: {}", unreadable.toString()); // the schedule reports that
+          .orElseGet(() -> unreadable.isEmpty() ? "" : possiblyIn(schedule, unreadable.get(0)));
+    } catch (NoSuchFileException | NotDirectoryException none) {
       return "";
+    } catch (IOException failed) {
+      return possiblyIn(schedule, failed.toString());
     }
+  }
+
+  private static String possiblyIn(BackupSchedule.Settings schedule, String failure) {
+    return "possibly in %s, where not everything can be read (%s)"
+        .formatted(schedule.directory(), failure);
   }
 }

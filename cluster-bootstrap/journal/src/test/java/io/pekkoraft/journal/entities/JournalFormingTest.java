@@ -5,6 +5,10 @@ import static io.pekkoraft.journal.entities.SimulatedEntities.KIT;
 import static io.pekkoraft.journal.entities.SimulatedEntities.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.RaftMember;
@@ -12,6 +16,8 @@ import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -23,6 +29,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 
 /** Lost disks do not give the application an empty journal. */
 @ExtendWith(QuietLog.class)
@@ -34,6 +41,21 @@ class JournalFormingTest {
 
   private static List<String> form(SimulatedEntities entities) {
     return entities.await(entities.cluster().on("b", system -> PekkoRaft.get(system).form(LIMIT)));
+  }
+
+  private static List<String> warningsOfForming(SimulatedEntities entities) {
+    Logger logger = (Logger) LoggerFactory.getLogger("io.pekkoraft.cluster.GroupForming");
+    ListAppender<ILoggingEvent> said = new ListAppender<>();
+    said.start();
+    logger.setLevel(Level.WARN);
+    logger.addAppender(said);
+    try {
+      assertThat(form(entities)).isNotEmpty();
+    } finally {
+      logger.detachAppender(said);
+      logger.setLevel(null);
+    }
+    return said.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
   }
 
   private static void wipeAll(ApplicationCluster cluster) {
@@ -108,9 +130,27 @@ class JournalFormingTest {
       assertThat(assertThatNobodyServes(entities))
           .contains("there is a backup of an earlier one", backups.toString(), "raft init");
 
-      assertThat(form(entities)).isNotEmpty();
+      assertThat(warningsOfForming(entities)).anyMatch(line -> line.contains(backups.toString()));
       entities.awaitReady("a");
       assertThat(entities.await(entities.diary("b", "other").append("new"))).isEqualTo("new");
+    }
+  }
+
+  /** The coordination group forms by itself, so the processes have data at their second start. */
+  @Test
+  void a_backup_that_cannot_be_read_keeps_processes_unready_that_have_other_groups()
+      throws IOException {
+    Files.writeString(backups.resolve("journal.backup"), "damaged");
+    String settings =
+        "pekko-raft { coordination.start = at-once, backup { every = 1 h, directory = \"%s\" } }"
+            .formatted(backups);
+    try (SimulatedEntities entities = SimulatedEntities.start(KIT.config(settings))) {
+      ApplicationCluster cluster = entities.cluster();
+      cluster.elapse(Duration.ofSeconds(5));
+      cluster.names().forEach(cluster::crash);
+      cluster.names().forEach(cluster::start);
+
+      assertThat(assertThatNobodyServes(entities)).contains("possibly in " + backups, "raft init");
     }
   }
 
