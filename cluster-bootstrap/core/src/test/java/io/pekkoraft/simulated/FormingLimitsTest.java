@@ -2,7 +2,9 @@ package io.pekkoraft.simulated;
 
 import static io.pekkoraft.cluster.OperatedGroup.JOIN;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.cluster.OperatedGroup;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.log.NodeId;
@@ -23,8 +25,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class FormingLimitsTest {
   private static final Duration LIMIT = Duration.ofSeconds(20);
+  private static final List<String> FOUNDERS = List.of("a", "b", "c");
 
-  private final OperatedGroup group = new OperatedGroup(4, "");
+  private final OperatedGroup group = new OperatedGroup(3, "");
   private final ApplicationCluster cluster = group.cluster;
 
   @AfterEach
@@ -55,19 +58,76 @@ class FormingLimitsTest {
   }
 
   @Test
-  void a_replaced_founder_that_restarts_on_an_empty_disk_does_not_vote_again() {
-    List.of("a", "b", "c").forEach(id -> group.start(id, JOIN + group.listing("a", "b", "c")));
+  void the_only_member_waits_for_a_person_when_its_identity_is_missing() {
+    group.start("a", JOIN + group.listing("a"));
     form();
     group.write("a");
-    group.start("d", JOIN + group.listing("a", "d"));
-    group.awaitVoter("d");
-    group.lead("a", "a", "b", "c", "d");
-    cluster.crash("c");
-    group.change("a", all -> all.without(NodeId.of("c")));
+    cluster.crash("a");
+    cluster.machine("a").disk().lose("/data", "IDENTITY");
+
+    assertThatThrownBy(() -> cluster.start("a")).hasStackTraceContaining("Put the file back");
+  }
+
+  @Test
+  void a_member_that_lists_only_itself_rejoins_a_group_that_has_grown() {
+    group.start("a", JOIN + group.listing("a"));
+    form();
+    for (String id : List.of("b", "c")) {
+      group.start(id, JOIN + group.listing("a", id));
+      group.awaitVoter(id);
+    }
+    group.elapse(2);
+
+    group.restartWithoutLog("a");
+
+    group.awaitVoter("a");
+    assertThat(group.failures).isEmpty();
+  }
+
+  private void formThree() {
+    FOUNDERS.forEach(id -> group.start(id, JOIN + group.listing("a", "b", "c")));
+    form();
+    group.write("a");
+    group.elapse(2);
+  }
+
+  private RaftHealth health(String id) {
+    CompletionStage<RaftHealth> health = cluster.on(id, it -> PekkoRaft.get(it).health());
+    return cluster.await("the health", LIMIT, health);
+  }
+
+  @Test
+  void a_group_that_a_new_version_adds_holds_up_only_a_process_without_data() {
+    formThree();
+    String added = "pekko-raft.coordination.start = at-once\n";
+    for (String id : FOUNDERS) {
+      group.start(id, JOIN + added + group.listing("a", "b", "c"));
+      group.elapse(3);
+      assertThat(health(id)).as(id).isEqualTo(RaftHealth.GOOD);
+    }
 
     group.restartOnEmptyDisk("c");
-    group.elapse(10);
+    group.awaitVoter("c");
+    group.elapse(3);
+    assertThat(health("c").reason()).startsWith("coordination: ").contains("raft init");
 
-    assertThat(group.members("a")).isEqualTo("a, b, d");
+    form();
+    group.elapse(3);
+    assertThat(FOUNDERS).allMatch(id -> health(id).ready());
+  }
+
+  /** These settings and an empty disk are also how an operator brings a removed member back. */
+  @Test
+  void a_removed_founder_stays_out_with_its_data_and_joins_again_on_an_empty_disk() {
+    formThree();
+    group.lead("a", "a", "b", "c");
+    group.change("a", all -> all.without(NodeId.of("c")));
+
+    group.restart("c");
+    group.elapse(10);
+    assertThat(group.members("a")).isEqualTo("a, b");
+
+    group.restartOnEmptyDisk("c");
+    group.awaitVoter("c");
   }
 }

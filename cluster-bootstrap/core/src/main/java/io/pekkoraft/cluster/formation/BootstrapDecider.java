@@ -333,8 +333,9 @@ public final class BootstrapDecider {
         + hex(incarnation)
         + ") than the one that was promised "
         + proposal.group()
-        + ": put that one back. If no member has formed the group, all of them can be emptied"
-        + " instead to start over";
+        + ": put that one back. If no member has formed the group, you can start over instead: stop"
+        + " the group in each founder, call PekkoRaft.delete for it, and start it again. Empty the"
+        + " data directories only if they hold no other group";
   }
 
   private String difference(Statement statement) {

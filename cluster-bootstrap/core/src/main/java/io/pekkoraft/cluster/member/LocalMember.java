@@ -117,7 +117,7 @@ public final class LocalMember extends MemberRequests {
 
   private HostedMember startRun(Proposal proposal, boolean mayFound) {
     RaftNodeSettings settings = membership.runSettings(proposal, mayFound, stateMachine);
-    isFounder = proposal.admits(identity().node(), identity().incarnation());
+    isFounder = proposal.configuration().member(identity().node()) != null;
     rejoin.beforeRun();
     RunObserver observer = new RunObserver(here, lifecycle, membership, formation, rejoin);
     latestRun = observer;
@@ -173,9 +173,17 @@ public final class LocalMember extends MemberRequests {
     return membership.directory().wasStarted();
   }
 
-  /** Whether this member has run, and is one of those that formed its group. */
+  /** Whether this member has run, and its node formed the group, with this or an earlier disk. */
   public boolean isFounder() {
     return isFounder;
+  }
+
+  /** Whether it waits for {@code raft init}, and has found no sign that its group has existed. */
+  public boolean waitsForInit() {
+    return lifecycle.state() instanceof MemberState.Forming
+        && membership.start() == Start.WAIT_FOR_PERMISSION
+        && membership.isAsConfigured()
+        && membership.earlierBackup().isEmpty();
   }
 
   /** Says whether this member could form its group now. */

@@ -6,8 +6,9 @@ import java.io.IOException;
 /**
  * An empty file in the data directory of a node that has started without any data of the journal.
  * It is removed once the node has seen all partitions in the table. A node forms partitions only if
- * it has the mark and is a founder of the placement group. So the partitions need no permission of
- * their own, and neither lost disks nor a lost table bring back empty ones.
+ * it has the mark, is a founder of the placement group, and finds them missing in the table. So the
+ * partitions need no permission of their own, and neither lost disks nor a lost table bring back
+ * empty ones. A founder that has lost its disk still counts, because the others wait for it.
  */
 public final class FounderMark {
   private final Storage directory;

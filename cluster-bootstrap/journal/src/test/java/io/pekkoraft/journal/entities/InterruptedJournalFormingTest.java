@@ -6,24 +6,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.cluster.PekkoRaft;
-import io.pekkoraft.testkit.fullstack.ApplicationCluster;
-import io.pekkoraft.testkit.fullstack.QuietLog;
 import io.pekkoraft.simulated.Backup;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** One lost disk during the first start of a placed journal does not stop it for good. */
+/** A placement group is formed while some founders have data, or have just lost it. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class InterruptedJournalFormingTest {
@@ -85,25 +87,51 @@ class InterruptedJournalFormingTest {
         .formatted(members, replicas);
   }
 
-  @Test
-  void placement_is_turned_on_together_with_a_longer_list() {
+  private static void withThreeOfFourListed(Consumer<SimulatedEntities> test) {
     try (SimulatedEntities entities =
         SimulatedEntities.start(configured(KIT.processes(4), settings("abc", "all")))) {
-      ApplicationCluster cluster = entities.cluster();
-      entities.await(form(cluster));
+      entities.await(form(entities.cluster()));
       entities.await(entities.diary("a", "diary").append("1"));
-      for (String id : PlacedJournal.each("dcba")) {
-        cluster.crash(id);
-        cluster.configure(id, settings("abcd", "3"));
-        cluster.start(id);
-        cluster.elapse(Duration.ofSeconds(3));
-        RaftHealth health = entities.await(cluster.on(id, it -> PekkoRaft.get(it).health()));
-        assertThat(health.ready()).as("the rollout waits for %s: %s", id, health).isTrue();
-      }
-
-      assertThat(entities.await(form(cluster))).containsExactly("journal-placement");
+      test.accept(entities);
       assertThatAllBecomeReady(entities);
+      assertThat(entities.await(entities.diary("d", "diary").append("2"))).isEqualTo("12");
     }
+  }
+
+  /** Returns the processes that were not ready soon after their restarts. */
+  private static List<String> rollOut(SimulatedEntities entities, String settings) {
+    ApplicationCluster cluster = entities.cluster();
+    List<String> unready = new ArrayList<>();
+    for (String id : PlacedJournal.each("dcba")) {
+      cluster.crash(id);
+      cluster.configure(id, settings);
+      cluster.start(id);
+      cluster.elapse(Duration.ofSeconds(5));
+      if (!entities.await(cluster.on(id, it -> PekkoRaft.get(it).health())).ready()) {
+        unready.add(id);
+      }
+    }
+    return unready;
+  }
+
+  @Test
+  void placement_and_then_a_longer_list_are_rolled_out_with_each_process_ready() {
+    withThreeOfFourListed(
+        entities -> {
+          assertThat(rollOut(entities, settings("abc", "3"))).isEmpty();
+          assertThat(entities.await(form(entities.cluster()))).containsExactly("journal-placement");
+          assertThat(rollOut(entities, settings("abcd", "3"))).isEmpty();
+        });
+  }
+
+  /** The empty process cannot tell this from a lost disk until the placement group exists. */
+  @Test
+  void placement_is_turned_on_together_with_a_longer_list() {
+    withThreeOfFourListed(
+        entities -> {
+          assertThat(rollOut(entities, settings("abcd", "3"))).containsExactly("d");
+          assertThat(entities.await(form(entities.cluster()))).containsExactly("journal-placement");
+        });
   }
 
   private static ApplicationTestKit configured(ApplicationTestKit kit, String settings) {
