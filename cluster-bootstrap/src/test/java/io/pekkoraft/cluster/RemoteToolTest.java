@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -119,13 +120,13 @@ class RemoteToolTest {
   void init_names_the_waiting_groups_and_forms_them_only_after_a_yes() {
     try (Systems systems = new Systems(temp, "a", "b")) {
       RaftMember a = start(systems, "a", JOINS);
-      Said early = init(systems, "yes\n");
+      Said early = init(systems, "yes\n", "--wait", "1");
       assertThat(early.text()).contains("not formed: 'b' at", "does not answer");
       assertThat(early.code()).isEqualTo(1);
 
+      CompletableFuture<Said> asked = CompletableFuture.supplyAsync(() -> init(systems, "no\n"));
       RaftMember b = start(systems, "b", JOINS);
-      Systems.await("b waits", () -> b.whyNotStarted().contains("raft init"));
-      Said declined = init(systems, "no\n");
+      Said declined = asked.join();
       assertThat(declined.text())
           .contains("plan: a, b form these groups", "  counter", "nothing was changed");
       assertThat(declined.code()).isEqualTo(1);

@@ -1,6 +1,7 @@
 package io.pekkoraft.cli.group;
 
 import io.pekkoraft.cli.admin.ArteryConnection;
+import io.pekkoraft.cli.admin.Deadline;
 import io.pekkoraft.cli.admin.RequestFailedException;
 import io.pekkoraft.cli.command.Console;
 import io.pekkoraft.cli.command.Subcommand;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -28,6 +30,7 @@ import picocli.CommandLine.Option;
     },
     footer = {"  raft init --member 10.0.0.1:2551"})
 public final class InitCommand extends Subcommand {
+  private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(10);
   private static final Duration PLANS_WITHIN = Duration.ofSeconds(6);
   private static final Duration LONGEST_WAIT = Duration.ofDays(1);
 
@@ -49,7 +52,7 @@ public final class InitCommand extends Subcommand {
   @Option(
       names = "--wait",
       paramLabel = "SECONDS",
-      description = "How long to wait until the groups are formed. Default: 60.")
+      description = "How long to wait for the nodes, and then for the groups. Default: 60.")
   Duration wait = Duration.ofSeconds(60);
 
   @Option(names = "--yes", description = "Do not ask.")
@@ -57,8 +60,8 @@ public final class InitCommand extends Subcommand {
 
   @Override
   protected int run(Console console) throws IOException {
-    try (ArteryConnection connection = ArteryConnection.open(member, config, wait)) {
-      RemoteAnswer.Init plan = connection.init(member, List.of(), PLANS_WITHIN);
+    try (ArteryConnection connection = ArteryConnection.open(member, config, ANSWERS_WITHIN)) {
+      RemoteAnswer.Init plan = plan(console, connection);
       if (plan.groups().isEmpty()) {
         return report(console, plan.founders(), List.of(), plan.obstacles());
       }
@@ -85,6 +88,23 @@ public final class InitCommand extends Subcommand {
       obstacles.addAll(result.obstacles());
       return report(console, result.founders(), result.groups(), obstacles);
     }
+  }
+
+  /** A node that has just started may miss a question, or may not have started a group yet. */
+  private RemoteAnswer.Init plan(Console console, ArteryConnection connection) {
+    Deadline deadline = Deadline.in(Collections.min(List.of(wait, LONGEST_WAIT)));
+    AtomicReference<String> progress = new AtomicReference<>("asking the nodes");
+    return console.during(
+        progress::get,
+        () -> {
+          while (true) {
+            RemoteAnswer.Init plan = connection.init(member, List.of(), PLANS_WITHIN);
+            if (!plan.groups().isEmpty() || plan.obstacles().isEmpty() || !deadline.pause()) {
+              return plan;
+            }
+            progress.set("waiting: " + plan.obstacles().get(0));
+          }
+        });
   }
 
   private static int report(
