@@ -91,16 +91,17 @@ class CartsScalingIT {
       assertThreeVoters();
       FURTHER.forEach(id -> assertThat(home(id).resolve("data")).doesNotExist());
       assertThat(sample.output()).doesNotContain("has ended");
-      assertOnlyShardingHasDroppedRequests();
       assertAllWritesAreStored();
+      assertOnlyShardingHasDroppedRequests();
       sample.terminate();
       assertThat(sample.awaitEnd()).as(sample.output()).isZero();
     }
   }
 
   private void awaitWritesToAllCarts() {
+    List<Integer> before = writers.stream().map(writer -> writer.confirmed).toList();
     for (Writer writer : writers) {
-      int wanted = writer.confirmed + 3 * CARTS_OF_A_WRITER;
+      int wanted = before.get(writer.number) + 3 * CARTS_OF_A_WRITER;
       Waiting.until("further writes", () -> writer.confirmed >= wanted, () -> failures);
     }
   }
