@@ -119,6 +119,38 @@ class AllGroupsToolTest {
     assertDone("groups: journal-placement\nd is no member any more\n", "remove", "d");
   }
 
+  @Test
+  void with_join_a_placed_journal_is_formed_and_a_dead_node_is_retired_and_removed() {
+    String placed =
+        """
+        include classpath("pekko-raft-journal.conf")
+        pekko-raft.journal { partitions = 4, replicas = 3 }
+        """;
+    List.of("a", "b", "c", "d").forEach(id -> start(id, placed + JOINS + COORDINATION));
+    assertDone("formed: coordination, journal-placement", "init", "--yes");
+    RaftJournal journal = RaftJournal.get(Objects.requireNonNull(running.get("a")));
+    journal.whenReady(PATIENCE).toCompletableFuture().join();
+    awaitSettled(journal, 3);
+    assertDone("nothing to form", "init", "--yes");
+
+    systems.kill("d");
+    journal.retire("d", PATIENCE).toCompletableFuture().join();
+    awaitSettled(journal, 4);
+    assertDone("d is no member any more\n", "remove", "d");
+    awaitHealth("6 of 6 groups are healthy");
+  }
+
+  @Test
+  void with_join_the_asked_process_removes_itself_from_all_groups() {
+    for (String id : List.of("a", "b", "c", "d")) {
+      start(id, JOINS + COORDINATION).start("counter", new Counter());
+    }
+    assertDone("formed: coordination, counter", "init", "--yes");
+    awaitHealth("2 of 2 groups are healthy");
+
+    assertDone("groups: counter, coordination\na is no member any more\n", "remove", "a");
+  }
+
   private static void awaitSettled(RaftJournal journal, int ownPartitions) {
     Supplier<JournalPlacement> placement =
         () -> journal.placement(PATIENCE).toCompletableFuture().join();

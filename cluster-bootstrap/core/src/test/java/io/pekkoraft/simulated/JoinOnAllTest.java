@@ -20,7 +20,8 @@ class JoinOnAllTest {
   private static final Duration LIMIT = Duration.ofSeconds(20);
 
   private static List<String> form(OperatedGroup group, String id) {
-    CompletionStage<List<String>> formed = group.cluster.on(id, it -> PekkoRaft.get(it).form(LIMIT));
+    CompletionStage<List<String>> formed =
+        group.cluster.on(id, it -> PekkoRaft.get(it).form(LIMIT));
     return group.cluster.await("the group", LIMIT.plusSeconds(1), formed);
   }
 
@@ -71,7 +72,8 @@ class JoinOnAllTest {
       group.restartOnEmptyDisk("c");
       group.restartOnEmptyDisk("d");
       group.elapse(20);
-      assertThat(group.members("a")).isIn("a, b, c, d (learns)", "a, b, d, c (learns)", "a, b, c (learns), d");
+      assertThat(group.members("a"))
+          .isIn("a, b, c, d (learns)", "a, b, d, c (learns)", "a, b, c (learns), d");
       assertThat(group.failures).isEmpty();
     }
   }

@@ -6,8 +6,10 @@ import static io.pekkoraft.journal.entities.SimulatedEntities.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.RaftHealth;
+import io.pekkoraft.cluster.Counter;
 import io.pekkoraft.cluster.MembershipReport;
 import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.cluster.RaftGroupSetup;
 import io.pekkoraft.simulated.Backup;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
@@ -52,7 +54,11 @@ class RolloutTest {
   }
 
   private void start(String settings) {
-    ApplicationTestKit kit = ApplicationTestKit.of(system -> {}).config(APPLICATION).processes(4);
+    start(ApplicationTestKit.of(PekkoRaft::get), settings);
+  }
+
+  private void start(ApplicationTestKit application, String settings) {
+    ApplicationTestKit kit = application.config(APPLICATION).processes(4);
     for (String id : each("abcd")) {
       kit = kit.config(id, settings);
     }
@@ -112,6 +118,41 @@ class RolloutTest {
       restart(id, INCLUDE + COORDINATION + list("abc"));
       assertThat(unready(id)).isEmpty();
     }
+  }
+
+  @Test
+  void pods_without_their_volumes_stay_unready_after_a_group_has_formed_itself() {
+    start(
+        ApplicationTestKit.of(
+            system -> {
+              PekkoRaft raft = PekkoRaft.get(system);
+              if (raft.isMember()) {
+                raft.start(RaftGroupSetup.of("tenant", new Counter()).formedOn(each("abc")));
+              }
+            }),
+        INCLUDE + list("abc"));
+    form();
+    entities.await(entities.diary("a", "diary").append("1"));
+    each("abc").forEach(cluster::crash);
+    each("abc").forEach(id -> cluster.machine(id).disk().wipe());
+    each("abc").forEach(cluster::start);
+    assertThat(unready("abc")).containsOnlyKeys("a", "b", "c");
+
+    each("abc").forEach(id -> restart(id, ""));
+
+    assertThat(unready("abc")).containsOnlyKeys("a", "b", "c");
+  }
+
+  @Test
+  void a_version_that_adds_a_placed_journal_works_once_it_is_formed() {
+    start(COORDINATION + list("abc"));
+    form();
+    assertThat(unready("abcd")).isEmpty();
+    each("dcba").forEach(id -> restart(id, INCLUDE + COORDINATION + PLACED + list("abc")));
+
+    assertThat(form()).containsExactly("journal-placement");
+
+    assertThat(unready("abcd")).isEmpty();
   }
 
   @Test
