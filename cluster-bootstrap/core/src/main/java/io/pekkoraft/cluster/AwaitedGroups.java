@@ -3,8 +3,10 @@ package io.pekkoraft.cluster;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.pekkoraft.api.RaftHealth;
+import io.pekkoraft.cluster.member.LocalMember;
 import io.pekkoraft.observe.GroupNames;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
@@ -60,6 +62,19 @@ public final class AwaitedGroups {
   /** Returns the groups that the data directory had at the start, and has not lost since. */
   public List<String> held() {
     return List.copyOf(held);
+  }
+
+  /**
+   * Whether a new version adds this member's group, so that the process is ready without it. The
+   * group can be formed only at the end of that version's rollout, which waits for readiness. Only
+   * another group that cannot have formed by itself shows that the disk was not lost instead.
+   */
+  public boolean isBeingAdded(LocalMember member, LocalGroups groups) {
+    if (!member.waitsForInit() || held.contains(member.identity().group())) {
+      return false;
+    }
+    Map<String, LocalMember> started = groups.byName();
+    return held.stream().map(started::get).anyMatch(it -> it != null && it.isOnAllProcesses());
   }
 
   /** Returns the groups that are still to be started. */

@@ -40,7 +40,7 @@ final class ProcessHealth {
             .toList();
     for (LocalMember member : groups.byName().values()) {
       String name = member.identity().group();
-      if (exempt.contains(name) || isBeingAdded(member)) {
+      if (exempt.contains(name) || awaited.isBeingAdded(member, groups)) {
         continue;
       }
       CompletionStage<RaftHealth> own =
@@ -50,18 +50,6 @@ final class ProcessHealth {
       all = all.thenAcceptBoth(own, (others, health) -> answers.add(new OfGroup(name, health)));
     }
     return all.thenApply(done -> start.and(combined(answers)));
-  }
-
-  /**
-   * A group that a new version adds can be formed only at the end of that version's rollout, which
-   * waits for readiness. A process with an empty data directory may have lost the group instead.
-   */
-  private boolean isBeingAdded(LocalMember member) {
-    if (!member.waitsForInit()) {
-      return false;
-    }
-    List<String> held = awaited.held();
-    return !held.isEmpty() && !held.contains(member.identity().group());
   }
 
   /** If many groups are not ready, they are counted, and those that have failed come first. */

@@ -32,12 +32,14 @@ import org.jspecify.annotations.Nullable;
 /** The replicated journal as a whole: its partitions, and this process's clients of them. */
 public final class JournalGroup implements SystemService {
   private final ProcessContext here;
-  private final boolean hasMembers;
   private final JournalConfiguration settings;
   private final List<JournalPartition> partitions;
 
   /** Null if every member stores every partition. */
   private final @Nullable PlacementGroup placement;
+
+  /** Null in a process without a member. */
+  private final @Nullable AwaitedGroups awaited;
 
   private volatile @Nullable JournalClients clients;
 
@@ -45,16 +47,15 @@ public final class JournalGroup implements SystemService {
    * @throws OperatorException if the settings do not fit the data directory
    */
   JournalGroup(ServiceContext context, JournalConfiguration settings) {
-    AwaitedGroups awaited = context.awaited();
+    this.awaited = context.awaited();
     List<String> heldGroups = awaited == null ? List.of() : awaited.held();
     PartitionCountCheck.requireSame(settings.partitioning(), heldGroups);
     this.here = context.here();
-    this.hasMembers = awaited != null;
     this.settings = settings;
     String journal = settings.partitioning().journal();
     boolean isEmpty = heldGroups.stream().noneMatch(group -> EarlierJournal.isPart(journal, group));
     String backup =
-        hasMembers && isEmpty
+        awaited != null && isEmpty
             ? EarlierJournal.backup(here.system().settings().config(), journal)
             : "";
     this.partitions =
@@ -103,7 +104,7 @@ public final class JournalGroup implements SystemService {
   @Override
   public List<String> usedGroups() {
     return Stream.<SystemGroup>concat(
-            partitions.stream(), Stream.ofNullable(hasMembers ? placement : null))
+            partitions.stream(), Stream.ofNullable(awaited == null ? null : placement))
         .map(SystemGroup::name)
         .toList();
   }
@@ -144,10 +145,10 @@ public final class JournalGroup implements SystemService {
   /** Returns the health of the placed replicas here, and of the partitions that are elsewhere. */
   @Override
   public CompletionStage<RaftHealth> health() {
-    if (!hasMembers) {
+    if (awaited == null) {
       return healthFromOutside();
     }
-    if (placement == null) {
+    if (placement == null || placement.isBeingAdded(awaited)) {
       return CompletableFuture.completedFuture(RaftHealth.GOOD);
     }
     return placement

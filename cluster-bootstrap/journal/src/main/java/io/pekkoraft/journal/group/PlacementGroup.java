@@ -5,6 +5,7 @@ import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.client.ClientScheduler;
 import io.pekkoraft.client.RequestQueue;
 import io.pekkoraft.cluster.DistantGroup;
+import io.pekkoraft.cluster.AwaitedGroups;
 import io.pekkoraft.cluster.LocalGroups;
 import io.pekkoraft.cluster.MembershipReport;
 import io.pekkoraft.cluster.OperatorException;
@@ -117,6 +118,12 @@ final class PlacementGroup implements SystemGroup {
   public boolean decidesReadiness() {
     LocalMember member = groups.byName().get(name());
     return !isBeingTurnedOn || member == null || member.epoch() != 0;
+  }
+
+  /** Whether a new version adds the whole journal to this process. */
+  boolean isBeingAdded(AwaitedGroups awaited) {
+    LocalMember member = groups.byName().get(name());
+    return !hasData && member != null && awaited.isBeingAdded(member, groups);
   }
 
   @Override

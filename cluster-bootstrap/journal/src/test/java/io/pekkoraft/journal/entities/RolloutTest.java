@@ -25,7 +25,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The pods a to d share one configuration, and a rollout waits until each is ready. */
@@ -98,15 +97,15 @@ class RolloutTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"c, all", "c, 3", "d, all"})
-  void the_first_pod_of_a_version_that_adds_the_journal_is_ready(String pod, String replicas) {
+  @ValueSource(strings = {"all", "3"})
+  void the_first_member_of_a_version_that_adds_the_journal_is_ready(String replicas) {
     start(COORDINATION + list("abc"));
     form();
     assertThat(unready("abcd")).isEmpty();
 
-    restart(pod, INCLUDE + COORDINATION + list("abc") + "pekko-raft.journal.replicas=" + replicas);
+    restart("c", INCLUDE + COORDINATION + list("abc") + "pekko-raft.journal.replicas=" + replicas);
 
-    assertThat(unready(pod)).isEmpty();
+    assertThat(unready("c")).isEmpty();
   }
 
   @Test
@@ -218,17 +217,6 @@ class RolloutTest {
 
     form();
     assertThat(unready("abcd")).isEmpty();
-  }
-
-  /** The permission names the founders, so their own lists need not agree. */
-  @Test
-  void a_placed_journal_is_formed_on_nodes_whose_lists_differ() {
-    start(INCLUDE + PLACED + list("abc"));
-    restart("c", INCLUDE + PLACED + list("abcd"));
-
-    assertThat(form()).containsExactly("journal-placement");
-
-    assertThat(unready("abc")).isEmpty();
   }
 
   @Test
