@@ -1,0 +1,153 @@
+package io.pekkoraft.simulated;
+
+import static io.pekkoraft.simulated.Tallies.PATIENCE;
+import static io.pekkoraft.simulated.Tallies.bytes;
+import static io.pekkoraft.simulated.Tallies.count;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.cluster.DistantGroup;
+import io.pekkoraft.message.ClientEnvelope;
+import io.pekkoraft.message.ClientMessage;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Restores meet other events. */
+@ExtendWith(QuietLog.class)
+class EpochCrossingTest {
+  private static final byte[] ADD = bytes("add");
+  private static final Duration SHORT = Duration.ofSeconds(3);
+  private static final String AT_E =
+      """
+      pekko-raft.node.id = a
+      pekko-raft.node.members = [
+        {id = a, host = e, port = 2551},
+        {id = b, host = b, port = 2551},
+        {id = c, host = c, port = 2551}]
+      """;
+
+  @TempDir Path files;
+  @TempDir Path second;
+
+  @Test
+  void a_burst_across_a_change_of_leader_is_applied_once() {
+    try (Tallies tallies = new Tallies()) {
+      DistantGroup client = tallies.client();
+      tallies.in("d", () -> client.propose(ADD, PATIENCE));
+      List<CompletionStage<Outcome>> all =
+          tallies.cluster.on(
+              "d",
+              system ->
+                  IntStream.range(0, 1500).mapToObj(i -> client.propose(ADD, PATIENCE)).toList());
+      tallies.cluster.elapse(Duration.ofMillis(3));
+      tallies.cluster.crash(tallies.leader());
+
+      assertThat(all.stream().map(one -> count(tallies.cluster.await("it", PATIENCE, one))))
+          .doesNotHaveDuplicates()
+          .allMatch(n -> n <= 1501);
+    }
+  }
+
+  @Test
+  void a_pending_key_does_not_cross_a_restore() {
+    try (Tallies tallies = new Tallies()) {
+      ApplicationCluster cluster = tallies.cluster;
+      DistantGroup client = tallies.client();
+      tallies.in("d", () -> client.propose(ADD, PATIENCE));
+      Backup backup = new Backup(cluster, "a", tallies.member("a"), files);
+      cluster
+          .network()
+          .hold(
+              flight ->
+                  flight.message() instanceof ClientEnvelope envelope
+                      && envelope.message() instanceof ClientMessage.Outcomes);
+      CompletionStage<Outcome> pending =
+          cluster.on("d", system -> client.proposeOnce("key", PATIENCE, ADD, PATIENCE));
+      cluster.elapse(Duration.ofMillis(100));
+      cluster.crash("a");
+      backup.restoreAt("a");
+      cluster.start("a");
+      cluster.elapse(Duration.ofSeconds(5));
+      cluster.network().dropHeld();
+      cluster.network().holdNothing();
+
+      assertThat(cluster.await("its end", PATIENCE, pending))
+          .isInstanceOf(Outcome.Indeterminate.class);
+      assertThat(count(tallies.in("d", () -> client.propose(ADD, PATIENCE)))).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void a_restored_group_that_sleeps_stops_the_old_members_before_they_confirm_for_long() {
+    try (Tallies tallies =
+        new Tallies(kit -> kit.processes(5).config("pekko-raft.sleep.after = 2 s"))) {
+      ApplicationCluster cluster = tallies.cluster;
+      Backup backup = new Backup(cluster, "a", tallies.member("a"), files);
+      List.of("a", "b", "c", "e").forEach(cluster::crash);
+      backup.restoreAt("e", "a");
+      cluster.configure("e", AT_E);
+      cluster.start("e");
+      cluster.elapse(Duration.ofSeconds(10));
+
+      List.of("b", "c").forEach(cluster::start);
+      cluster.elapse(Duration.ofSeconds(20));
+
+      assertThat(tallies.in("b", () -> tallies.member("b").propose(ADD, SHORT)))
+          .isInstanceOf(Outcome.MemberFailed.class);
+    }
+  }
+
+  @Test
+  void a_backup_that_returns_to_its_first_cluster_name_replaces_the_original() {
+    try (Tallies tallies = new Tallies(kit -> kit.processes(5))) {
+      ApplicationCluster cluster = tallies.cluster;
+      String name = tallies.in("a", () -> tallies.member("a").status()).group().cluster();
+      Backup backup = new Backup(cluster, "a", tallies.member("a"), files);
+      List.of("a", "b", "c", "e").forEach(cluster::crash);
+      backup.restoreAt("e", "a", "standby");
+      cluster.configure("e", AT_E + "pekko-raft.node.cluster = standby");
+      cluster.start("e");
+      cluster.elapse(Duration.ofSeconds(5));
+      Backup back = new Backup(cluster, "e", tallies.member("a"), second);
+      cluster.crash("e");
+
+      back.restoreAt("a", "a", name);
+      Tallies.MEMBERS.forEach(cluster::start);
+      cluster.elapse(Duration.ofSeconds(20));
+
+      assertThat(tallies.in("b", () -> tallies.member("b").propose(ADD, SHORT)))
+          .isInstanceOf(Outcome.MemberFailed.class);
+    }
+  }
+
+  @Test
+  void a_client_says_what_to_do_after_a_restore_was_undone() {
+    try (Tallies tallies = new Tallies()) {
+      ApplicationCluster cluster = tallies.cluster;
+      DistantGroup client = tallies.client();
+      tallies.in("d", () -> client.propose(ADD, PATIENCE));
+      Backup backup = new Backup(cluster, "a", tallies.member("a"), files);
+      Tallies.MEMBERS.forEach(cluster::crash);
+      var kept = cluster.machine("a").disk().copy();
+      backup.restoreAt("a");
+      cluster.start("a");
+      cluster.elapse(Duration.ofSeconds(5));
+      tallies.in("d", () -> client.propose(ADD, PATIENCE));
+
+      cluster.crash("a");
+      cluster.machine("a").disk().putBack(kept);
+      Tallies.MEMBERS.forEach(cluster::start);
+      cluster.elapse(Duration.ofSeconds(5));
+
+      assertThat(tallies.in("d", () -> client.propose(ADD, SHORT)).toString()).contains("restart");
+    }
+  }
+}
