@@ -86,7 +86,7 @@ public final class KnownEpochs {
   synchronized String whyNotUsed(long epoch) {
     if (newest.stream().anyMatch(known -> EpochRule.relate(known, epoch) == Relation.PREDECESSOR)) {
       return "has a member of another epoch, which a recovery or restore has replaced: stop that"
-          + " process";
+          + " process, or restart this client's process if the recovery was undone";
     }
     return isBound
         ? "has a member of another epoch, which was formed separately and lacks this group's data:"

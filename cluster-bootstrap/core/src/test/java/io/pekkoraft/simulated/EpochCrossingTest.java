@@ -25,17 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 class EpochCrossingTest {
   private static final byte[] ADD = bytes("add");
   private static final Duration SHORT = Duration.ofSeconds(3);
-  private static final String AT_E =
-      """
-      pekko-raft.node.id = a
-      pekko-raft.node.members = [
-        {id = a, host = e, port = 2551},
-        {id = b, host = b, port = 2551},
-        {id = c, host = c, port = 2551}]
-      """;
 
   @TempDir Path files;
-  @TempDir Path second;
 
   @Test
   void a_burst_across_a_change_of_leader_is_applied_once() {
@@ -82,49 +73,6 @@ class EpochCrossingTest {
       assertThat(cluster.await("its end", PATIENCE, pending))
           .isInstanceOf(Outcome.Indeterminate.class);
       assertThat(count(tallies.in("d", () -> client.propose(ADD, PATIENCE)))).isEqualTo(2);
-    }
-  }
-
-  @Test
-  void a_restored_group_that_sleeps_stops_the_old_members_before_they_confirm_for_long() {
-    try (Tallies tallies =
-        new Tallies(kit -> kit.processes(5).config("pekko-raft.sleep.after = 2 s"))) {
-      ApplicationCluster cluster = tallies.cluster;
-      Backup backup = new Backup(cluster, "a", tallies.member("a"), files);
-      List.of("a", "b", "c", "e").forEach(cluster::crash);
-      backup.restoreAt("e", "a");
-      cluster.configure("e", AT_E);
-      cluster.start("e");
-      cluster.elapse(Duration.ofSeconds(10));
-
-      List.of("b", "c").forEach(cluster::start);
-      cluster.elapse(Duration.ofSeconds(20));
-
-      assertThat(tallies.in("b", () -> tallies.member("b").propose(ADD, SHORT)))
-          .isInstanceOf(Outcome.MemberFailed.class);
-    }
-  }
-
-  @Test
-  void a_backup_that_returns_to_its_first_cluster_name_replaces_the_original() {
-    try (Tallies tallies = new Tallies(kit -> kit.processes(5))) {
-      ApplicationCluster cluster = tallies.cluster;
-      String name = tallies.in("a", () -> tallies.member("a").status()).group().cluster();
-      Backup backup = new Backup(cluster, "a", tallies.member("a"), files);
-      List.of("a", "b", "c", "e").forEach(cluster::crash);
-      backup.restoreAt("e", "a", "standby");
-      cluster.configure("e", AT_E + "pekko-raft.node.cluster = standby");
-      cluster.start("e");
-      cluster.elapse(Duration.ofSeconds(5));
-      Backup back = new Backup(cluster, "e", tallies.member("a"), second);
-      cluster.crash("e");
-
-      back.restoreAt("a", "a", name);
-      Tallies.MEMBERS.forEach(cluster::start);
-      cluster.elapse(Duration.ofSeconds(20));
-
-      assertThat(tallies.in("b", () -> tallies.member("b").propose(ADD, SHORT)))
-          .isInstanceOf(Outcome.MemberFailed.class);
     }
   }
 

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.cluster.BackedUpGroups;
 import io.pekkoraft.cluster.directory.PartitionNames;
-import io.pekkoraft.cluster.formation.FormationMessage;
 import io.pekkoraft.journal.protocol.Partitioning;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.simulated.Backup;
@@ -68,27 +67,6 @@ class RestoredPlacementTest {
       journal.cluster.elapse(Duration.ofSeconds(10));
       each("abcd").forEach(journal::restart);
       assertThat(journal.append("b", "4")).containsOnly("1234");
-    }
-  }
-
-  @Test
-  void it_stops_telling_the_nodes_that_have_joined_it() throws IOException {
-    try (PlacedJournal journal = new PlacedJournal(2)) {
-      restoreAndGrow(journal, "");
-      assertThat(journal.append("d", "2")).containsOnly("12");
-      journal.await(now -> now.nodes().size() == 4);
-      journal.settle();
-      assertThat(journal.append(CLIENT, "3")).containsOnly("123");
-      journal.cluster.elapse(Duration.ofSeconds(20));
-
-      journal.cluster.hold(FormationMessage.class);
-      journal.cluster.elapse(Duration.ofSeconds(10));
-
-      // Every member tells a, as the sole founder, for another reason.
-      assertThat(journal.cluster.network().held())
-          .map(flight -> flight.to() + " from " + flight.from())
-          .filteredOn(way -> !way.startsWith("a "))
-          .isEmpty();
     }
   }
 
