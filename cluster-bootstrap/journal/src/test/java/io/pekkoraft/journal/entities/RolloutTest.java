@@ -137,7 +137,7 @@ class RolloutTest {
     each("abc").forEach(cluster::start);
     assertThat(unready("abc")).containsOnlyKeys("a", "b", "c");
 
-    each("abc").forEach(id -> restart(id, ""));
+    each("abc").forEach(id -> restart(id, INCLUDE + list("abc")));
 
     assertThat(unready("abc")).containsOnlyKeys("a", "b", "c");
   }
