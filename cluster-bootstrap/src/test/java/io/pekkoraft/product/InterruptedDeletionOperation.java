@@ -56,7 +56,8 @@ final class InterruptedDeletionOperation implements Operation {
     String mark = losePowerDuringDeletion(run, victim);
     run.story.tell(
         victim + " loses power during its deletion, and has: " + mark.replace('\n', ';'));
-    if (run.chance(0.5)) {
+    // With a spare storage node, one disk need not have all partitions.
+    if (run.chance(0.5) && !run.mix.hasSpareStorageNode()) {
       recover(run, victim, mark);
     } else {
       startSimilarName(run, victim, mark);

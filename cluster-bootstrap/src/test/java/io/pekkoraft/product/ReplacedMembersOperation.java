@@ -37,11 +37,7 @@ final class ReplacedMembersOperation implements Operation {
     replaced.forEach(node -> node.isAway = true);
     first.era = run.history.era();
     run.deployment.start(first);
-    long recovered = run.now();
-    run.require(
-        run.await(25_000, () -> client.process().missing(recovered).isEmpty()),
-        Invariant.SERVICE_RETURNS,
-        () -> client.process().missing(recovered).toString());
+    run.service.awaitAt(client);
 
     run.deployment.kill(first);
     run.story.tell(first + " is killed, and " + replaced + " come back with their old data");

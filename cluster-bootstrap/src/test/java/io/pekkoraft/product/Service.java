@@ -46,6 +46,16 @@ final class Service {
     run.story.tell("all is served; " + run.deployment.leader(Group.LEDGER) + " leads the ledger");
   }
 
+  /** Lets time pass until all is served in one process, while others may be down. */
+  void awaitAt(Node node) {
+    checkBegan = run.now();
+    run.require(
+        run.await(LIMIT_NANOS / 1_000_000, () -> node.process().missing(checkBegan).isEmpty()),
+        Invariant.SERVICE_RETURNS,
+        () -> node.process().missing(checkBegan).toString());
+    checkBegan = -1;
+  }
+
   private List<String> missing() {
     List<String> missing = new ArrayList<>();
     run.deployment.present().forEach(node -> missing.addAll(node.process().missing(checkBegan)));
