@@ -65,6 +65,7 @@ final class Manual implements AutoCloseable {
     case "$*" in
       *.LocalCluster*) set -- "$@" --port %d --http-port %d ;;
       *.RaftCommand\\ lo[gc]* | *.RaftCommand\\ re[cs]* | *.RaftCommand\\ server* | *.RaftCommand\\ load*) ;;
+      *.RaftCommand\\ init*) set -- "$@" --wait 300 ;;
       *.RaftCommand*) set -- "$@" --wait 300 --timeout 30 ;;
     esac
     exec '%s' -XX:+UseSerialGC -cp '%s' "$@"
