@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What the users of a member or client are told when that member or its epoch is gone. */
 @ExtendWith(QuietLog.class)
+@SuppressWarnings("NullAway.Init") // each test starts its own cluster
 class GoneMemberTest {
   private static final Duration LIMIT = Duration.ofSeconds(20);
   private static final List<String> MEMBERS = List.of("a", "b", "c");
@@ -88,7 +90,7 @@ class GoneMemberTest {
   }
 
   private RaftMap<String> map(String process) {
-    return structures.get(process).map("config", Codec.text());
+    return Objects.requireNonNull(structures.get(process)).map("config", Codec.text());
   }
 
   private RaftMember member(String process) {
