@@ -49,7 +49,9 @@ public final class VoterCountRule {
       return null;
     }
     Optional<Member> chosen =
-        tooFew ? toPromote(settings, members, seen) : toDemote(settings, self, members, seen);
+        tooFew
+            ? toPromote(settings, members, seen, after)
+            : toDemote(settings, self, members, seen);
     if (chosen.isEmpty()) {
       return null;
     }
@@ -69,12 +71,17 @@ public final class VoterCountRule {
   /**
    * The standby that has been steady for longest. A witness leaves the place to a full member even
    * if that is not ready: it may be the voter whose place it is, on its way back from a lost disk.
+   * It does not wait for one that has been silent for {@code after}.
    */
   private static Optional<Member> toPromote(
-      AutopilotSettings settings, Configuration members, Function<NodeId, Seen> seen) {
+      AutopilotSettings settings,
+      Configuration members,
+      Function<NodeId, Seen> seen,
+      Duration after) {
     boolean hasFullStandby =
         members.learners().stream()
-            .anyMatch(learner -> !learner.witness() && !learner.onlyLearns());
+            .filter(learner -> !learner.witness() && !learner.onlyLearns())
+            .anyMatch(learner -> seen.apply(learner.id()).silentNanos() < after.toNanos());
     return AutopilotRule.standbys(settings, members, seen)
         .filter(standby -> !(standby.witness() && hasFullStandby))
         .filter(standby -> !members.withVoter(standby).hasTooManyWitnesses())

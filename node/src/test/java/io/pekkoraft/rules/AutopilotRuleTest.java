@@ -240,7 +240,8 @@ class AutopilotRuleTest {
         "ab+W  | W=60  | W",
         "ab+Wc | c=5   | c",
         "ab+Wc | c=0   |",
-        "ab+Wc | c-600 |",
+        "ab+Wc | c-59  |",
+        "ab+Wc | c-60  | W",
       })
   void a_witness_leaves_a_free_place_to_a_full_member(
       String members, String seen, @Nullable String promoted) {
