@@ -1,8 +1,10 @@
 package io.pekkoraft.product;
 
 import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A part of {@link FixedSweep}. */
@@ -10,6 +12,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("sweep")
 class ProductSweepFirstTest {
   @Test
+  @Timeout(value = 30, unit = TimeUnit.MINUTES) // it needs about three minutes of a core
   void these_seeds_keep_all_promises() throws Exception {
     FixedSweep.FIRST.run(
         Situation.ENTITY_REFUSED, Situation.NODE_DOWNED, Situation.IDLE_CLIENT_SERVED);
