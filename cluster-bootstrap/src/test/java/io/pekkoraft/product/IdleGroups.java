@@ -101,6 +101,14 @@ final class IdleGroups {
     return isChecking;
   }
 
+  /** Uses each group from one process, whose clients then know the present epochs. */
+  void awaitServiceAt(Node node) {
+    AppProcess process = node.process();
+    await(
+        Invariant.SERVICE_RETURNS,
+        one -> process.ask(() -> one.write(process)) instanceof Outcome.Committed);
+  }
+
   /** Begins when all is served, and leaves the groups asleep for the next operation. */
   void check() {
     if (!run.mix.has(Mix.Feature.SLEEP)) {

@@ -38,6 +38,7 @@ final class ReplacedMembersOperation implements Operation {
     first.era = run.history.era();
     run.deployment.start(first);
     run.service.awaitAt(client);
+    run.idle.awaitServiceAt(client);
 
     run.deployment.kill(first);
     run.story.tell(first + " is killed, and " + replaced + " come back with their old data");
