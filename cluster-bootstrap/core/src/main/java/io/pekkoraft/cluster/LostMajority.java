@@ -22,7 +22,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.apache.pekko.annotation.InternalApi;
@@ -106,11 +105,7 @@ public final class LostMajority implements AutoCloseable {
     }
     List<LostGroup> groups =
         parts.values().stream()
-            .map(
-                ofGroup ->
-                    isPlaced(ofGroup.get(0).group().group(), parts.keySet())
-                        ? LostGroup.withBestStore(ofGroup, survivors)
-                        : LostGroup.of(ofGroup, first))
+            .map(ofGroup -> LostGroup.withBestStore(ofGroup, survivors))
             .toList();
     if (groups.isEmpty()) {
       throw OperatorException.refused("nothing is left of any group in " + survivors.get(0).path());
@@ -122,12 +117,6 @@ public final class LostMajority implements AutoCloseable {
               + " here");
     }
     return groups;
-  }
-
-  /** Whether the group is a partition of a journal that has a placement group. */
-  private static boolean isPlaced(String group, Set<String> all) {
-    String journal = group.replaceFirst("-\\d+-of-\\d+$", "");
-    return all.contains(PartitionNames.placementGroupOf(journal));
   }
 
   /** What is left of each group, and what may be lost, line by line. */

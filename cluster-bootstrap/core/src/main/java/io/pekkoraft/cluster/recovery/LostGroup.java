@@ -47,7 +47,7 @@ public final class LostGroup {
    * @param first the only process whose store can be used
    * @throws OperatorException if the group cannot go on from any of them
    */
-  public static LostGroup of(List<Part> parts, LocalNode first) {
+  static LostGroup of(List<Part> parts, LocalNode first) {
     GroupIdentity newest = identity(parts);
     List<Part> others = parts.stream().filter(part -> !part.group().equals(newest)).toList();
     List<Part> ranked =
@@ -73,8 +73,9 @@ public final class LostGroup {
   }
 
   /**
-   * Recovers a placed partition with the store that leads to the newest log. Of equally good ones,
-   * the earliest survivor's is taken.
+   * Recovers a group with the store that leads to the newest log. Of equally good ones, the
+   * earliest survivor's is taken. A store outside the data directories can only be the first
+   * survivor's.
    *
    * @throws OperatorException if the group cannot go on with any store
    */

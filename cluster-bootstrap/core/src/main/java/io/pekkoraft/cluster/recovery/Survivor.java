@@ -106,7 +106,9 @@ public final class Survivor implements AutoCloseable {
 
     /** As it is to a process that has another store. */
     Part withoutStore() {
-      String why = "its state is in a store of its own, which counts only if it is named first";
+      String why =
+          "its state is in a store of its own, and another one is used. A store outside the data"
+              + " directory counts only if it is named first";
       return needsStore() && defect == null
           ? new Part(
               owner, group, incarnation, founded, state, entries, snapshots, former, whole, why)

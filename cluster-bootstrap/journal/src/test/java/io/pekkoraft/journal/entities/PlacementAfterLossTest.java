@@ -160,6 +160,28 @@ class PlacementAfterLossTest {
   }
 
   @Test
+  void recovering_without_placement_uses_the_newest_store_too() throws IOException {
+    recoverWithDamagedLog("all", "ba");
+  }
+
+  @Test
+  void recovering_takes_the_only_full_store_although_emptied_directories_are_named_first()
+      throws IOException {
+    try (PlacedJournal journal = new PlacedJournal(1, "pekko-raft.journal.replicas = all")) {
+      journal.append("c", "1");
+      journal.commit("c");
+      journal.append("c", "2");
+      each("ab").forEach(journal::wipe);
+      each("ab").forEach(journal.cluster::start);
+      journal.cluster.elapse(Duration.ofSeconds(10));
+      each("abc").forEach(journal.cluster::crash);
+
+      recover(journal, "abc", files);
+      assertThat(journal.append("a", "3")).containsOnly("123");
+    }
+  }
+
+  @Test
   void recovering_with_placement_uses_the_newest_store_beside_a_damaged_log() throws IOException {
     recoverWithDamagedLog("3", "ba");
   }
