@@ -19,6 +19,7 @@ import io.pekkoraft.journal.protocol.StampSelection;
 import io.pekkoraft.journal.protocol.StampedEvent;
 import io.pekkoraft.journal.protocol.StampedId;
 import io.pekkoraft.journal.protocol.Stamps;
+import io.pekkoraft.journal.protocol.Topic;
 import io.pekkoraft.time.TimeAndChance;
 import java.util.Arrays;
 import java.util.List;
@@ -72,7 +73,9 @@ public final class BatchingJournalClient implements JournalClient {
   @Override
   public CompletionStage<Long> open(String id) {
     if (!settings.fenceByRecovery()) {
-      return eventsOf(id, 1, 0, 0, ReadConsistency.linearizable())
+      return sender
+          .afterChanges(Kind.EVENTS, id)
+          .thenCompose(ended -> eventsOf(id, 1, 0, 0, ReadConsistency.linearizable()))
           .thenApply(page -> known(Kind.EVENTS, id, page).last());
     }
     return sender.submit(
@@ -143,7 +146,9 @@ public final class BatchingJournalClient implements JournalClient {
   @Override
   public CompletionStage<Optional<FoundSnapshot>> loadSnapshot(
       String id, SnapshotCriteria criteria) {
-    return new SnapshotLoad(link, reader, id, criteria).start();
+    return sender
+        .afterChanges(Kind.SNAPSHOTS, id)
+        .thenCompose(ended -> new SnapshotLoad(link, reader, id, criteria).start());
   }
 
   @Override
@@ -158,8 +163,14 @@ public final class BatchingJournalClient implements JournalClient {
 
   @Override
   public CompletionStage<Optional<EntityState>> getState(String id) {
-    return reader
-        .read(() -> new PageQuery.StateOf(id), ReadConsistency.linearizable(), EntityState::read)
+    return sender
+        .afterChanges(Kind.STATE, id)
+        .thenCompose(
+            ended ->
+                reader.read(
+                    () -> new PageQuery.StateOf(id),
+                    ReadConsistency.linearizable(),
+                    EntityState::read))
         .thenApply(page -> known(Kind.STATE, id, page).items().stream().findFirst());
   }
 
@@ -240,8 +251,8 @@ public final class BatchingJournalClient implements JournalClient {
   }
 
   @Override
-  public CompletableFuture<Void> awaitNews(long index, long epoch) {
-    return news.await(index, epoch);
+  public CompletableFuture<Void> awaitNews(Topic topic, long index, long epoch) {
+    return news.await(topic, index, epoch);
   }
 
   @Override

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The unanswered changes of a client. At most one change of each lane is ready or in flight, so
@@ -42,6 +43,10 @@ final class ChangeQueue {
 
   List<PendingChange> matching(Predicate<PendingChange> condition) {
     return all.stream().filter(condition).toList();
+  }
+
+  @Nullable PendingChange lastOf(PendingChange.Lane lane) {
+    return lastOfLane.get(lane);
   }
 
   void add(PendingChange change) {
@@ -84,11 +89,17 @@ final class ChangeQueue {
     ready.addFirst(change);
   }
 
-  /** Gives a change that was in flight its next operation, and puts it behind the others. */
+  /**
+   * Gives a change that was in flight its next operation, and puts it behind the others. The rest
+   * of its lane gets the new deadline too, so that a large deletion does not fail the next write.
+   */
   void proceed(PendingChange change, long value, long deadline) {
     int before = change.operation.length;
     change.prepare(value, deadline);
     bytes += change.operation.length - before;
+    for (PendingChange next = change.successor; next != null; next = next.successor) {
+      next.deadline = deadline;
+    }
     ready.add(change);
   }
 

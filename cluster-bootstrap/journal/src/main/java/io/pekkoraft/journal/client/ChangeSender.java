@@ -69,7 +69,7 @@ final class ChangeSender {
    */
   CompletableFuture<Long> submit(
       PendingChange.Kind kind, String id, long first, int snapshotBytes, Steps steps) {
-    return submit(new PendingChange.Lane(kind, id), first, snapshotBytes, false, steps);
+    return submit(kind, id, first, snapshotBytes, false, steps);
   }
 
   /**
@@ -78,19 +78,34 @@ final class ChangeSender {
    */
   CompletableFuture<Long> submitSuccessor(
       PendingChange.Kind kind, String id, long first, Steps steps) {
-    return submit(new PendingChange.Lane(kind, id), first, 0, true, steps);
+    return submit(kind, id, first, 0, true, steps);
+  }
+
+  /** Completes when the changes that are in a lane now have succeeded or failed. */
+  synchronized CompletableFuture<?> afterChanges(PendingChange.Kind kind, String id) {
+    PendingChange last = queue.lastOf(PendingChange.Lane.of(kind, id));
+    return last == null
+        ? CompletableFuture.completedFuture(null)
+        : last.result.exceptionally(failed -> 0L);
   }
 
   private CompletableFuture<Long> submit(
-      PendingChange.Lane lane, long first, int snapshotBytes, boolean isSuccessor, Steps steps) {
+      PendingChange.Kind kind,
+      String id,
+      long first,
+      int snapshotBytes,
+      boolean isSuccessor,
+      Steps steps) {
     PendingChange change;
     boolean startsTicking;
     synchronized (this) {
       GroupEpoch epoch = link.epoch(); // first, so that the count is above its first count
       long count = link.nextCount(); // under the lock, so that counts grow within a lane
-      change = new PendingChange(lane, epoch, snapshotBytes, value -> steps.make(count, value));
+      change = new PendingChange(kind, id, epoch, snapshotBytes, value -> steps.make(count, value));
       JournalRequestException refusal =
-          isSuccessor && epoch.mayBeOutdated(lane) ? epochChanged(change) : admit(change, first);
+          isSuccessor && epoch.mayBeOutdated(change.lane)
+              ? epochChanged(change)
+              : admit(change, first);
       if (refusal != null) {
         failures.merge(refusal.reason(), 1L, Long::sum);
         return CompletableFuture.failedFuture(refusal);
@@ -135,10 +150,10 @@ final class ChangeSender {
               .formatted(queue.snapshotBytes()));
     }
     // A failed write stops its entity and a failed snapshot does not, so snapshots give way first.
-    boolean isSnapshot = change.lane.kind() == PendingChange.Kind.SNAPSHOTS;
+    boolean isSnapshot = change.kind == PendingChange.Kind.SNAPSHOTS;
     long limit = isSnapshot ? settings.maxWaitingBytes() / 2 : settings.maxWaitingBytes();
     // Queries wait for a close, and there is only one at a time.
-    boolean isClose = change.lane.kind() == PendingChange.Kind.CLOCK;
+    boolean isClose = change.kind == PendingChange.Kind.CLOCK;
     if (!isClose && !queue.isEmpty() && queue.bytes() + bytes > limit) {
       return failure(
           change,
@@ -244,7 +259,7 @@ final class ChangeSender {
   private void answered(PendingChange change, OperationResult result, List<Runnable> completions) {
     switch (result.code()) {
       case DONE -> {
-        if (isProtectedByNumberAlone(change.lane.kind())) {
+        if (isProtectedByNumberAlone(change.kind)) {
           change.epoch.know(change.lane);
         }
         queue.end(change);
@@ -262,7 +277,7 @@ final class ChangeSender {
         String why =
             "It does not follow the stored %s %d. Another writer was first, or the journal was restored."
                 .formatted(
-                    change.lane.kind() == PendingChange.Kind.STATE ? "revision" : "sequence number",
+                    change.kind == PendingChange.Kind.STATE ? "revision" : "sequence number",
                     result.value());
         fail(change, failure(change, Reason.CONFLICT, why), completions);
       }

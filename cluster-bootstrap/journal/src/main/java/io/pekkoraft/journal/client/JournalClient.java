@@ -13,6 +13,7 @@ import io.pekkoraft.journal.protocol.SnapshotCriteria;
 import io.pekkoraft.journal.protocol.StampSelection;
 import io.pekkoraft.journal.protocol.StampedEvent;
 import io.pekkoraft.journal.protocol.StampedId;
+import io.pekkoraft.journal.protocol.Topic;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -26,9 +27,10 @@ import java.util.function.Function;
  * A stage fails with a {@link JournalRequestException}, also for an invalid argument. Callbacks
  * must not block, because one thread completes all requests of a command.
  *
- * <p>For one persistence id, the calls of {@link #open} and {@link #write} take effect in the order
- * in which they were made, each in a round trip of its own. The same holds among the deletions of
- * events, among the changes of snapshots, and among the changes of durable state.
+ * <p>For one persistence id, the calls of {@link #open}, {@link #write} and {@link #deleteTo} take
+ * effect in the order in which they were made, each in a round trip of its own. The same holds
+ * among the changes of snapshots, and among the changes of durable state. {@link #loadSnapshot} and
+ * {@link #getState} wait for the earlier changes of what they read.
  *
  * <p>Once the client has seen the epoch change, it can change the snapshots of an id or delete its
  * events only after it has opened or written that id again.
@@ -115,13 +117,14 @@ public interface JournalClient extends AutoCloseable {
   long epoch();
 
   /**
-   * Waits until the log has an entry after {@code index}, or the group is in another epoch. A read
-   * with {@link #seenSoFar} then includes that entry. All waits share one request to the group.
+   * Waits until an entry after {@code index} may have written to a topic, or the group is in
+   * another epoch. A read with {@link #seenSoFar} then includes that entry. All waits share one
+   * request to the group.
    *
    * @return a future without a deadline, which fails only when the client is closed. Cancel it when
    *     you no longer wait
    */
-  CompletableFuture<Void> awaitNews(long index, long epoch);
+  CompletableFuture<Void> awaitNews(Topic topic, long index, long epoch);
 
   /**
    * Makes sure that all later stamps of the partition lie after this one. A read with {@link

@@ -1,50 +1,83 @@
 package io.pekkoraft.journal.client;
 
 import io.pekkoraft.api.ReadConsistency;
-import io.pekkoraft.journal.protocol.FieldInput;
+import io.pekkoraft.journal.protocol.JournalPage;
 import io.pekkoraft.journal.protocol.PageQuery;
+import io.pekkoraft.journal.protocol.RecentWrites;
+import io.pekkoraft.journal.protocol.RecentWrites.Write;
+import io.pekkoraft.journal.protocol.Topic;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the live queries of a process when the log has grown. However many of them wait, one read
- * is outstanding, which the group answers when it has applied the next entry. Thread-safe.
+ * Tells the live queries of a process when their {@link Topic} was written. However many of them
+ * wait, one read is outstanding. The group answers it when it has applied the next entry, with the
+ * topics that were written since the previous answer. Thread-safe.
+ *
+ * <p>No write is missed, because each answer begins where the previous one has ended, and a new
+ * wait is first compared with the earlier answers. If a part of that range is unknown, the waits
+ * from before its end are woken.
  */
 final class NewsWatch {
   private static final Duration AFTER_FAILURE = Duration.ofMillis(500);
 
-  private record Wait(long index, long epoch, CompletableFuture<Void> news) {
-    boolean isOverIn(GroupEpoch present) {
-      return present.seenIndex() > index || (present.number() != 0 && present.number() != epoch);
+  private record Wait(Topic topic, long index, long epoch, CompletableFuture<Void> news) {
+    boolean hasOutlived(GroupEpoch present) {
+      return present.number() != 0 && present.number() != epoch;
+    }
+
+    boolean isEndedBy(Write write) {
+      return write.index() > index && topic.includes(write);
     }
   }
 
   private final GroupLink link;
   private final PageReader reader;
-  private final Set<Wait> waits = new LinkedHashSet<>();
+  private final Map<Long, Set<Wait>> waitsByName = new LinkedHashMap<>();
+
+  /** The writes up to the index {@code checked} of the epoch {@code watched}. */
+  private final RecentWrites known = new RecentWrites();
+
+  private long checked;
+  private GroupEpoch watched;
   private boolean isReading;
 
   NewsWatch(GroupLink link, PageReader reader) {
     this.link = link;
     this.reader = reader;
+    this.watched = link.epoch();
   }
 
-  CompletableFuture<Void> await(long index, long epoch) {
-    Wait wait = new Wait(index, epoch, new CompletableFuture<>());
+  CompletableFuture<Void> await(Topic topic, long index, long epoch) {
+    Wait wait = new Wait(topic, index, epoch, new CompletableFuture<>());
     boolean starts;
     synchronized (this) {
       if (link.isClosed()) {
         return CompletableFuture.failedFuture(GroupLink.closedFailure(false));
       }
-      if (wait.isOverIn(link.epoch())) {
+      GroupEpoch present = link.epoch();
+      if (wait.hasOutlived(present)) {
         return CompletableFuture.completedFuture(null);
       }
-      waits.add(wait);
       starts = !isReading;
+      if (starts || watched != present) {
+        watched = present;
+        checked = Math.min(index, present.seenIndex());
+        known.restart(checked + 1);
+      }
+      if (index < known.completeFrom() - 1
+          || known.after(index).stream().anyMatch(wait::isEndedBy)) {
+        return CompletableFuture.completedFuture(null);
+      }
+      waitsByName.computeIfAbsent(topic.name(), first -> new LinkedHashSet<>()).add(wait);
       isReading = true;
     }
     var unused = wait.news.whenComplete((news, cancelled) -> forget(wait));
@@ -55,41 +88,76 @@ final class NewsWatch {
   }
 
   private synchronized void forget(Wait wait) {
-    waits.remove(wait);
+    Set<Wait> waits = waitsByName.get(wait.topic.name());
+    if (waits != null && waits.remove(wait) && waits.isEmpty()) {
+      waitsByName.remove(wait.topic.name());
+    }
   }
 
-  /** Ends the waits that are over, and asks for the next entry if others remain. */
+  /** Asks for the next writes if anybody waits. */
   private void round() {
     if (link.isClosed()) {
       close();
       return;
     }
     GroupEpoch epoch;
-    long seen;
-    List<Wait> over = new ArrayList<>();
-    boolean goesOn;
+    long after;
     synchronized (this) {
-      epoch = link.epoch();
-      seen = epoch.seenIndex(); // read first: no remaining wait is for an entry before seen + 1
-      for (Wait wait : waits) {
-        if (wait.isOverIn(epoch)) {
-          over.add(wait);
-        }
+      epoch = watched;
+      after = checked;
+      isReading = !waitsByName.isEmpty();
+      if (!isReading) {
+        return;
       }
-      over.forEach(waits::remove);
-      goesOn = !waits.isEmpty();
-      isReading = goesOn;
     }
-    if (goesOn) {
-      ReadConsistency next = ReadConsistency.notBefore(seen + 1);
-      long soon = link.deadlineAfter(AFTER_FAILURE);
-      var unused =
-          reader
-              .read(epoch, PageQuery.LastStamp::new, next, FieldInput::getByte)
-              .whenComplete(
-                  (page, failure) -> afterRead(failure != null && link.nanosUntil(soon) > 0));
+    long soon = link.deadlineAfter(AFTER_FAILURE);
+    // A member of 0.3.0 does not know the first query. Its answer to the second wakes everybody.
+    var unused =
+        reader
+            .read(
+                epoch,
+                new PageQuery.WritesAfter(after),
+                new PageQuery.LastStamp(),
+                ReadConsistency.notBefore(after + 1),
+                Write::read)
+            .whenComplete(
+                (page, failure) -> {
+                  ended(epoch, page).forEach(wait -> wait.news.complete(null));
+                  afterRead(failure != null && link.nanosUntil(soon) > 0);
+                });
+  }
+
+  /** Returns the waits that are over after a read, which has no page if it has failed. */
+  private synchronized List<Wait> ended(GroupEpoch epoch, @Nullable JournalPage<Write> page) {
+    GroupEpoch present = link.epoch();
+    if (epoch != present) {
+      return matching(wait -> watched != present || wait.hasOutlived(present));
+    } else if (page == null) {
+      return List.of();
     }
-    over.forEach(wait -> wait.news.complete(null));
+    List<Wait> over = new ArrayList<>();
+    long completeFrom = page.next() == 0 ? page.index() + 1 : page.next();
+    if (completeFrom > checked + 1) {
+      over.addAll(matching(wait -> wait.index < completeFrom - 1));
+      known.restart(completeFrom);
+    }
+    for (Write write : page.items()) {
+      if (write.index() >= completeFrom) {
+        known.add(write.index(), write.name(), write.slice());
+      }
+      List<Wait> woken =
+          waitsByName.getOrDefault(write.name(), Set.of()).stream()
+              .filter(wait -> wait.isEndedBy(write))
+              .toList();
+      woken.forEach(this::forget); // so that the next write does not look at them
+      over.addAll(woken);
+    }
+    checked = page.index();
+    return over;
+  }
+
+  private synchronized List<Wait> matching(Predicate<Wait> condition) {
+    return waitsByName.values().stream().flatMap(Set::stream).filter(condition).toList();
   }
 
   /** In a quiet journal the read times out, and the next one has to follow without a gap. */
@@ -103,10 +171,7 @@ final class NewsWatch {
 
   void close() {
     link.close();
-    List<Wait> open;
-    synchronized (this) {
-      open = new ArrayList<>(waits);
-    }
-    open.forEach(wait -> wait.news.completeExceptionally(GroupLink.closedFailure(false)));
+    matching(any -> true)
+        .forEach(wait -> wait.news.completeExceptionally(GroupLink.closedFailure(false)));
   }
 }

@@ -8,6 +8,7 @@ import io.pekkoraft.journal.protocol.FieldInput;
 import io.pekkoraft.journal.protocol.JournalPage;
 import io.pekkoraft.journal.protocol.PageQuery;
 import io.pekkoraft.message.Refusal;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -49,25 +50,40 @@ final class PageReader {
           new JournalRequestException(
               Reason.INVALID, false, "The query is not valid: " + e.getMessage() + "."));
     }
-    Read<T> read = new Read<>(bytes, consistency, item);
-    read.attempt(epoch);
-    return read.page;
+    return new Read<>(bytes, bytes, consistency, item).begin(epoch);
+  }
+
+  /** Sends {@code forOlder} instead of the query if a member rejects that. */
+  <T> CompletableFuture<JournalPage<T>> read(
+      GroupEpoch epoch,
+      PageQuery query,
+      PageQuery forOlder,
+      ReadConsistency consistency,
+      Function<FieldInput, T> item) {
+    return new Read<>(query.encode(), forOlder.encode(), consistency, item).begin(epoch);
   }
 
   private final class Read<T> {
-    private final byte[] query;
+    private byte[] query;
+    private final byte[] forOlder;
     private final ReadConsistency consistency;
     private final Function<FieldInput, T> item;
     private final long deadline = link.newDeadline();
     private final CompletableFuture<JournalPage<T>> page = new CompletableFuture<>();
 
-    Read(byte[] query, ReadConsistency consistency, Function<FieldInput, T> item) {
+    Read(byte[] query, byte[] forOlder, ReadConsistency consistency, Function<FieldInput, T> item) {
       this.query = query;
+      this.forOlder = forOlder;
       this.consistency = consistency;
       this.item = item;
     }
 
-    void attempt(GroupEpoch epoch) {
+    CompletableFuture<JournalPage<T>> begin(GroupEpoch epoch) {
+      attempt(epoch);
+      return page;
+    }
+
+    private void attempt(GroupEpoch epoch) {
       if (link.isClosed()) {
         closed();
         return;
@@ -104,6 +120,9 @@ final class PageReader {
         }
       } else if (cause == Refusal.CLOSED) {
         closed();
+      } else if (cause == Refusal.INVALID && !Arrays.equals(query, forOlder)) {
+        query = forOlder;
+        attempt(epoch);
       } else if (!GroupLink.retries(cause)) {
         fail(Reason.UNAVAILABLE, "The journal refused a read: " + why + ".");
       } else if (link.nanosUntil(deadline) <= GroupLink.RETRY_AFTER.toNanos()) {

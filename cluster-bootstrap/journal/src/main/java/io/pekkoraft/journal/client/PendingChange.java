@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class PendingChange {
 
-  /** The changes of one id and one kind are sent one at a time, which keeps their order. */
   enum Kind {
     EVENTS,
     DELETION,
@@ -21,8 +20,15 @@ final class PendingChange {
     CLOCK
   }
 
-  record Lane(Kind kind, String persistenceId) {}
+  /** The changes in one lane are sent one at a time, which keeps their order. */
+  record Lane(Kind kind, String persistenceId) {
+    /** A deletion must not cover a later write, so the two share a lane. */
+    static Lane of(Kind kind, String persistenceId) {
+      return new Lane(kind == Kind.DELETION ? Kind.EVENTS : kind, persistenceId);
+    }
+  }
 
+  final Kind kind;
   final Lane lane;
   final GroupEpoch epoch;
   final CompletableFuture<Long> result = new CompletableFuture<>();
@@ -49,8 +55,13 @@ final class PendingChange {
 
   /** {@code steps} makes an operation from the value of a {@code CONTINUE}. */
   PendingChange(
-      Lane lane, GroupEpoch epoch, int snapshotBytes, LongFunction<JournalOperation> steps) {
-    this.lane = lane;
+      Kind kind,
+      String id,
+      GroupEpoch epoch,
+      int snapshotBytes,
+      LongFunction<JournalOperation> steps) {
+    this.kind = kind;
+    this.lane = Lane.of(kind, id);
     this.epoch = epoch;
     this.snapshotBytes = snapshotBytes;
     this.steps = steps;

@@ -36,7 +36,9 @@ record BoundQuery(
     } else if (query instanceof PageQuery.IdsAfter ids) {
       return isOld(ids.window());
     }
-    return !(query instanceof PageQuery.LastStamp || query instanceof PageQuery.LastEpoch);
+    return !(query instanceof PageQuery.LastStamp
+        || query instanceof PageQuery.LastEpoch
+        || query instanceof PageQuery.WritesAfter);
   }
 
   private boolean isOld(PageQuery.Window window) {

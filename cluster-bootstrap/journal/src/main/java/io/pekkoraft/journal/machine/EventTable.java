@@ -22,12 +22,19 @@ final class EventTable {
   private final OrderedStore store;
   private final JournalCounters counters;
   private final HeadTable heads;
+  private final WrittenTopics topics;
   private final int emptyHeads;
 
-  EventTable(OrderedStore store, JournalCounters counters, HeadTable heads, int emptyHeads) {
+  EventTable(
+      OrderedStore store,
+      JournalCounters counters,
+      HeadTable heads,
+      WrittenTopics topics,
+      int emptyHeads) {
     this.store = store;
     this.counters = counters;
     this.heads = heads;
+    this.topics = topics;
     this.emptyHeads = emptyHeads;
   }
 
@@ -75,7 +82,7 @@ final class EventTable {
     for (EntityEvent event : write.events()) {
       long stamp = counters.nextStamp(slice);
       listIfNew(id, head, stamp);
-      put(ofId, ofType, stamp, event);
+      put(id, ofId, ofType, stamp, event);
       head.highest = event.sequenceNr();
     }
     if (write.asOwner()) {
@@ -92,10 +99,12 @@ final class EventTable {
   private void listIfNew(String id, EntityHead head, long stamp) {
     if (head.highest == 0) {
       store.put(StoreKeys.numbered(StoreKeys.IDS, stamp), id.getBytes(UTF_8));
+      topics.addId(id);
     }
   }
 
-  private void put(byte[] ofId, byte[] ofType, long stamp, EntityEvent event) {
+  private void put(String id, byte[] ofId, byte[] ofType, long stamp, EntityEvent event) {
+    topics.addEvent(id, event.tags());
     FieldOutput value = new FieldOutput(event.sizeBound()).putLong(stamp);
     event.write(value);
     byte[] key = StoreKeys.numbered(ofId, event.sequenceNr());
@@ -114,7 +123,7 @@ final class EventTable {
     if (number > head.highest || store.get(StoreKeys.numbered(ofId, number)) == null) {
       long stamp = counters.importedStamp(imported.stamp(), id);
       listIfNew(id, head, stamp);
-      put(ofId, StoreKeys.eventIndex(false, Stamps.entityTypeOf(id)), stamp, imported.event());
+      put(id, ofId, StoreKeys.eventIndex(false, Stamps.entityTypeOf(id)), stamp, imported.event());
       head.highest = Math.max(head.highest, number);
       heads.putAndWrite(id, head);
     }

@@ -57,6 +57,7 @@ public final class JournalMachine
   private final int deletionUnits;
   private final int scannedKeys;
   private final JournalCounters counters = new JournalCounters();
+  private final WrittenTopics topics = new WrittenTopics();
   private final HeadTable heads;
   private final EventTable events;
   private final UploadTable uploads;
@@ -87,10 +88,10 @@ public final class JournalMachine
     this.deletionUnits = bounds.deletionUnits;
     this.scannedKeys = bounds.scannedKeys;
     this.heads = new HeadTable(store, bounds.cachedHeads);
-    this.events = new EventTable(store, counters, heads, bounds.emptyHeads);
+    this.events = new EventTable(store, counters, heads, topics, bounds.emptyHeads);
     this.uploads = new UploadTable(store, counters);
     this.snapshots = new EntitySnapshotTable(store, uploads);
-    this.states = new StateTable(store, counters);
+    this.states = new StateTable(store, counters, topics);
     this.migration = new MigrationWrites(store, counters, heads, events, states);
   }
 
@@ -110,6 +111,7 @@ public final class JournalMachine
       return OperationResult.malformed();
     }
     isWhole = false;
+    topics.beginCommand(index);
     counters.advanceTo(batch.micros(), batch.epoch());
     uploads.removeAbandoned();
     DeletionBudget budget = new DeletionBudget(deletionUnits);
@@ -171,7 +173,9 @@ public final class JournalMachine
   public byte[] query(byte[] bytes) {
     requireWhole();
     PageQuery query = PageQuery.decode(bytes);
-    return bind(query, store).answer();
+    return query instanceof PageQuery.WritesAfter recent
+        ? topics.answer(recent)
+        : bind(query, store).answer();
   }
 
   @Override
@@ -281,6 +285,7 @@ public final class JournalMachine
 
   private void reload() {
     heads.discard();
+    topics.forget();
     counters.load(store);
     migration.reload();
     isWhole = true;

@@ -30,10 +30,12 @@ final class StateTable {
 
   private final OrderedStore store;
   private final JournalCounters counters;
+  private final WrittenTopics topics;
 
-  StateTable(OrderedStore store, JournalCounters counters) {
+  StateTable(OrderedStore store, JournalCounters counters, WrittenTopics topics) {
     this.store = store;
     this.counters = counters;
+    this.topics = topics;
   }
 
   OperationResult put(JournalBatch batch, JournalOperation.PutState put) {
@@ -84,6 +86,7 @@ final class StateTable {
     state.write(out);
     store.put(key, out.toBytes());
     indexKeys(state).forEach(indexKey -> store.put(indexKey, key));
+    topics.addState(state);
   }
 
   /** Returns the result of a change that must not be stored, or null if it is to be stored. */

@@ -77,7 +77,7 @@ final class PluginEvents implements OtherStore {
         Object payload = event.payload();
         Object tagged =
             payload instanceof Tagged ? payload : new Tagged(payload, tagger.apply(id, payload));
-        receiver.accept(new Item.Event(id, 0, conversion.toStored(event.withPayload(tagged), 0)));
+        receiver.accept(new Item.Event(id, 0, conversion.toStored(event.withPayload(tagged), 0).join()));
       }
     } while (covered < page.highest());
     if (last < page.highest()) {
@@ -130,7 +130,7 @@ final class PluginEvents implements OtherStore {
   }
 
   private PersistentRepr toPersistent(Item.Event item) {
-    PersistentRepr event = conversion.toPersistent(item.id(), item.event());
+    PersistentRepr event = conversion.toPersistent(item.id(), item.event()).join();
     List<String> tags = item.event().tags();
     return tags.isEmpty()
         ? event
@@ -189,8 +189,8 @@ final class PluginEvents implements OtherStore {
             it.sequenceNr(),
             it.writer(),
             it.adapterManifest(),
-            payloads.rewrite(it.payload()),
-            metadata == null ? null : payloads.rewrite(metadata),
+            payloads.serialize(payloads.deserialize(it.payload()).join()).join(),
+            metadata == null ? null : payloads.serialize(payloads.deserialize(metadata).join()).join(),
             List.of(),
             0));
   }

@@ -44,8 +44,8 @@ record PluginSnapshots(PluginActor store, Consumer<Consumer<String>> ids, Payloa
         new EntitySnapshot(
             about.sequenceNr(),
             about.timestamp(),
-            payloads.serialize(found.get().snapshot()),
-            payloads.serializeOptional(about.metadata())));
+            payloads.serialize(found.get().snapshot()).join(),
+            payloads.serializeOptional(about.metadata()).join()));
   }
 
   @Override
@@ -60,10 +60,10 @@ record PluginSnapshots(PluginActor store, Consumer<Consumer<String>> ids, Payloa
             item.id(),
             it.sequenceNr(),
             it.timestamp(),
-            payloads.deserializeOptional(it.metadata()));
+            payloads.deserializeOptional(it.metadata()).join());
     store.ask(
         "export " + item.name(),
-        self -> new SnapshotProtocol.SaveSnapshot(about, payloads.deserialize(it.payload())),
+        self -> new SnapshotProtocol.SaveSnapshot(about, payloads.deserialize(it.payload()).join()),
         SaveSnapshotSuccess.class);
   }
 
@@ -77,7 +77,7 @@ record PluginSnapshots(PluginActor store, Consumer<Consumer<String>> ids, Payloa
         new EntitySnapshot(
             it.sequenceNr(),
             0,
-            payloads.rewrite(it.payload()),
-            metadata == null ? null : payloads.rewrite(metadata)));
+            payloads.serialize(payloads.deserialize(it.payload()).join()).join(),
+            metadata == null ? null : payloads.serialize(payloads.deserialize(metadata).join()).join()));
   }
 }

@@ -24,7 +24,7 @@ record PluginStates(
         id -> {
           GetObjectResult<Object> found = get(id);
           if (found.revision() > 0) {
-            SerializedValue value = found.value().map(payloads::serialize).orElse(null);
+            SerializedValue value = found.value().map(it -> payloads.serialize(it).join()).orElse(null);
             String tag = found.value().map(state -> tagOf(id, state)).orElse("");
             receiver.accept(
                 new Item.State(new EntityState(id, 0, found.revision(), value, tag, 0)));
@@ -52,7 +52,7 @@ record PluginStates(
         item -> {
           EntityState state = ((Item.State) item).state();
           String id = state.persistenceId();
-          Object value = payloads.deserialize(Objects.requireNonNull(state.value()));
+          Object value = payloads.deserialize(Objects.requireNonNull(state.value())).join();
           for (long next = get(id).revision() + 1; next <= state.revision(); next++) {
             Blocking.await(
                 "export " + item.name(), store.upsertObject(id, next, value, state.tag()));
@@ -69,7 +69,7 @@ record PluginStates(
             it.persistenceId(),
             0,
             it.revision(),
-            value == null ? null : payloads.rewrite(value),
+            value == null ? null : payloads.serialize(payloads.deserialize(value).join()).join(),
             "",
             0));
   }

@@ -3,13 +3,17 @@ package io.pekkoraft.journal.plugin;
 import io.pekkoraft.journal.protocol.EntityEvent;
 import io.pekkoraft.journal.protocol.SerializedValue;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.Tagged;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** Converts Pekko's events to those of the journal and back. It applies no event adapters. */
+/**
+ * Converts Pekko's events to those of the journal and back. It applies no event adapters. A result
+ * ends as those of {@link Payloads} do.
+ */
 public final class EventConversion {
   private final Payloads payloads;
 
@@ -20,36 +24,48 @@ public final class EventConversion {
   /**
    * @param nowMillis the timestamp of an event that has none yet
    */
-  public EntityEvent toStored(PersistentRepr event, long nowMillis) {
-    Object payload = event.payload();
-    List<String> tags = List.of();
-    if (payload instanceof Tagged tagged) {
-      payload = tagged.payload();
-      tags = CollectionConverters.asJava(tagged.tags()).stream().sorted().toList();
-    }
-    return new EntityEvent(
-        event.sequenceNr(),
-        event.writerUuid(),
-        event.manifest(),
-        payloads.serialize(payload),
-        payloads.serializeOptional(event.metadata()),
-        tags,
-        event.timestamp() == 0 ? nowMillis : event.timestamp());
+  public CompletableFuture<EntityEvent> toStored(PersistentRepr event, long nowMillis) {
+    Object payload = event.payload() instanceof Tagged tagged ? tagged.payload() : event.payload();
+    return payloads
+        .serialize(payload)
+        .thenCombine(
+            payloads.serializeOptional(event.metadata()),
+            (bytes, metadata) ->
+                new EntityEvent(
+                    event.sequenceNr(),
+                    event.writerUuid(),
+                    event.manifest(),
+                    bytes,
+                    metadata,
+                    tagsOf(event),
+                    event.timestamp() == 0 ? nowMillis : event.timestamp()));
+  }
+
+  private static List<String> tagsOf(PersistentRepr event) {
+    return event.payload() instanceof Tagged tagged
+        ? CollectionConverters.asJava(tagged.tags()).stream().sorted().toList()
+        : List.of();
   }
 
   /** The payload comes without its tags, as from any journal. */
-  public PersistentRepr toPersistent(String persistenceId, EntityEvent stored) {
-    PersistentRepr event =
-        PersistentRepr.apply(
-                payloads.deserialize(stored.payload()),
-                stored.sequenceNr(),
-                persistenceId,
-                stored.adapterManifest(),
-                false,
-                ActorRef.noSender(),
-                stored.writer())
-            .withTimestamp(stored.timestamp());
+  public CompletableFuture<PersistentRepr> toPersistent(String persistenceId, EntityEvent stored) {
+    CompletableFuture<PersistentRepr> event =
+        payloads
+            .deserialize(stored.payload())
+            .thenApply(
+                payload ->
+                    PersistentRepr.apply(
+                            payload,
+                            stored.sequenceNr(),
+                            persistenceId,
+                            stored.adapterManifest(),
+                            false,
+                            ActorRef.noSender(),
+                            stored.writer())
+                        .withTimestamp(stored.timestamp()));
     SerializedValue metadata = stored.metadata();
-    return metadata == null ? event : event.withMetadata(payloads.deserialize(metadata));
+    return metadata == null
+        ? event
+        : event.thenCombine(payloads.deserialize(metadata), PersistentRepr::withMetadata);
   }
 }

@@ -54,13 +54,26 @@ final class JoinedWrites {
     }
   }
 
-  /** Sends each write when the one before is stored, so that a failure leaves no hole. */
-  CompletionStage<Void> send() {
+  /**
+   * Sends each write when the one before is stored, so that a failure leaves no hole.
+   *
+   * @param allSent runs when the last write is with the client
+   */
+  CompletionStage<Void> send(Runnable allSent) {
     CompletionStage<Void> all = CompletableFuture.completedFuture(null);
-    for (Write write : writes) {
+    for (int i = 0; i < writes.size(); i++) {
+      Write write = writes.get(i);
+      boolean isLast = i == writes.size() - 1;
       all =
           all.thenCompose(
-              before -> clients.of(write.id()).write(write.id(), write.follows(), write.events()));
+              before -> {
+                var stored =
+                    clients.of(write.id()).write(write.id(), write.follows(), write.events());
+                if (isLast) {
+                  allSent.run();
+                }
+                return stored;
+              });
     }
     return all;
   }

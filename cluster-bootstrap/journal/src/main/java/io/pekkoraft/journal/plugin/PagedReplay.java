@@ -12,11 +12,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One replay of an entity's events. Pekko gives a replay no deadline, so each page has the
- * client's. Other requests are served between two pages.
+ * client's. Other requests are served between two pages. A page is read while the entity handles
+ * the previous one, and delivered afterwards, so a replay holds two pages however long it is.
  *
  * <p>Deleted events are left out, but the replay fails if they were deleted after the recovery had
  * begun to rely on them. The entity would otherwise go on with a state that it never had.
@@ -30,13 +33,16 @@ final class PagedReplay {
   private final long to;
   private final long epoch;
   private final @Nullable SnapshotCriteria snapshots;
-  private final Consumer<EntityEvent> receiver;
+  private final Function<EntityEvent, CompletableFuture<?>> receiver;
+  private final Supplier<CompletionStage<?>> whenHandled;
   private final CompletableFuture<Void> done = new CompletableFuture<>();
 
   /**
    * @param executor runs the receiver
    * @param to at most the highest sequence number that the journal has reported for this id
    * @param snapshots those of which the recovery has loaded the newest, or null if that is unknown
+   * @param receiver gets the next event when its result for the previous one is complete
+   * @param whenHandled completes when the entity has handled the events that were delivered
    */
   PagedReplay(
       JournalClient client,
@@ -44,7 +50,8 @@ final class PagedReplay {
       String id,
       long to,
       @Nullable SnapshotCriteria snapshots,
-      Consumer<EntityEvent> receiver) {
+      Function<EntityEvent, CompletableFuture<?>> receiver,
+      Supplier<CompletionStage<?>> whenHandled) {
     this.client = client;
     this.executor = executor;
     this.id = id;
@@ -52,9 +59,10 @@ final class PagedReplay {
     this.epoch = client.epoch();
     this.snapshots = snapshots;
     this.receiver = receiver;
+    this.whenHandled = whenHandled;
   }
 
-  /** Replays at most {@code max} events. The stage fails with what the receiver throws. */
+  /** Replays at most {@code max} events. The stage fails if the receiver does. */
   CompletionStage<Void> start(long from, long max) {
     read(Math.max(1, from), max, true);
     return done;
@@ -68,11 +76,19 @@ final class PagedReplay {
     // A follower may not know yet that the open is committed, and learns it from the leader's
     // answer.
     ReadConsistency consistency = isFirst ? ReadConsistency.linearizable() : client.seenSoFar();
-    var unused =
+    CompletionStage<JournalPage<StampedEvent>> checked =
         client
             .eventsOf(id, from, to, (int) Math.min(max, PAGE_EVENTS), consistency)
-            .thenCompose(page -> check(page, from, isFirst).thenApply(sound -> page))
-            .thenAcceptAsync(page -> deliver(page, max), executor)
+            .thenCompose(page -> check(page, from, isFirst).thenApply(sound -> page));
+    after(
+        isFirst ? checked : checked.thenCombine(whenHandled.get(), (page, handled) -> page),
+        page -> deliver(page, 0, max));
+  }
+
+  private <T> void after(CompletionStage<T> stage, Consumer<T> next) {
+    var unused =
+        stage
+            .thenAcceptAsync(next, executor)
             .exceptionally(
                 failure -> {
                   done.completeExceptionally(failure);
@@ -121,9 +137,14 @@ final class PagedReplay {
             + "' has deleted events while this one recovered. Start the entity again.");
   }
 
-  private void deliver(JournalPage<StampedEvent> page, long max) {
-    for (StampedEvent stored : page.items()) {
-      receiver.accept(stored.event());
+  private void deliver(JournalPage<StampedEvent> page, int first, long max) {
+    for (int i = first; i < page.items().size(); i++) {
+      CompletableFuture<?> received = receiver.apply(page.items().get(i).event());
+      if (!received.isDone() || received.isCompletedExceptionally()) {
+        int next = i + 1;
+        after(received, ended -> deliver(page, next, max));
+        return;
+      }
     }
     read(page.next(), page.atEnd() ? 0 : max - page.items().size(), false);
   }

@@ -1,47 +1,101 @@
 package io.pekkoraft.journal.plugin;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.pekkoraft.callback.UserCode;
+import io.pekkoraft.client.ClientScheduler;
+import io.pekkoraft.journal.client.JournalRequestException;
 import io.pekkoraft.journal.protocol.SerializedValue;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.serialization.AsyncSerializer;
 import org.apache.pekko.serialization.Serialization;
+import org.apache.pekko.serialization.Serialization$;
 import org.apache.pekko.serialization.SerializationExtension;
 import org.apache.pekko.serialization.Serializer;
 import org.apache.pekko.serialization.Serializers;
 import org.jspecify.annotations.Nullable;
 import scala.Option;
+import scala.concurrent.Future;
+import scala.util.Failure;
+import scala.util.Try;
 
 /**
- * Serializes with the serializers that the application has configured. The methods throw whatever a
- * serializer throws, including checked exceptions.
+ * Serializes with the serializers that the application has configured. An ordinary serializer runs
+ * on the caller's thread, so its result is complete at once. No thread waits for an {@link
+ * AsyncSerializer}.
+ *
+ * <p>A result fails with whatever the serializer throws, or with a {@link JournalRequestException}
+ * if an asynchronous one has not answered by the deadline of a request.
  */
 public final class Payloads {
+  private final ExtendedActorSystem system;
   private final Serialization serialization;
+  private final ClientScheduler scheduler;
+  private final Duration timeout;
 
   public Payloads(ExtendedActorSystem system) {
+    this.system = system;
     this.serialization = SerializationExtension.get(system);
+    this.scheduler = ClientScheduler.of(Adapter.toTyped(system));
+    this.timeout = system.settings().config().getDuration("pekko-raft.request-timeout");
   }
 
-  public SerializedValue serialize(Object object) {
-    Serializer serializer = serialization.findSerializerFor(object);
-    return new SerializedValue(
-        serializer.identifier(),
-        Serializers.manifestFor(serializer, object),
-        serialization.serialize(object).get());
+  public CompletableFuture<SerializedValue> serialize(@Nullable Object object) {
+    return UserCode.call(
+        () -> {
+          Serializer serializer = serialization.findSerializerFor(object);
+          String manifest = Serializers.manifestFor(serializer, object);
+          CompletableFuture<byte[]> bytes =
+              serializer instanceof AsyncSerializer async
+                  ? limited(async, () -> async.toBinaryAsync(object))
+                  : completedFuture(serialization.serialize(object).get());
+          return bytes.thenApply(it -> new SerializedValue(serializer.identifier(), manifest, it));
+        },
+        CompletableFuture::failedFuture);
   }
 
-  public Object deserialize(SerializedValue value) {
-    return serialization.deserialize(value.bytes(), value.serializerId(), value.manifest()).get();
+  public CompletableFuture<Object> deserialize(SerializedValue value) {
+    return UserCode.call(
+        () -> {
+          Option<Serializer> known = serialization.serializerByIdentity().get(value.serializerId());
+          return known.isDefined() && known.get() instanceof AsyncSerializer async
+              ? limited(async, () -> async.fromBinaryAsync(value.bytes(), value.manifest()))
+              : completedFuture(
+                  serialization
+                      .deserialize(value.bytes(), value.serializerId(), value.manifest())
+                      .get());
+        },
+        CompletableFuture::failedFuture);
   }
 
-  public @Nullable SerializedValue serializeOptional(Option<Object> object) {
-    return object.isDefined() ? serialize(object.get()) : null;
+  public CompletableFuture<@Nullable SerializedValue> serializeOptional(Option<Object> object) {
+    return object.isDefined() ? serialize(object.get()).thenApply(it -> it) : completedFuture(null);
   }
 
-  public Option<Object> deserializeOptional(@Nullable SerializedValue value) {
-    return value == null ? Option.empty() : Option.apply(deserialize(value));
+  public CompletableFuture<Option<Object>> deserializeOptional(@Nullable SerializedValue value) {
+    return value == null
+        ? completedFuture(Option.empty())
+        : deserialize(value).thenApply(Option::apply);
   }
 
-  /** Returns the bytes that today's serializer writes for a stored value. */
-  public SerializedValue rewrite(SerializedValue value) {
-    return serialize(deserialize(value));
+  private <T> CompletableFuture<T> limited(AsyncSerializer serializer, Supplier<Future<T>> call) {
+    CompletableFuture<Try<T>> ended = new CompletableFuture<>();
+    Future<T> answer = Serialization$.MODULE$.withTransportInformation(system, call::get);
+    answer.onComplete(ended::complete, system.dispatcher());
+    scheduler.completeAfter(ended, timeout, () -> new Failure<>(late(serializer)));
+    return ended.thenApply(Try::get);
+  }
+
+  private JournalRequestException late(AsyncSerializer serializer) {
+    return new JournalRequestException(
+        JournalRequestException.Reason.UNAVAILABLE,
+        false,
+        ("The serializer %s did not answer within %d ms. Check what it waits for, or raise"
+                + " pekko-raft.request-timeout.")
+            .formatted(serializer.getClass().getName(), timeout.toMillis()));
   }
 }

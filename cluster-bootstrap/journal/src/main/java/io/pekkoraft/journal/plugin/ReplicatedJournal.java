@@ -1,8 +1,10 @@
 package io.pekkoraft.journal.plugin;
 
 import com.typesafe.config.Config;
-import io.pekkoraft.callback.UserCode;
+import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.journal.client.JournalClient;
+import io.pekkoraft.journal.client.JournalClients;
+import io.pekkoraft.journal.client.JournalRequestException;
 import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.protocol.EntityEvent;
 import io.pekkoraft.journal.protocol.SnapshotCriteria;
@@ -10,18 +12,24 @@ import io.pekkoraft.time.TimeAndChance;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.persistence.AtomicWrite;
+import org.apache.pekko.persistence.JournalProtocol.ReplayMessages;
 import org.apache.pekko.persistence.PersistentEnvelope;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.japi.AsyncWriteJournal;
+import org.jspecify.annotations.Nullable;
+import scala.PartialFunction;
 import scala.collection.immutable.Seq;
 import scala.concurrent.Future;
 import scala.jdk.javaapi.CollectionConverters;
+import scala.runtime.BoxedUnit;
 
 /**
  * The journal plug-in {@code pekko-raft.journal.events}.
@@ -37,20 +45,43 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
   private final Executor replays;
   private final LoadedSnapshots loaded;
   private final SkippedNumbers skipped = new SkippedNumbers();
+  private final RecoveringActors recovering;
+  private final Turns turns;
+  private final Optional<OperatorException> refusal;
 
-  /** Called by Pekko Persistence with the plug-in's section of the configuration. */
-  public ReplicatedJournal(Config config) {
+  /** The message that this actor is handling, if it begins a recovery. */
+  private @Nullable ReplayMessages request;
+
+  /** Called by Pekko Persistence with the plug-in's section of the configuration, and its id. */
+  public ReplicatedJournal(Config config, String path) {
     ExtendedActorSystem classic = (ExtendedActorSystem) context().system();
     this.system = Adapter.toTyped(classic);
     this.conversion = new EventConversion(classic);
     this.time = TimeAndChance.of(system);
     this.replays = classic.dispatchers().lookup(config.getString("replay-dispatcher"));
     this.loaded = LoadedSnapshots.of(system);
+    this.recovering = new RecoveringActors(context().dispatcher());
+    this.turns = new Turns(context().dispatcher());
+    this.refusal = CopiedSection.refusal(classic, config, path);
   }
 
   /** Looked up for each request, so that a wrong configuration fails the entity with its reason. */
+  private JournalClients clients() {
+    if (refusal.isPresent()) {
+      throw refusal.get();
+    }
+    return JournalGroup.of(system).clients();
+  }
+
   private JournalClient client(String persistenceId) {
-    return JournalGroup.of(system).clients().of(persistenceId);
+    return clients().of(persistenceId);
+  }
+
+  @Override
+  public void aroundReceive(PartialFunction<Object, BoxedUnit> receive, Object message) {
+    request = message instanceof ReplayMessages replay ? replay : null;
+    super.aroundReceive(receive, message);
+    request = null;
   }
 
   /** If an event adapter throws here, Pekko rejects all of these writes without telling us. */
@@ -68,32 +99,60 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
     }
   }
 
+  /** An atomic write, whose events are being serialized. */
+  private record Accepted(AtomicWrite write, List<CompletableFuture<EntityEvent>> events) {}
+
+  /** All writes of a request have the same persistence id. */
   @Override
   public Future<Iterable<Optional<Exception>>> doAsyncWriteMessages(
       Iterable<AtomicWrite> messages) {
-    JoinedWrites writes = new JoinedWrites(JournalGroup.of(system).clients());
-    List<Optional<Exception>> rejections = new ArrayList<>(1);
+    long nowMillis = time.timeOfDayMicros() / 1000;
+    List<Accepted> accepted = new ArrayList<>(1);
+    List<CompletableFuture<EntityEvent>> all = new ArrayList<>(1);
     for (AtomicWrite write : messages) {
-      rejections.add(addOrReject(write, writes));
-    }
-    return ScalaFutures.of(writes.send().thenApply(stored -> rejections));
-  }
-
-  private Optional<Exception> addOrReject(AtomicWrite write, JoinedWrites writes) {
-    long follows = follows(write);
-    try {
-      long nowMillis = time.timeOfDayMicros() / 1000;
-      List<EntityEvent> events = new ArrayList<>(write.size());
+      List<CompletableFuture<EntityEvent>> events = new ArrayList<>(write.size());
       for (PersistentRepr event : CollectionConverters.asJava(write.payload())) {
         events.add(conversion.toStored(event, nowMillis));
       }
+      accepted.add(new Accepted(write, events));
+      all.addAll(events);
+    }
+    CompletableFuture<?> serialized =
+        CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
+            .exceptionally(ofOneWrite -> null);
+    return ScalaFutures.of(
+        turns.take(
+            accepted.get(0).write().persistenceId(),
+            sent -> serialized.thenCompose(ended -> send(accepted, sent))));
+  }
+
+  private CompletionStage<Iterable<Optional<Exception>>> send(
+      List<Accepted> accepted, Runnable sent) {
+    JoinedWrites writes = new JoinedWrites(clients());
+    List<Optional<Exception>> rejections = new ArrayList<>(accepted.size());
+    for (Accepted one : accepted) {
+      rejections.add(addOrReject(one, writes));
+    }
+    return writes.send(sent).thenApply(stored -> rejections);
+  }
+
+  private Optional<Exception> addOrReject(Accepted accepted, JoinedWrites writes) {
+    AtomicWrite write = accepted.write();
+    long follows = follows(write);
+    try {
+      List<EntityEvent> events = new ArrayList<>(write.size());
+      accepted.events().forEach(event -> events.add(event.join()));
       writes.add(write.persistenceId(), follows, events);
       return Optional.empty();
-    } catch (Throwable thrown) {
-      UserCode.rethrowIfFatal(thrown);
+    } catch (RuntimeException thrown) {
+      Throwable cause = ScalaFutures.cause(thrown);
+      if (cause instanceof JournalRequestException late
+          && late.reason() == JournalRequestException.Reason.UNAVAILABLE) {
+        throw late; // nothing is wrong with the event
+      }
       skip(write, follows);
       return Optional.of(
-          thrown instanceof Exception rejection ? rejection : new IllegalArgumentException(thrown));
+          cause instanceof Exception rejection ? rejection : new IllegalArgumentException(cause));
     }
   }
 
@@ -117,9 +176,10 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
    */
   @Override
   public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long ofSnapshot) {
+    ReplayMessages recovery = request;
     return ScalaFutures.of(
-        client(persistenceId)
-            .open(persistenceId)
+        turns
+            .send(persistenceId, () -> client(persistenceId).open(persistenceId))
             .thenApply(
                 highest -> {
                   if (loaded.isOutdated(persistenceId, ofSnapshot, client(persistenceId).epoch())) {
@@ -134,6 +194,8 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
                   }
                   if (failure != null || highest <= ofSnapshot) {
                     loaded.take(persistenceId, ofSnapshot); // no replay follows
+                  } else if (recovery != null && recovery.toSequenceNr() > ofSnapshot) {
+                    recovering.add(persistenceId, recovery.persistentActor());
                   }
                 }));
   }
@@ -141,16 +203,23 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
   @Override
   public Future<Void> doAsyncReplayMessages(
       String persistenceId, long from, long to, long max, Consumer<PersistentRepr> receiver) {
-    Consumer<EntityEvent> converted =
-        event -> receiver.accept(conversion.toPersistent(persistenceId, event));
     SnapshotCriteria snapshots = loaded.take(persistenceId, from - 1);
     return ScalaFutures.of(
-        new PagedReplay(client(persistenceId), replays, persistenceId, to, snapshots, converted)
+        new PagedReplay(
+                client(persistenceId),
+                replays,
+                persistenceId,
+                to,
+                snapshots,
+                event -> conversion.toPersistent(persistenceId, event).thenAccept(receiver),
+                recovering.take(persistenceId))
             .start(from, max));
   }
 
   @Override
   public Future<Void> doAsyncDeleteMessagesTo(String persistenceId, long to) {
-    return ScalaFutures.of(client(persistenceId).deleteTo(persistenceId, Math.max(0, to)));
+    return ScalaFutures.of(
+        turns.send(
+            persistenceId, () -> client(persistenceId).deleteTo(persistenceId, Math.max(0, to))));
   }
 }

@@ -1,12 +1,15 @@
 package io.pekkoraft.journal.plugin;
 
 import com.typesafe.config.Config;
+import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.journal.client.FoundSnapshot;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.protocol.EntitySnapshot;
 import io.pekkoraft.journal.protocol.SnapshotCriteria;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -26,17 +29,24 @@ public final class ReplicatedSnapshotStore extends SnapshotStore {
   private final Payloads payloads;
   private final Executor loads;
   private final LoadedSnapshots loaded;
+  private final Turns turns;
+  private final Optional<OperatorException> refusal;
 
-  /** Called by Pekko Persistence with the plug-in's section of the configuration. */
-  public ReplicatedSnapshotStore(Config config) {
+  /** Called by Pekko Persistence with the plug-in's section of the configuration, and its id. */
+  public ReplicatedSnapshotStore(Config config, String path) {
     ExtendedActorSystem classic = (ExtendedActorSystem) context().system();
     this.system = Adapter.toTyped(classic);
     this.payloads = new Payloads(classic);
     this.loads = classic.dispatchers().lookup(config.getString("load-dispatcher"));
     this.loaded = LoadedSnapshots.of(system);
+    this.turns = new Turns(context().dispatcher());
+    this.refusal = CopiedSection.refusal(classic, config, path);
   }
 
   private JournalClient client(String persistenceId) {
+    if (refusal.isPresent()) {
+      throw refusal.get();
+    }
     return JournalGroup.of(system).clients().of(persistenceId);
   }
 
@@ -58,41 +68,52 @@ public final class ReplicatedSnapshotStore extends SnapshotStore {
       String persistenceId, SnapshotSelectionCriteria criteria) {
     SnapshotCriteria wanted = convert(criteria);
     return ScalaFutures.of(
-        client(persistenceId)
-            .loadSnapshot(persistenceId, wanted)
-            .thenApplyAsync(found -> offer(persistenceId, wanted, found), loads));
+        turns
+            .send(persistenceId, () -> client(persistenceId).loadSnapshot(persistenceId, wanted))
+            .thenComposeAsync(found -> offer(persistenceId, wanted, found), loads));
   }
 
-  private Optional<SelectedSnapshot> offer(
+  private CompletionStage<Optional<SelectedSnapshot>> offer(
       String id, SnapshotCriteria wanted, Optional<FoundSnapshot> found) {
-    Optional<SelectedSnapshot> selected = found.map(stored -> convert(id, stored.snapshot()));
-    long sequenceNr = found.map(stored -> stored.snapshot().sequenceNr()).orElse(0L);
-    loaded.add(id, sequenceNr, wanted, found.map(FoundSnapshot::epoch).orElse(0L));
-    return selected;
+    if (found.isEmpty()) {
+      loaded.add(id, 0, wanted, 0);
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    EntitySnapshot stored = found.get().snapshot();
+    return convert(id, stored)
+        .thenApply(
+            selected -> {
+              loaded.add(id, stored.sequenceNr(), wanted, found.get().epoch());
+              return Optional.of(selected);
+            });
   }
 
   @Override
-  public Future<Void> doSaveAsync(SnapshotMetadata metadata, Object snapshot) {
-    EntitySnapshot stored =
-        new EntitySnapshot(
-            metadata.sequenceNr(),
-            metadata.timestamp(),
-            payloads.serialize(snapshot),
-            payloads.serializeOptional(metadata.metadata()));
+  public Future<Void> doSaveAsync(SnapshotMetadata about, Object snapshot) {
+    String id = about.persistenceId();
+    CompletionStage<EntitySnapshot> serialized =
+        payloads
+            .serialize(snapshot)
+            .thenCombine(
+                payloads.serializeOptional(about.metadata()),
+                (bytes, metadata) ->
+                    new EntitySnapshot(about.sequenceNr(), about.timestamp(), bytes, metadata));
     return ScalaFutures.of(
-        client(metadata.persistenceId()).saveSnapshot(metadata.persistenceId(), stored));
+        turns.send(id, serialized, stored -> client(id).saveSnapshot(id, stored)));
   }
 
   @Override
   public Future<Void> doDeleteAsync(SnapshotMetadata metadata) {
-    SnapshotCriteria one = SnapshotCriteria.exactly(metadata.sequenceNr());
-    return ScalaFutures.of(
-        client(metadata.persistenceId()).deleteSnapshots(metadata.persistenceId(), one));
+    return delete(metadata.persistenceId(), SnapshotCriteria.exactly(metadata.sequenceNr()));
   }
 
   @Override
   public Future<Void> doDeleteAsync(String persistenceId, SnapshotSelectionCriteria criteria) {
-    return ScalaFutures.of(client(persistenceId).deleteSnapshots(persistenceId, convert(criteria)));
+    return delete(persistenceId, convert(criteria));
+  }
+
+  private Future<Void> delete(String id, SnapshotCriteria criteria) {
+    return ScalaFutures.of(turns.send(id, () -> client(id).deleteSnapshots(id, criteria)));
   }
 
   private static SnapshotCriteria convert(SnapshotSelectionCriteria criteria) {
@@ -103,13 +124,14 @@ public final class ReplicatedSnapshotStore extends SnapshotStore {
         criteria.maxTimestamp());
   }
 
-  private SelectedSnapshot convert(String persistenceId, EntitySnapshot stored) {
-    return new SelectedSnapshot(
-        new SnapshotMetadata(
-            persistenceId,
-            stored.sequenceNr(),
-            stored.timestamp(),
-            payloads.deserializeOptional(stored.metadata())),
-        payloads.deserialize(stored.payload()));
+  private CompletionStage<SelectedSnapshot> convert(String id, EntitySnapshot stored) {
+    return payloads
+        .deserialize(stored.payload())
+        .thenCombine(
+            payloads.deserializeOptional(stored.metadata()),
+            (snapshot, metadata) ->
+                new SelectedSnapshot(
+                    new SnapshotMetadata(id, stored.sequenceNr(), stored.timestamp(), metadata),
+                    snapshot));
   }
 }

@@ -8,14 +8,10 @@ import io.pekkoraft.journal.client.JournalRequestException.Reason;
 import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.protocol.EntityState;
 import io.pekkoraft.journal.protocol.SerializedValue;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -35,36 +31,32 @@ final class StateRequests<A> {
   /** Instead of a revision: delete whatever is stored. */
   private static final long ANY_REVISION = 0;
 
-  private static final CompletionStage<Void> NO_DELETION = CompletableFuture.completedFuture(null);
-
   private final ActorSystem<?> system;
   private final Payloads payloads;
   private final Completions completions;
 
-  /**
-   * The end of the latest deletion that is under way, by id. A {@code DurableStateBehavior} does
-   * not wait for its deletion, so its next change or recovery has to.
-   */
-  private final Map<String, CompletionStage<Void>> deletions = new ConcurrentHashMap<>();
-
+  private final Turns turns;
   private final FailedDeletions failedDeletions = new FailedDeletions();
 
   StateRequests(ExtendedActorSystem classic) {
     this.system = Adapter.toTyped(classic);
     this.payloads = new Payloads(classic);
     this.completions = Completions.of(system);
+    this.turns = new Turns(completions.executor());
   }
 
   CompletionStage<GetObjectResult<A>> get(String id) {
-    return request(id, client -> endOfDeletion(id).thenCompose(ended -> read(client, id)))
+    return turns
+        .send(id, () -> read(client(id), id))
         .handleAsync(
             (found, failure) -> {
               if (failure != null) {
                 throw new CompletionException(ScalaFutures.cause(failure));
               }
-              return found.map(this::convert).orElse(new GetObjectResult<>(Optional.empty(), 0));
+              return found.map(this::convert).orElseGet(() -> withoutValue(0));
             },
-            completions.executor());
+            completions.executor())
+        .thenCompose(completions::handOver);
   }
 
   private CompletionStage<Optional<EntityState>> read(JournalClient client, String id) {
@@ -105,41 +97,38 @@ final class StateRequests<A> {
 
   /** A deleted state keeps its revision, from which the entity goes on. */
   @SuppressWarnings("unchecked") // the caller chooses A, as with every store
-  private GetObjectResult<A> convert(EntityState state) {
+  private CompletionStage<GetObjectResult<A>> convert(EntityState state) {
     SerializedValue value = state.value();
-    return new GetObjectResult<>(
-        value == null ? Optional.empty() : Optional.ofNullable((A) payloads.deserialize(value)),
-        state.revision());
+    return value == null
+        ? withoutValue(state.revision())
+        : payloads
+            .deserialize(value)
+            .thenApply(it -> new GetObjectResult<>(Optional.ofNullable((A) it), state.revision()));
+  }
+
+  private CompletionStage<GetObjectResult<A>> withoutValue(long revision) {
+    return CompletableFuture.completedFuture(new GetObjectResult<>(Optional.empty(), revision));
   }
 
   CompletionStage<Done> upsert(String id, long revision, A value, String tag) {
     CompletionStage<Void> stored =
-        request(
+        turns.send(
             id,
-            client -> {
-              SerializedValue bytes = payloads.serialize(value);
-              return after(endOfDeletion(id), id, revision)
-                  .thenCompose(ready -> client.upsertState(id, revision, bytes, tag));
-            });
+            payloads.serialize(value),
+            bytes -> clientForChange(id, revision).upsertState(id, revision, bytes, tag));
     return completions.handOver(stored.thenApply(nothing -> Done.done()));
   }
 
-  /** Fails if the change with this revision builds on a deletion that has failed. */
-  private CompletionStage<Void> after(CompletionStage<Void> deletion, String id, long revision) {
-    return deletion.thenRun(
-        () -> {
-          if (failedDeletions.refuses(id, revision)) {
-            throw new JournalRequestException(
-                Reason.CONFLICT,
-                false,
-                "The revision %d of '%s' follows a deletion that has failed. Read the state again."
-                    .formatted(revision, id));
-          }
-        });
-  }
-
-  private CompletionStage<Void> endOfDeletion(String id) {
-    return deletions.getOrDefault(id, NO_DELETION);
+  /** Throws if the change with this revision builds on a deletion that has failed. */
+  private JournalClient clientForChange(String id, long revision) {
+    if (failedDeletions.refuses(id, revision)) {
+      throw new JournalRequestException(
+          Reason.CONFLICT,
+          false,
+          "The revision %d of '%s' follows a deletion that has failed. Read the state again."
+              .formatted(revision, id));
+    }
+    return client(id);
   }
 
   CompletionStage<Done> deleteAnyRevision(String id) {
@@ -160,31 +149,29 @@ final class StateRequests<A> {
                     + "."));
   }
 
+  /**
+   * A {@code DurableStateBehavior} does not wait for its deletion, so its next change or recovery
+   * has to. The deletion therefore keeps its turn until it has ended.
+   */
   private CompletionStage<Done> tombstone(String id, long revision) {
-    CompletableFuture<Void> ended = new CompletableFuture<>();
-    CompletionStage<Void> earlier =
-        Objects.requireNonNullElse(deletions.put(id, ended), NO_DELETION);
+    return completions.handOver(turns.take(id, notUsed -> deleteInTurn(id, revision)));
+  }
+
+  private CompletionStage<Done> deleteInTurn(String id, long revision) {
     CompletionStage<Void> deleted =
-        request(
-            id,
-            client ->
-                after(earlier, id, revision)
-                    .thenCompose(ready -> client.deleteState(id, revision)));
-    return completions.handOver(
-        deleted.handle(
-            (done, failure) -> {
-              if (failure == null) {
-                failedDeletions.remove(id, revision);
-              } else if (revision != ANY_REVISION) {
-                failedDeletions.add(id, revision);
-              }
-              deletions.remove(id, ended);
-              ended.complete(null);
-              if (failure != null) {
-                throw deletionFailed(id, ScalaFutures.cause(failure));
-              }
-              return Done.done();
-            }));
+        UserCode.call(
+            () -> clientForChange(id, revision).deleteState(id, revision),
+            CompletableFuture::failedFuture);
+    return deleted.handle(
+        (done, failure) -> {
+          if (failure == null) {
+            failedDeletions.remove(id, revision);
+            return Done.done();
+          } else if (revision != ANY_REVISION) {
+            failedDeletions.add(id, revision);
+          }
+          throw deletionFailed(id, ScalaFutures.cause(failure));
+        });
   }
 
   /** It is logged here, because a {@code DurableStateBehavior} ignores the result. */
@@ -198,10 +185,7 @@ final class StateRequests<A> {
     return cause instanceof JournalRequestException refused && refused.reason() == Reason.CONFLICT;
   }
 
-  private <T> CompletionStage<T> request(
-      String id, Function<JournalClient, CompletionStage<T>> send) {
-    return UserCode.call(
-        () -> send.apply(JournalGroup.of(system).clients().of(id)),
-        CompletableFuture::failedFuture);
+  private JournalClient client(String id) {
+    return JournalGroup.of(system).clients().of(id);
   }
 }

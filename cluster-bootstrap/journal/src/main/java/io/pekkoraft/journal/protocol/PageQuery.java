@@ -32,6 +32,7 @@ public sealed interface PageQuery {
           case 9 -> new LockState();
           case 10 -> new Scan(Table.valueOf(in.getText()), in.getText(), in.getLong());
           case 11 -> new LastEpoch();
+          case 12 -> new WritesAfter(in.getLong());
           default -> throw new IllegalArgumentException("the query " + kind + " is unknown");
         };
     in.expectEnd();
@@ -66,6 +67,17 @@ public sealed interface PageQuery {
     @Override
     public void write(FieldOutput out) {
       out.putByte(11);
+    }
+  }
+
+  /**
+   * Asks for the {@link RecentWrites} after a log index. The page's {@code next} is the index from
+   * which they are complete, or 0 if the member knows none. Members of 0.3.0 reject this query.
+   */
+  record WritesAfter(long index) implements PageQuery {
+    @Override
+    public void write(FieldOutput out) {
+      out.putByte(12).putLong(index);
     }
   }
 

@@ -1,13 +1,13 @@
 package io.pekkoraft.journal.query;
 
-import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.journal.plugin.Payloads;
+import io.pekkoraft.journal.plugin.ScalaFutures;
 import io.pekkoraft.journal.protocol.EntityEvent;
-import io.pekkoraft.journal.protocol.SerializedValue;
 import io.pekkoraft.journal.protocol.StampedEvent;
 import io.pekkoraft.journal.protocol.Stamps;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.persistence.journal.EventAdapters;
 import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.persistence.query.Offset;
@@ -26,9 +26,31 @@ final class EventDecoder {
     this.offsets = offsets;
   }
 
+  /** A stored event, with the events that its adapter makes of it. */
+  record Decoded(StampedEvent stored, List<Object> adapted, Option<Object> metadata) {}
+
+  CompletionStage<Decoded> decode(String query, StampedEvent stored) {
+    EntityEvent event = stored.event();
+    return payloads
+        .deserialize(event.payload())
+        .thenCombine(
+            payloads.deserializeOptional(event.metadata()),
+            (payload, metadata) -> new Decoded(stored, adapt(payload, event), metadata))
+        .exceptionally(
+            failure -> {
+              throw QueryFailures.unreadable(
+                  query, stored.persistenceId(), event.sequenceNr(), ScalaFutures.cause(failure));
+            });
+  }
+
+  private List<Object> adapt(Object payload, EntityEvent event) {
+    return CollectionConverters.asJava(
+        adapters.get(payload.getClass()).fromJournal(payload, event.adapterManifest()).events());
+  }
+
   /** For a query of a single id. */
-  List<EventEnvelope> envelopes(String query, StampedEvent stored) {
-    return envelopes(query, stored, new DeliveredItems(QueryStart.BEGINNING));
+  List<EventEnvelope> envelopes(Decoded decoded) {
+    return envelopes(decoded, new DeliveredItems(QueryStart.BEGINNING));
   }
 
   /**
@@ -36,25 +58,11 @@ final class EventDecoder {
    * the offset that lies after the stored event, so that a reader which stops between them misses
    * none.
    */
-  List<EventEnvelope> envelopes(String query, StampedEvent stored, DeliveredItems delivered) {
+  List<EventEnvelope> envelopes(Decoded decoded, DeliveredItems delivered) {
+    StampedEvent stored = decoded.stored();
     EntityEvent event = stored.event();
     String id = stored.persistenceId();
-    List<Object> adapted;
-    Option<Object> metadata;
-    try {
-      Object payload = payloads.deserialize(event.payload());
-      adapted =
-          CollectionConverters.asJava(
-              adapters
-                  .get(payload.getClass())
-                  .fromJournal(payload, event.adapterManifest())
-                  .events());
-      SerializedValue meta = event.metadata();
-      metadata = meta == null ? Option.empty() : Option.apply(payloads.deserialize(meta));
-    } catch (Throwable thrown) {
-      UserCode.rethrowIfFatal(thrown);
-      throw QueryFailures.unreadable(query, id, event.sequenceNr(), thrown);
-    }
+    List<Object> adapted = decoded.adapted();
     int count = adapted.size();
     List<EventEnvelope> envelopes = new ArrayList<>(count);
     for (Object part : adapted) {
@@ -63,7 +71,8 @@ final class EventDecoder {
               ? offsets.after(stored.stamp(), delivered.add(stored.stamp(), id, event.sequenceNr()))
               : offsets.before(stored.stamp(), delivered.at(stored.stamp()));
       envelopes.add(
-          new EventEnvelope(offset, id, event.sequenceNr(), part, event.timestamp(), metadata));
+          new EventEnvelope(
+              offset, id, event.sequenceNr(), part, event.timestamp(), decoded.metadata()));
     }
     return envelopes;
   }

@@ -9,6 +9,7 @@ import io.pekkoraft.journal.protocol.StampSelection;
 import io.pekkoraft.journal.protocol.StampedEvent;
 import io.pekkoraft.journal.protocol.StampedId;
 import io.pekkoraft.journal.protocol.Stamps;
+import io.pekkoraft.journal.protocol.Topic;
 import java.time.Instant;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -42,8 +43,12 @@ public final class EventQueries {
         (client, position, end, max, consistency) ->
             client.eventsOf(id, position, end, max, consistency);
     return pages
-        .items(clients.of(id), new PagedQuery<>(name, reader, checked.from(), to, 0), mode)
-        .mapConcat(stored -> decoder.envelopes(name, stored));
+        .items(
+            clients.of(id),
+            new PagedQuery<>(name, Topic.eventsOf(id), reader, checked.from(), to, 0),
+            mode)
+        .mapAsync(1, stored -> decoder.decode(name, stored))
+        .mapConcat(decoder::envelopes);
   }
 
   public Source<org.apache.pekko.persistence.query.EventEnvelope, NotUsed> byTag(
@@ -66,7 +71,7 @@ public final class EventQueries {
             client.events(selection, after, upTo, max, consistency);
     return pages
         .byStamps(
-            PagedQuery.byStamps(name, start, reader),
+            PagedQuery.byStamps(name, Topic.events(selection), start, reader),
             selection.minSlice(),
             selection.maxSlice(),
             StampedEvent::stamp,
@@ -75,17 +80,21 @@ public final class EventQueries {
             stored ->
                 start.wasDelivered(
                     stored.stamp(), stored.persistenceId(), stored.event().sequenceNr()))
+        .mapAsync(1, stored -> decoder.decode(name, stored))
         .statefulMapConcat(
             () -> {
               DeliveredItems delivered = new DeliveredItems(start);
-              return stored -> decoder.envelopes(name, stored, delivered);
+              return decoded -> decoder.envelopes(decoded, delivered);
             });
   }
 
   public Source<String, NotUsed> persistenceIds(QueryMode mode) {
     PagedQuery<StampedId> query =
         PagedQuery.byStamps(
-            "the persistence ids", QueryStart.BEGINNING, JournalClient::persistenceIds);
+            "the persistence ids",
+            Topic.newIds(),
+            QueryStart.BEGINNING,
+            JournalClient::persistenceIds);
     return pages
         .byStamps(query, 0, Stamps.SLICES - 1, StampedId::stamp, mode)
         .map(StampedId::persistenceId);
@@ -106,14 +115,18 @@ public final class EventQueries {
 
   public <E> CompletionStage<EventEnvelope<E>> load(String id, long sequenceNr) {
     return read(id, sequenceNr, 1)
-        .thenApply(
+        .thenCompose(
             page -> {
               if (page.items().isEmpty()) {
                 throw new NoSuchElementException(
                     "'%s' has no event with the number %d".formatted(id, sequenceNr));
               }
+              return decoder.decode(eventsOf(id), page.items().get(0));
+            })
+        .thenApply(
+            decoded -> {
               List<org.apache.pekko.persistence.query.EventEnvelope> adapted =
-                  decoder.envelopes(eventsOf(id), page.items().get(0));
+                  decoder.envelopes(decoded);
               if (adapted.size() != 1) {
                 throw new IllegalStateException(
                     "the event adapter makes %d events of number %d of '%s'. Read them by id"

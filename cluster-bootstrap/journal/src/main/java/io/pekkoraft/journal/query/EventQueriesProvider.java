@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import io.pekkoraft.journal.RaftReadJournal;
 import io.pekkoraft.journal.client.JournalClients;
 import io.pekkoraft.journal.group.JournalGroup;
+import io.pekkoraft.journal.plugin.CopiedSection;
 import io.pekkoraft.journal.plugin.Payloads;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -15,7 +16,8 @@ public final class EventQueriesProvider implements ReadJournalProvider {
   private final Persistence persistence;
   private final EventQueries queries;
 
-  public EventQueriesProvider(ExtendedActorSystem system, Config section) {
+  public EventQueriesProvider(ExtendedActorSystem system, Config section, String path) {
+    CopiedSection.require(system, section, path);
     QuerySettings settings = QuerySettings.of(section);
     JournalClients clients = JournalGroup.of(Adapter.toTyped(system)).clients();
     this.persistence = Persistence.get(system);

@@ -161,7 +161,7 @@ final class MergeStage<T> extends GraphStage<SourceShape<List<T>>> {
       private @Nullable CompletableFuture<?> request;
       private @Nullable CompletableFuture<?> news;
 
-      /** Whether the partition's log has grown since the latest answer. */
+      /** Whether the partition may have new items, or a later clock, than in its latest answer. */
       private boolean hasNews;
 
       Reader(JournalClient client) {
@@ -196,7 +196,7 @@ final class MergeStage<T> extends GraphStage<SourceShape<List<T>>> {
         if (hasNews && !isTimerActive(pauseTimer)) {
           read();
         } else if (!hasNews && news == null) {
-          news = client.awaitNews(cursor.index, cursor.epoch);
+          news = client.awaitNews(query.topic(), cursor.index, cursor.epoch);
           whenDone(news, grown -> hasNews = true);
         }
       }

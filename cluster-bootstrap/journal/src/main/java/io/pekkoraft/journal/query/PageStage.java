@@ -70,7 +70,7 @@ final class PageStage<T> extends GraphStage<SourceShape<List<T>>> {
     private long epoch;
     private boolean hasWarned;
 
-    /** The read, or the wait for a new log entry, that is under way. */
+    /** The read, or the wait for a new item, that is under way. */
     private @Nullable CompletableFuture<?> pending;
 
     Cursor() {
@@ -170,7 +170,7 @@ final class PageStage<T> extends GraphStage<SourceShape<List<T>>> {
       if (page.items().isEmpty() && !settings.pauseAfterEmptyRead().isZero()) {
         scheduleOnce(TIMER, settings.pauseAfterEmptyRead());
       }
-      await(client.awaitNews(page.index(), page.epoch()), news -> readIfDue());
+      await(client.awaitNews(query.topic(), page.index(), page.epoch()), news -> readIfDue());
     }
 
     private void onFailure(Throwable failure) {

@@ -3,17 +3,20 @@ package io.pekkoraft.journal.query;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.protocol.JournalPage;
+import io.pekkoraft.journal.protocol.Topic;
 import java.util.concurrent.CompletionStage;
 
 /**
  * The pages that a stream reads. Its positions are stamps, or the sequence numbers of one id.
  *
  * @param name what is read, for messages
+ * @param topic the writes that can add to it
  * @param start the position for the first page
  * @param end the last position of interest
  * @param reached the position that the journal must have reached when the stream starts
  */
-record PagedQuery<T>(String name, Reader<T> reader, long start, long end, long reached) {
+record PagedQuery<T>(
+    String name, Topic topic, Reader<T> reader, long start, long end, long reached) {
 
   /** Reads one page. */
   interface Reader<T> {
@@ -21,7 +24,7 @@ record PagedQuery<T>(String name, Reader<T> reader, long start, long end, long r
         JournalClient partition, long position, long end, int max, ReadConsistency consistency);
   }
 
-  static <T> PagedQuery<T> byStamps(String name, QueryStart start, Reader<T> reader) {
-    return new PagedQuery<>(name, reader, start.after(), Long.MAX_VALUE, start.reached());
+  static <T> PagedQuery<T> byStamps(String name, Topic topic, QueryStart start, Reader<T> reader) {
+    return new PagedQuery<>(name, topic, reader, start.after(), Long.MAX_VALUE, start.reached());
   }
 }

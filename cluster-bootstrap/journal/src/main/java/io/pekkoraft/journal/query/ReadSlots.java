@@ -8,7 +8,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
- * Limits how many reads are under way at once. One new log entry wakes all live queries, and their
+ * Limits how many reads are under way at once. One write can wake many live queries, and their
  * reads must leave room for the requests of entities. Reads start in the order of their arrival.
  */
 final class ReadSlots {

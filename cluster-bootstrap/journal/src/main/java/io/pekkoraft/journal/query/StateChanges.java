@@ -1,13 +1,16 @@
 package io.pekkoraft.journal.query;
 
-import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.journal.client.JournalClients;
 import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.plugin.Payloads;
+import io.pekkoraft.journal.plugin.ScalaFutures;
 import io.pekkoraft.journal.protocol.EntityState;
 import io.pekkoraft.journal.protocol.SerializedValue;
 import io.pekkoraft.journal.protocol.StampSelection;
+import io.pekkoraft.journal.protocol.Topic;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -16,6 +19,7 @@ import org.apache.pekko.persistence.query.DurableStateChange;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.UpdatedDurableState;
 import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
 
 /** The queries of durable state, which the stores for Java and for Scala share. */
 final class StateChanges {
@@ -55,36 +59,47 @@ final class StateChanges {
             client.stateChanges(selection, after, upTo, max, consistency);
     return pages
         .byStamps(
-            PagedQuery.byStamps(name, start, reader),
+            PagedQuery.byStamps(name, Topic.states(selection), start, reader),
             selection.minSlice(),
             selection.maxSlice(),
             EntityState::stamp,
             mode)
         .filterNot(
             state -> start.wasDelivered(state.stamp(), state.persistenceId(), state.revision()))
+        .mapAsync(1, state -> decode(name, state))
         .statefulMapConcat(
             () -> {
               DeliveredItems delivered = new DeliveredItems(start);
-              return state -> List.of(this.<A>change(name, state, delivered));
+              return decoded -> List.of(this.<A>change(decoded, delivered));
+            });
+  }
+
+  private record Decoded(EntityState state, @Nullable Object value) {}
+
+  private CompletionStage<Decoded> decode(String query, EntityState state) {
+    SerializedValue value = state.value();
+    if (value == null) {
+      return CompletableFuture.completedFuture(new Decoded(state, null));
+    }
+    return payloads
+        .deserialize(value)
+        .thenApply(object -> new Decoded(state, object))
+        .exceptionally(
+            failure -> {
+              throw QueryFailures.unreadable(
+                  query, state.persistenceId(), state.revision(), ScalaFutures.cause(failure));
             });
   }
 
   @SuppressWarnings("unchecked") // Pekko's interface lets the caller choose the type of the states.
-  private <A> DurableStateChange<A> change(
-      String query, EntityState state, DeliveredItems delivered) {
+  private <A> DurableStateChange<A> change(Decoded decoded, DeliveredItems delivered) {
+    EntityState state = decoded.state();
     String id = state.persistenceId();
     Offset offset =
         offsets.after(state.stamp(), delivered.add(state.stamp(), id, state.revision()));
-    SerializedValue value = state.value();
-    if (value == null) {
-      return new DeletedDurableState<>(id, state.revision(), offset, state.timestamp());
-    }
-    try {
-      return new UpdatedDurableState<>(
-          id, state.revision(), (A) payloads.deserialize(value), offset, state.timestamp());
-    } catch (Throwable thrown) {
-      UserCode.rethrowIfFatal(thrown);
-      throw QueryFailures.unreadable(query, id, state.revision(), thrown);
-    }
+    return state.value() == null
+        ? new DeletedDurableState<>(id, state.revision(), offset, state.timestamp())
+        : new UpdatedDurableState<>(
+            id, state.revision(), (A) decoded.value(), offset, state.timestamp());
   }
 }

@@ -1,5 +1,7 @@
 package io.pekkoraft.journal.query;
 
+import com.typesafe.config.Config;
+import io.pekkoraft.journal.plugin.CopiedSection;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.persistence.state.DurableStateStoreProvider;
 import org.apache.pekko.persistence.state.javadsl.DurableStateStore;
@@ -9,7 +11,8 @@ public final class StateQueriesProvider implements DurableStateStoreProvider {
   private final ExtendedActorSystem system;
   private final StateChanges changes;
 
-  public StateQueriesProvider(ExtendedActorSystem system) {
+  public StateQueriesProvider(ExtendedActorSystem system, Config section, String path) {
+    CopiedSection.require(system, section, path);
     this.system = system;
     this.changes = new StateChanges(system);
   }

@@ -15,6 +15,8 @@ import io.pekkoraft.journal.protocol.SerializedValue;
 import io.pekkoraft.journal.protocol.SnapshotCriteria;
 import io.pekkoraft.journal.protocol.StampSelection;
 import io.pekkoraft.journal.protocol.StampedId;
+import io.pekkoraft.journal.protocol.Topic;
+import io.pekkoraft.message.ClientEnvelope;
 import io.pekkoraft.simulated.Backup;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.QuietLog;
@@ -278,6 +280,25 @@ class BatchingJournalClientTest {
   }
 
   @Test
+  void a_write_waits_for_a_deletion_of_many_steps_beyond_its_own_deadline() {
+    Caller caller = group.new Caller("d", JournalClientSettings.of(Duration.ofSeconds(1), 1 << 20));
+    List<EntityEvent> events =
+        LongStream.rangeClosed(1, 14_000).mapToObj(n -> event(n, 0).get(0)).toList();
+    caller.call(c -> c.write("long", 0, events));
+    cluster.delay(ClientEnvelope.class, Duration.ofMillis(100));
+    Duration start = cluster.now();
+    try {
+      CompletableFuture<Void> deletion = caller.start(c -> c.deleteTo("long", MAX_VALUE));
+      caller.call(c -> write(c, "long", 14_001));
+      assertThat(deletion).isCompleted();
+      assertThat(cluster.now().minus(start)).isGreaterThan(Duration.ofSeconds(1));
+    } finally {
+      cluster.calm();
+    }
+    assertThat(numbers(caller, "long")).containsExactly(14_001L);
+  }
+
+  @Test
   void many_waits_for_news_share_one_read_and_end_soon_after_a_write() {
     Caller writer = in("a");
     for (String process : List.of("b", "d")) {
@@ -285,7 +306,7 @@ class BatchingJournalClientTest {
       JournalPage<StampedId> page = caller.call(c -> c.persistenceIds(0, 0, 1, linearizable()));
       int readsBefore = caller.traffic.reads;
       CompletableFuture<Void> news =
-          caller.start(c -> all(100, n -> c.awaitNews(page.index(), page.epoch())));
+          caller.start(c -> all(100, n -> c.awaitNews(Topic.newIds(), page.index(), page.epoch())));
       cluster.elapse(TIMEOUT.plusMillis(20));
       assertThat(news).isNotDone();
       assertThat(caller.traffic.reads - readsBefore).isLessThanOrEqualTo(3);
@@ -298,7 +319,7 @@ class BatchingJournalClientTest {
           .extracting(StampedId::persistenceId)
           .containsExactly("news|" + process);
 
-      caller.start(c -> c.awaitNews(next.index(), next.epoch())).cancel(false);
+      caller.start(c -> c.awaitNews(Topic.newIds(), next.index(), next.epoch())).cancel(false);
       cluster.elapse(TIMEOUT.plusSeconds(1));
       int readsAfter = caller.traffic.reads;
       writer.call(c -> write(c, "news|" + process, 2));
@@ -317,7 +338,8 @@ class BatchingJournalClientTest {
     writing.call(c -> c.open("epoch").thenCompose(n -> write(c, "epoch", 1)));
     recovering.call(c -> c.open("other"));
     JournalPage<StampedId> page = waiting.call(c -> c.persistenceIds(0, 0, 1, linearizable()));
-    CompletableFuture<Void> news = waiting.start(c -> c.awaitNews(page.index(), page.epoch()));
+    CompletableFuture<Void> news =
+        waiting.start(c -> c.awaitNews(Topic.newIds(), page.index(), page.epoch()));
 
     group.restore(backup);
 
@@ -342,7 +364,8 @@ class BatchingJournalClientTest {
   void closing_fails_what_waits_and_what_comes_later() {
     Caller caller = in(group.leader());
     JournalPage<StampedId> page = caller.call(c -> c.persistenceIds(0, 0, 1, linearizable()));
-    CompletableFuture<Void> news = caller.start(c -> c.awaitNews(MAX_VALUE, page.epoch()));
+    CompletableFuture<Void> news =
+        caller.start(c -> c.awaitNews(Topic.newIds(), MAX_VALUE, page.epoch()));
     JournalRequestException sent =
         caller.failure(
             c -> {

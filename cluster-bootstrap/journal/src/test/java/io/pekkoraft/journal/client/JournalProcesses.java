@@ -12,6 +12,7 @@ import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.journal.machine.JournalMachine;
 import io.pekkoraft.journal.protocol.JournalBatch;
+import io.pekkoraft.journal.protocol.PageQuery;
 import io.pekkoraft.journal.store.MemoryStore;
 import io.pekkoraft.simulated.Backup;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
@@ -59,6 +60,9 @@ final class JournalProcesses {
     long epochOfLastCommand;
     boolean losesEveryOtherOutcome;
 
+    /** Makes the members reject what those of 0.3.0 do not know. */
+    boolean rejectsNewQueries;
+
     EpochRoute around(EpochRoute group) {
       return new EpochRoute() {
         @Override
@@ -76,7 +80,10 @@ final class JournalProcesses {
         public CompletionStage<ReadOutcome> readIn(
             EpochBinding epoch, byte[] query, ReadConsistency consistency, Duration timeout) {
           reads++;
-          return group.readIn(epoch, query, consistency, timeout);
+          boolean isUnknown =
+              rejectsNewQueries && PageQuery.decode(query) instanceof PageQuery.WritesAfter;
+          return group.readIn(
+              epoch, isUnknown ? new byte[] {query[0], 99} : query, consistency, timeout);
         }
 
         @Override

@@ -12,6 +12,7 @@ import io.pekkoraft.journal.client.JournalRequestException;
 import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.protocol.JournalPage;
 import io.pekkoraft.journal.protocol.StampedEvent;
+import io.pekkoraft.journal.protocol.Topic;
 import io.pekkoraft.message.ClientEnvelope;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
@@ -155,12 +156,15 @@ class UnavailableMemberTest {
     for (int i = 0; i < 6; i++) {
       entities.await(writer.append("x"));
       JournalPage<StampedEvent> known = page;
-      within(SOON, ask(client -> client.awaitNews(known.index(), known.epoch())));
+      within(
+          SOON,
+          ask(client -> client.awaitNews(Topic.eventsOf("Diary|1"), known.index(), known.epoch())));
       page = within(AT_ONCE, lastPage());
       assertThat(page.last()).isEqualTo(i + 2);
     }
     JournalPage<StampedEvent> known = page;
-    CompletableFuture<Void> news = ask(client -> client.awaitNews(known.index(), known.epoch()));
+    CompletableFuture<Void> news =
+        ask(client -> client.awaitNews(Topic.eventsOf("Diary|1"), known.index(), known.epoch()));
     cluster.elapse(Duration.ofSeconds(12));
     assertThat(news).isNotDone();
     entities.await(writer.append("x"));
@@ -177,7 +181,8 @@ class UnavailableMemberTest {
             flight ->
                 flight.message() instanceof ClientEnvelope
                     || flight.is(PeerMessage.ReadIndexRequest.class));
-    CompletableFuture<Void> news = ask(client -> client.awaitNews(page.index(), page.epoch()));
+    CompletableFuture<Void> news =
+        ask(client -> client.awaitNews(Topic.eventsOf("Diary|1"), page.index(), page.epoch()));
     cluster.elapse(Duration.ofSeconds(12));
     assertThat(news).isNotDone();
     assertThat(cluster.network().held()).isEmpty();

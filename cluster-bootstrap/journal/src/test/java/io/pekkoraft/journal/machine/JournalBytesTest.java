@@ -15,6 +15,8 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Version 1 of the journal's formats, field by field. These bytes must never change. */
@@ -123,6 +125,20 @@ class JournalBytesTest {
         "07" + ID + "L1 L2 L3 L9",
         "01 L1 L8 L1 01 01aa L0 01 L0");
     check(new PageQuery.PartOf(2, 0), "08 L2 00", "01 01bb L0 01 L0");
+  }
+
+  @Test
+  void the_recent_writes_have_these_bytes_and_are_unknown_after_a_restore() throws IOException {
+    journal.machine.apply(7, bytes(COMMAND));
+    String writes =
+        Stream.of("200000000", "100017b87", "300000061", "400000074", "500000061", "600000074")
+            .map(name -> " L7 L" + name + " 8707")
+            .collect(Collectors.joining());
+
+    check(new PageQuery.WritesAfter(6), "0c L6", "06" + writes + " L7 01 L0");
+    check(new PageQuery.WritesAfter(7), "0c L7", "00 L7 01 L0");
+    journal.machine.restore(new ByteArrayInputStream(bytes(IMAGE)));
+    check(new PageQuery.WritesAfter(6), "0c L6", "00 L0 01 L0");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.pekkoraft.journal.plugin;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -53,7 +54,15 @@ class PagedReplayTest {
     await(() -> client.write(id, 0, events));
 
     List<Runnable> deliveries = new ArrayList<>();
-    PagedReplay replay = new PagedReplay(client, deliveries::add, id, EVENTS, null, replayed::add);
+    PagedReplay replay =
+        new PagedReplay(
+            client,
+            deliveries::add,
+            id,
+            EVENTS,
+            null,
+            event -> completedFuture(replayed.add(event)),
+            () -> completedFuture(null));
     CompletionStage<Void> done = cluster.on("a", system -> replay.start(1, Long.MAX_VALUE));
     cluster.await("the first page", LIMIT, () -> deliveries.size() == 1);
     await(() -> client.deleteTo(id, deletedTo));

@@ -80,7 +80,7 @@ class QueriesOnRocksDbTest {
   private static CompletionStage<?> writeEvents(ActorSystem<?> system, String id) {
     JournalClient client = QueryCluster.client(system);
     SerializedValue payload =
-        new Payloads((ExtendedActorSystem) system.classicSystem()).serialize("event");
+        new Payloads((ExtendedActorSystem) system.classicSystem()).serialize("event").join();
     CompletionStage<?> written = CompletableFuture.completedFuture(null);
     for (int number = 1; number <= EVENTS; number++) {
       EntityEvent event = new EntityEvent(number, "w", "", payload, null, List.of("item"), 0);

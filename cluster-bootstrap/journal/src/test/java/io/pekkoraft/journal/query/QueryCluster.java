@@ -116,7 +116,9 @@ final class QueryCluster implements AutoCloseable {
   }
 
   SerializedValue serialize(Object value) {
-    return new Payloads((ExtendedActorSystem) cluster.system("b").classicSystem()).serialize(value);
+    return new Payloads((ExtendedActorSystem) cluster.system("b").classicSystem())
+        .serialize(value)
+        .join();
   }
 
   /** Stores events at b, in one write. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.protocol.StampSelection;
 import io.pekkoraft.journal.protocol.StampedEvent;
+import io.pekkoraft.journal.protocol.Topic;
 import io.pekkoraft.journal.query.QueryCluster.Running;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.QuietLog;
@@ -83,6 +84,7 @@ class QueryDemandTest {
     PagedQuery<StampedEvent> query =
         PagedQuery.byStamps(
             tag,
+            Topic.events(StampSelection.tag(tag)),
             QueryStart.BEGINNING,
             (partition, after, upTo, max, consistency) ->
                 partition.events(StampSelection.tag(tag), after, upTo, max, consistency));
@@ -141,16 +143,15 @@ class QueryDemandTest {
   }
 
   @Test
-  void a_query_does_not_read_again_for_each_write_of_other_events() {
+  void a_query_does_not_read_again_for_a_write_of_other_events() {
     Running<Long> stream = world.run("a", numbers("rare", QueryMode.LIVE));
-    Duration start = cluster.now();
     for (int i = 0; i < 20; i++) {
       store("frequent", 1);
+      cluster.elapse(PAUSE);
     }
     store("rare", 1);
     world.awaitSize(stream.items(), 1);
-    assertThat((long) reads.size())
-        .isLessThanOrEqualTo(2 + cluster.now().minus(start).dividedBy(PAUSE));
+    assertThat(reads).hasSize(2);
   }
 
   @Test

@@ -1,0 +1,88 @@
+package io.pekkoraft.journal.plugin;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigUtil;
+import com.typesafe.config.ConfigValue;
+import com.typesafe.config.ConfigValueType;
+import io.pekkoraft.cluster.OperatorException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.apache.pekko.actor.ActorSystem;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks the section with which one of the plug-ins is started. Users of other plug-ins keep data
+ * apart by copying a section and changing where it stores. An actor system has only one replicated
+ * journal, so such a copy would mix its data with that of the original.
+ */
+public final class CopiedSection {
+  private static final Logger LOG = LoggerFactory.getLogger(CopiedSection.class);
+  private static final String JOURNAL = "pekko-raft.journal";
+  private static final String GROUP = "group";
+
+  private CopiedSection() {}
+
+  /** Throws the {@link #refusal}, if there is one. */
+  public static void require(ActorSystem system, Config section, String path) {
+    Optional<OperatorException> refusal = refusal(system, section, path);
+    if (refusal.isPresent()) {
+      throw refusal.get();
+    }
+  }
+
+  /**
+   * Warns of the journal's settings that the copy changes in vain, and returns a refusal if it
+   * names another group.
+   *
+   * @param path the id of the plug-in
+   */
+  static Optional<OperatorException> refusal(ActorSystem system, Config section, String path) {
+    Config all = system.settings().config();
+    Config journal = all.getConfig(JOURNAL);
+    Map<String, String> changed = changes(journal, section, path);
+    List<String> keys = ConfigUtil.splitPath(path);
+    if (keys.size() > 1) {
+      String parent = ConfigUtil.joinPath(keys.subList(0, keys.size() - 1));
+      // An application's own section may have a plug-in beside unrelated keys of the same names.
+      if (all.hasPath(parent + ".commands-in-flight")) {
+        changes(journal, all.getConfig(parent), parent).forEach(changed::putIfAbsent);
+      }
+    }
+    if (changed.containsKey(GROUP)) {
+      return Optional.of(
+          OperatorException.configuration(
+              ("the plugin '%s' cannot be used, because %s names another group than %s.group. An"
+                      + " actor system has one replicated journal. Remove that setting, and keep"
+                      + " the data apart by its persistence ids and tags.")
+                  .formatted(path, changed.get(GROUP), JOURNAL)));
+    }
+    if (!changed.isEmpty()) {
+      LOG.warn(
+          "The plugin '{}' ignores {}. All plugins share the settings in {}.",
+          path,
+          String.join(", ", changed.values()),
+          JOURNAL);
+    }
+    return Optional.empty();
+  }
+
+  /** Maps each setting of the journal that has another value in the copy to its path there. */
+  private static Map<String, String> changes(Config journal, Config copy, String path) {
+    Map<String, String> changed = new TreeMap<>();
+    journal
+        .root()
+        .forEach(
+            (key, value) -> {
+              ConfigValue copied = copy.root().get(key);
+              boolean isPlugin =
+                  value.valueType() == ConfigValueType.OBJECT && journal.hasPath(key + ".class");
+              if (!isPlugin && copied != null && !copied.equals(value)) {
+                changed.put(key, path + "." + key);
+              }
+            });
+    return changed;
+  }
+}

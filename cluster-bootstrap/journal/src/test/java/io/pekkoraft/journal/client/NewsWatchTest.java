@@ -1,0 +1,130 @@
+package io.pekkoraft.journal.client;
+
+import static io.pekkoraft.api.ReadConsistency.linearizable;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.journal.client.JournalProcesses.Caller;
+import io.pekkoraft.journal.protocol.EntityEvent;
+import io.pekkoraft.journal.protocol.JournalPage;
+import io.pekkoraft.journal.protocol.SerializedValue;
+import io.pekkoraft.journal.protocol.StampSelection;
+import io.pekkoraft.journal.protocol.Stamps;
+import io.pekkoraft.journal.protocol.Topic;
+import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Which live queries of a process without a member are woken. The tests share one group. */
+@ExtendWith(QuietLog.class)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class NewsWatchTest {
+  private static final JournalClientSettings SETTINGS =
+      JournalClientSettings.of(Duration.ofSeconds(10), 1 << 20);
+  private static final SerializedValue VALUE = new SerializedValue(1, "", new byte[0]);
+
+  private final JournalProcesses group = new JournalProcesses();
+  private final Caller writer = group.new Caller("a", SETTINGS);
+
+  @AfterAll
+  void stop() {
+    group.cluster.close();
+  }
+
+  /** The waits of one client, by names that the test gives them. */
+  private final class Waits {
+    final Caller caller = group.new Caller("d", SETTINGS);
+    private final Map<String, CompletableFuture<Void>> waits = new LinkedHashMap<>();
+
+    JournalPage<?> read() {
+      return caller.call(client -> client.persistenceIds(0, 0, 1, linearizable()));
+    }
+
+    void add(String name, Topic topic, JournalPage<?> after) {
+      waits.put(name, caller.start(it -> it.awaitNews(topic, after.index(), after.epoch())));
+    }
+
+    /** Returns and forgets those that end soon. */
+    List<String> woken() {
+      group.cluster.elapse(Duration.ofMillis(300));
+      List<String> woken = waits.keySet().stream().filter(it -> waits.get(it).isDone()).toList();
+      woken.forEach(name -> waits.remove(name).join());
+      return woken;
+    }
+  }
+
+  private void write(String id, long number, List<String> tags) {
+    EntityEvent event = new EntityEvent(number, "w", "", VALUE, null, tags, 0);
+    writer.call(client -> client.write(id, number - 1, List.of(event)));
+  }
+
+  @Test
+  void a_write_wakes_only_the_queries_of_its_id_its_tags_and_its_slice() {
+    write("Cart|1", 1, List.of());
+    int slice = Stamps.sliceOf("Cart|1");
+    Waits waits = new Waits();
+    JournalPage<?> page = waits.read();
+    waits.add("id", Topic.eventsOf("Cart|1"), page);
+    waits.add("other id", Topic.eventsOf("Cart|2"), page);
+    waits.add("tag", Topic.events(StampSelection.tag("red")), page);
+    waits.add("other tag", Topic.events(StampSelection.tag("blue")), page);
+    waits.add("slice", Topic.events(StampSelection.slices("Cart", slice, slice)), page);
+    waits.add("lower slices", Topic.events(StampSelection.slices("Cart", 0, slice - 1)), page);
+    waits.add("other type", Topic.events(StampSelection.slices("Order", 0, 1023)), page);
+    waits.add("new ids", Topic.newIds(), page);
+    waits.add("state tag", Topic.states(StampSelection.tag("red")), page);
+    waits.add("state slice", Topic.states(StampSelection.slices("Cart", slice, slice)), page);
+
+    write("Cart|1", 2, List.of("red"));
+    assertThat(waits.woken()).containsExactly("id", "tag", "slice");
+    writer.call(client -> client.upsertState("Cart|1", 1, VALUE, "red"));
+    assertThat(waits.woken()).containsExactly("state tag", "state slice");
+    write("new", 1, List.of());
+    assertThat(waits.woken()).containsExactly("new ids");
+  }
+
+  @Test
+  void a_query_that_begins_to_wait_late_hears_of_what_was_written_since_its_read() {
+    write("late", 1, List.of());
+    Waits waits = new Waits();
+    JournalPage<?> older = waits.read();
+    write("before the watch", 1, List.of());
+    JournalPage<?> page = waits.read();
+    waits.add("first", Topic.eventsOf("never"), page);
+    write("late", 2, List.of());
+    assertThat(waits.woken()).isEmpty();
+
+    waits.add("written", Topic.eventsOf("late"), page);
+    waits.add("idle", Topic.eventsOf("idle"), page);
+    waits.add("older", Topic.eventsOf("before the watch"), older);
+    waits.add("has read it", Topic.eventsOf("late"), waits.read());
+    assertThat(waits.woken()).containsExactly("written", "older");
+  }
+
+  @Test
+  void a_query_is_woken_if_more_was_written_than_a_member_remembers() {
+    Waits waits = new Waits();
+    waits.add("forgotten", Topic.eventsOf("many"), waits.read());
+
+    write("many", 1, IntStream.range(0, 9000).mapToObj(n -> "t" + n).toList());
+    assertThat(waits.woken()).containsExactly("forgotten");
+  }
+
+  @Test
+  void with_members_of_the_last_release_each_write_wakes_all_queries() {
+    Waits waits = new Waits();
+    waits.caller.traffic.rejectsNewQueries = true;
+    waits.add("idle", Topic.eventsOf("idle"), waits.read());
+    assertThat(waits.woken()).isEmpty();
+
+    write("any", 1, List.of());
+    assertThat(waits.woken()).containsExactly("idle");
+  }
+}
