@@ -1,7 +1,9 @@
 package io.pekkoraft.journal;
 
+import io.pekkoraft.journal.migration.ListedIds;
 import io.pekkoraft.journal.migration.MigrationPlan;
 import io.pekkoraft.journal.migration.MigrationRun;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -42,7 +44,9 @@ public final class JournalMigration {
   private final String snapshots;
   private final String states;
   private @Nullable String query;
-  private @Nullable Iterable<String> ids;
+  private @Nullable ListedIds ids;
+  private boolean allowsMissingIds;
+  private boolean skipsUnreadable;
   private @Nullable BiFunction<String, Object, Set<String>> tagger;
   private BiConsumer<String, Long> progress = (step, items) -> {};
 
@@ -62,7 +66,10 @@ public final class JournalMigration {
     return new JournalMigration(system, journal, snapshots, states);
   }
 
-  /** Names the read journal whose {@code currentPersistenceIds} are imported. JDBC needs none. */
+  /**
+   * Names the read journal whose {@code currentPersistenceIds} are imported, and which has the
+   * times of events that are replayed without. JDBC needs none.
+   */
   public JournalMigration query(String pluginId) {
     this.query = Objects.requireNonNull(pluginId, "pluginId");
     return this;
@@ -70,10 +77,37 @@ public final class JournalMigration {
 
   /**
    * Lists each persistence id to import once, in place of a query. It is iterated several times.
-   * JDBC ignores it.
+   * JDBC ignores it. The import is refused if the source has nothing for one of the ids.
    */
   public JournalMigration persistenceIds(Iterable<String> all) {
-    this.ids = Objects.requireNonNull(all, "all");
+    this.ids = ListedIds.of(Objects.requireNonNull(all, "all"));
+    return this;
+  }
+
+  /**
+   * Reads the {@link #persistenceIds} from a file, which has one on each line. Blanks and double
+   * quotes may surround an id. The file is in UTF-8, or in UTF-16 with a byte order mark.
+   *
+   * @throws io.pekkoraft.cluster.OperatorException if the file cannot be read
+   */
+  public JournalMigration persistenceIdsFrom(Path file) {
+    this.ids = ListedIds.read(file);
+    return this;
+  }
+
+  /** Lets an import go on if the source has nothing for some listed ids. The report names them. */
+  public JournalMigration allowMissingIds() {
+    this.allowsMissingIds = true;
+    return this;
+  }
+
+  /**
+   * Lets an import leave out the events and older snapshots that the source cannot deserialize, if
+   * the id's newest snapshot replaces them. The report names them. JDBC's default tables are copied
+   * as bytes, and do not need this.
+   */
+  public JournalMigration skipUnreadable() {
+    this.skipsUnreadable = true;
     return this;
   }
 
@@ -95,8 +129,8 @@ public final class JournalMigration {
   }
 
   /**
-   * Copies everything into an unused replicated journal, and compares the two. Once copying has
-   * begun, the journal refuses the application until a call has succeeded. After a failure, call
+   * Copies everything into an unused replicated journal, and compares the two. Once something is
+   * copied, the journal refuses the application until a call has succeeded. After a failure, call
    * this method again.
    *
    * @throws io.pekkoraft.cluster.OperatorException if the import is refused, fails or finds a
@@ -121,7 +155,10 @@ public final class JournalMigration {
     }
   }
 
-  /** Lets the application use the replicated journal again after a finished or abandoned export. */
+  /**
+   * Lets the application use the replicated journal again after a finished or abandoned export, or
+   * after an import that was killed before it had copied anything.
+   */
   public static void unlock(ActorSystem<?> system) {
     try (MigrationRun run = new MigrationRun(system)) {
       run.unlock();
@@ -129,6 +166,16 @@ public final class JournalMigration {
   }
 
   private MigrationPlan plan() {
-    return new MigrationPlan(system, journal, snapshots, states, query, ids, tagger, progress);
+    return new MigrationPlan(
+        system,
+        journal,
+        snapshots,
+        states,
+        query,
+        ids,
+        allowsMissingIds,
+        skipsUnreadable,
+        tagger,
+        progress);
   }
 }

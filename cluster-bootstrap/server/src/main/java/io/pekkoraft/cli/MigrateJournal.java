@@ -3,13 +3,14 @@ package io.pekkoraft.cli;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigUtil;
+import com.typesafe.config.ConfigValue;
+import com.typesafe.config.ConfigValueFactory;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.journal.JournalMigration;
 import io.pekkoraft.journal.RaftJournal;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -86,6 +87,16 @@ public final class MigrateJournal implements Callable<Integer> {
   @Nullable Path ids;
 
   @Option(
+      names = "--allow-missing-ids",
+      description = "go on if the source has nothing for some of those ids")
+  boolean allowMissingIds;
+
+  @Option(
+      names = "--skip-unreadable",
+      description = "leave out what cannot be deserialized, if a later snapshot replaces it")
+  boolean skipUnreadable;
+
+  @Option(
       names = "--tagger",
       paramLabel = "CLASS",
       description = "a BiFunction from an id and an event or state to its set of tags")
@@ -127,31 +138,47 @@ public final class MigrateJournal implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    ActorSystem<Void> system = null;
     try {
       boolean copies = action == Action.IMPORT || action == Action.EXPORT;
       if (copies && List.of(journal, snapshots, states).contains("")) {
         throw OperatorException.configuration(
             "give --journal, --snapshots and --states, each with a plugin id or with none.");
       }
-      ActorSystem<Void> system =
-          ActorSystem.create(Behaviors.empty(), name, withoutJoining(configuration.get()));
-      try {
-        act(system);
-      } finally {
-        system.terminate();
-        system.getWhenTerminated().toCompletableFuture().join();
-      }
+      system =
+          ActorSystem.create(
+              Behaviors.empty(), name, withoutExit(withoutJoining(configuration.get())));
+      act(system);
       return 0;
     } catch (OperatorException failure) {
       out.println("Failed: " + failure.getMessage());
       return failure.exitCode();
-    } catch (CompletionException notReady) {
-      out.println("Failed: the journal is not ready. " + notReady.getMessage());
-      return OperatorException.FAILED;
-    } catch (ConfigException | IOException | ReflectiveOperationException wrong) {
+    } catch (ConfigException | ReflectiveOperationException wrong) {
       out.println("Failed: check the options and the configuration. " + wrong);
       return OperatorException.CONFIGURATION;
+    } catch (Throwable unexpected) { // from a tagger, a serializer or the other plugin
+      out.print("Failed: ");
+      unexpected.printStackTrace(out);
+      return OperatorException.FAILED;
+    } finally {
+      out.flush();
+      if (system != null) {
+        system.terminate();
+        system.getWhenTerminated().toCompletableFuture().join();
+      }
     }
+  }
+
+  /** Otherwise Pekko may end the process with an exit code of its own, which is 0 by default. */
+  private static Config withoutExit(Config config) {
+    String shutdown = "pekko.coordinated-shutdown.";
+    ConfigValue off = ConfigValueFactory.fromAnyRef(false);
+    Config changed = config.withValue(shutdown + "exit-jvm", off);
+    for (String reason : config.getObject(shutdown + "reason-overrides").keySet()) {
+      String path = shutdown + ConfigUtil.joinPath("reason-overrides", reason, "exit-jvm");
+      changed = changed.withValue(path, off);
+    }
+    return changed;
   }
 
   /** The process joins a Pekko Cluster only if the members find each other through it. */
@@ -161,7 +188,7 @@ public final class MigrateJournal implements Callable<Integer> {
         : ConfigFactory.parseString("pekko.cluster.seed-nodes = []").withFallback(config);
   }
 
-  private void act(ActorSystem<?> system) throws IOException, ReflectiveOperationException {
+  private void act(ActorSystem<?> system) throws ReflectiveOperationException {
     RaftJournal replicated = RaftJournal.get(system);
     if (action == Action.SERVE) {
       out.println("This member is running. Stop it when the migration has finished.");
@@ -170,7 +197,11 @@ public final class MigrateJournal implements Callable<Integer> {
     }
     JournalMigration migration = migration(system);
     out.println("Waiting for the members of the replicated journal.");
-    replicated.whenReady(READY).toCompletableFuture().join();
+    try {
+      replicated.whenReady(READY).toCompletableFuture().join();
+    } catch (CompletionException notReady) {
+      throw OperatorException.failed("the journal is not ready. " + notReady.getMessage());
+    }
     if (action == Action.UNLOCK) {
       JournalMigration.unlock(system);
       out.println("The journal is unlocked.");
@@ -186,16 +217,20 @@ public final class MigrateJournal implements Callable<Integer> {
   }
 
   @SuppressWarnings("unchecked") // a class of another type fails at its first use
-  private JournalMigration migration(ActorSystem<?> system)
-      throws IOException, ReflectiveOperationException {
+  private JournalMigration migration(ActorSystem<?> system) throws ReflectiveOperationException {
     JournalMigration migration =
         JournalMigration.of(system, journal, snapshots, states).onProgress(this::print);
     if (query != null) {
       migration.query(query);
     }
     if (ids != null) {
-      migration.persistenceIds(
-          Files.readAllLines(ids).stream().filter(id -> !id.isEmpty()).sorted().toList());
+      migration.persistenceIdsFrom(ids);
+    }
+    if (allowMissingIds) {
+      migration.allowMissingIds();
+    }
+    if (skipUnreadable) {
+      migration.skipUnreadable();
     }
     if (tagger != null) {
       migration.tagger(

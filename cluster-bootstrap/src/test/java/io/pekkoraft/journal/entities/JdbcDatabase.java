@@ -74,7 +74,6 @@ final class JdbcDatabase {
    * {@code n}.
    */
   void addEvents(int count, String id, String number, String text) {
-    String bytes = IS_H2 ? "STRINGTOUTF8(%s)" : "convert_to(%s, 'UTF8')";
     sql(
         """
         INSERT INTO event_journal (persistence_id, sequence_number, writer, write_timestamp,
@@ -87,10 +86,15 @@ final class JdbcDatabase {
             .formatted(
                 id,
                 number,
-                bytes.replace("%s", text),
-                bytes.replace("%s", "'meta'"),
+                bytes(text),
+                bytes("'meta'"),
                 IS_H2 ? "SYSTEM_RANGE" : "generate_series",
                 count));
+  }
+
+  /** Returns SQL for the UTF-8 of a text, which is SQL too. */
+  static String bytes(String text) {
+    return (IS_H2 ? "STRINGTOUTF8(%s)" : "convert_to(%s, 'UTF8')").replace("%s", text);
   }
 
   /** Returns the rows, each with its columns joined by spaces. */

@@ -137,10 +137,11 @@ class RandomMigrationTest {
       assertLocked();
     }
 
-    /** The first interruption comes early, mostly while the events are copied. */
+    /** The first interruption comes early, but after the first write, which makes the lock stay. */
     private void interruptTwice(Consumer<JournalMigration> action) {
       for (int latest : List.of(3, LEAST_REPORTS)) {
-        AtomicInteger left = new AtomicInteger(random.nextInt(latest));
+        AtomicInteger left =
+            new AtomicInteger(random.nextInt(latest == LEAST_REPORTS ? 0 : 1, latest));
         JournalMigration migration =
             jdbc(system)
                 .onProgress(

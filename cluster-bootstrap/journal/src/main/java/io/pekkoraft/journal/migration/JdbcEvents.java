@@ -50,6 +50,11 @@ record JdbcEvents(JdbcTables tables) implements JdbcStore {
   }
 
   @Override
+  public OptionalLong highest(String id) {
+    return tables.highest("<.sequenceNumber>", id);
+  }
+
+  @Override
   public void forEach(Consumer<Item> receiver) {
     TaggedRows rows = new TaggedRows(receiver);
     tables.query(SELECT, 64, rows);

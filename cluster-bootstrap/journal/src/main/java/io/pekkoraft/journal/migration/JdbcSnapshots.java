@@ -3,6 +3,7 @@ package io.pekkoraft.journal.migration;
 import io.pekkoraft.journal.protocol.EntitySnapshot;
 import java.sql.SQLException;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /** The snapshots of pekko-persistence-jdbc. */
@@ -10,6 +11,11 @@ record JdbcSnapshots(JdbcTables tables) implements JdbcStore {
   private static final String COLUMNS =
       "<.persistenceId>, <.sequenceNumber>, <.created>, <.snapshotSerId>, <.snapshotSerManifest>,"
           + " <.snapshotPayload>, <.metaSerId>, <.metaSerManifest>, <.metaPayload>";
+
+  @Override
+  public OptionalLong highest(String id) {
+    return tables.highest("<.sequenceNumber>", id);
+  }
 
   @Override
   public void forEach(Consumer<Item> receiver) {

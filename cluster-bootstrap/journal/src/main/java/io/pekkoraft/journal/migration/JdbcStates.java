@@ -24,6 +24,11 @@ record JdbcStates(JdbcTables tables) implements JdbcStore {
   }
 
   @Override
+  public OptionalLong highest(String id) {
+    return tables.highest("<.revision>", id);
+  }
+
+  @Override
   public void forEach(Consumer<Item> receiver) {
     tables.query(
         "SELECT " + COLUMNS + ", <.globalOffset> FROM <durable_state>",

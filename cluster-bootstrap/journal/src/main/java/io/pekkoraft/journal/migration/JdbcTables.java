@@ -3,6 +3,7 @@ package io.pekkoraft.journal.migration;
 import com.typesafe.config.Config;
 import io.pekkoraft.journal.protocol.SerializedValue;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -10,6 +11,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -74,6 +76,25 @@ final class JdbcTables implements AutoCloseable {
     query(
         "SELECT " + aggregate + " FROM <" + mainTable + ">", 1, row -> result.set(row.getLong(1)));
     return result.get();
+  }
+
+  /** Returns the highest number in a column of the main table, among the rows of one id. */
+  OptionalLong highest(String column, String id) {
+    String select =
+        "SELECT MAX(" + column + ") FROM <" + mainTable + "> WHERE <.persistenceId> = ?";
+    try (Connection connection = connect();
+        PreparedStatement statement = connection.prepareStatement(sql(select))) {
+      statement.setString(1, id);
+      OptionalLong highest;
+      try (ResultSet row = statement.executeQuery()) {
+        long number = row.next() ? row.getLong(1) : 0;
+        highest = row.wasNull() ? OptionalLong.empty() : OptionalLong.of(number);
+      }
+      connection.rollback();
+      return highest;
+    } catch (SQLException failed) {
+      throw Blocking.failure("read the table " + sql("<" + mainTable + ">"), failed);
+    }
   }
 
   long rows() {

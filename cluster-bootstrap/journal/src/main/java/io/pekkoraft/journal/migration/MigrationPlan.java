@@ -15,7 +15,9 @@ public record MigrationPlan(
     String snapshots,
     String states,
     @Nullable String query,
-    @Nullable Iterable<String> ids,
+    @Nullable ListedIds ids,
+    boolean allowsMissingIds,
+    boolean skipsUnreadable,
     @Nullable BiFunction<String, Object, Set<String>> tagger,
     BiConsumer<String, Long> progress) {
   String plugins() {

@@ -14,6 +14,12 @@ interface OtherStore extends Items {
     return OptionalLong.empty();
   }
 
+  /**
+   * Returns an id's highest sequence number, that of its newest snapshot, or its revision. It is
+   * empty if the store has nothing of the id.
+   */
+  OptionalLong highest(String id);
+
   /** Stores the items, except for those that an interrupted call has stored. */
   void write(Items items);
 

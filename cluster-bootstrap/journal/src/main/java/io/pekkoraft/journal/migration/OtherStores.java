@@ -10,6 +10,7 @@ import io.pekkoraft.journal.plugin.Payloads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
@@ -23,6 +24,7 @@ import org.apache.pekko.persistence.query.javadsl.CurrentPersistenceIdsQuery;
 import org.apache.pekko.persistence.state.DurableStateStoreRegistry;
 import org.apache.pekko.persistence.state.javadsl.DurableStateUpdateStore;
 import org.apache.pekko.stream.javadsl.StreamConverters;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Opens the other plug-ins: those of pekko-persistence-jdbc by their tables, and the rest through
@@ -45,13 +47,25 @@ final class OtherStores implements AutoCloseable {
   private final boolean isImport;
   private final RaftReader raft;
   private final ExtendedActorSystem system;
+  private final Consumer<String> notes;
+  private final UnreadableItems unreadable;
   private final List<JdbcTables> databases = new ArrayList<>();
+  private @Nullable OtherStore snapshots;
 
-  OtherStores(MigrationPlan plan, boolean isImport, RaftReader raft) {
+  OtherStores(MigrationPlan plan, boolean isImport, RaftReader raft, Consumer<String> notes) {
     this.plan = plan;
     this.isImport = isImport;
     this.raft = raft;
     this.system = (ExtendedActorSystem) plan.system().classicSystem();
+    this.notes = notes;
+    this.unreadable =
+        isImport
+            ? new UnreadableItems(plan.skipsUnreadable(), this::newestSnapshot, notes)
+            : UnreadableItems.NONE;
+  }
+
+  private OptionalLong newestSnapshot(String persistenceId) {
+    return snapshots == null ? OptionalLong.empty() : snapshots.highest(persistenceId);
   }
 
   OtherStore events(String id) {
@@ -73,10 +87,17 @@ final class OtherStores implements AutoCloseable {
     return new PluginEvents(
         new PluginActor(system, journal),
         isImport ? eventIds(id) : raft.eventIds()::forEach,
-        tagger(id));
+        tagger(id),
+        isImport ? new EventTimes(plan, notes)::dated : events -> events,
+        unreadable);
   }
 
   OtherStore snapshots(String id) {
+    snapshots = openSnapshots(id);
+    return snapshots;
+  }
+
+  private OtherStore openSnapshots(String id) {
     Config plugin = section(id);
     if (isJdbc(plugin, "dao", "snapshot.dao.DefaultSnapshotDao")) {
       return new JdbcSnapshots(tables(plugin, "snapshot"));
@@ -86,7 +107,7 @@ final class OtherStores implements AutoCloseable {
         !isImport ? raft.snapshotIds() : followsEvents ? raft.eventIds() : listedIds(id);
     ActorRef store = Persistence.get(system).snapshotStoreFor(id, ConfigFactory.empty());
     return new PluginSnapshots(
-        new PluginActor(system, store), withoutRepetitions(ids), new Payloads(system));
+        new PluginActor(system, store), withoutRepetitions(ids), payloads(), unreadable);
   }
 
   @SuppressWarnings("unchecked") // the store holds objects of any type
@@ -102,7 +123,11 @@ final class OtherStores implements AutoCloseable {
         store,
         withoutRepetitions(isImport ? listedIds(id) : raft.stateIds()),
         tagger(id),
-        new Payloads(system));
+        payloads());
+  }
+
+  private BlockingPayloads payloads() {
+    return new BlockingPayloads(new Payloads(system));
   }
 
   private Config section(String id) {
@@ -176,14 +201,14 @@ final class OtherStores implements AutoCloseable {
   }
 
   private Iterable<String> listedIds(String plugin) {
-    Iterable<String> ids = plan.ids();
+    ListedIds ids = plan.ids();
     if (ids == null) {
       throw OperatorException.configuration(
           plugin
               + " cannot list its persistence ids. Give a list (--ids), or for a journal its"
               + " query plugin (--query).");
     }
-    return ids;
+    return ids.spellings();
   }
 
   private static Consumer<Consumer<String>> withoutRepetitions(Iterable<String> ids) {

@@ -1,16 +1,17 @@
 package io.pekkoraft.journal.migration;
 
-import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.journal.plugin.EventConversion;
 import io.pekkoraft.journal.plugin.Payloads;
 import io.pekkoraft.journal.protocol.EntityEvent;
 import io.pekkoraft.journal.protocol.SerializedValue;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.persistence.AtomicWrite;
 import org.apache.pekko.persistence.DeleteMessagesSuccess;
@@ -22,83 +23,58 @@ import scala.jdk.javaapi.CollectionConverters;
 
 /** The events of any journal plug-in, which has to run without its event adapters. */
 final class PluginEvents implements OtherStore {
-  private static final int PAGE = 64;
-
-  /** How many numbers a page covers after one that had no events. */
-  private static final int PAGE_IN_GAP = 1024;
-
   private final PluginActor journal;
   private final Consumer<Consumer<String>> ids;
   private final BiFunction<String, Object, Set<String>> tagger;
+  private final UnaryOperator<List<PersistentRepr>> dating;
+  private final UnreadableItems unreadable;
   private final EventConversion conversion;
-  private final Payloads payloads;
+  private final BlockingPayloads payloads;
 
   PluginEvents(
       PluginActor journal,
       Consumer<Consumer<String>> ids,
-      BiFunction<String, Object, Set<String>> tagger) {
+      BiFunction<String, Object, Set<String>> tagger,
+      UnaryOperator<List<PersistentRepr>> dating,
+      UnreadableItems unreadable) {
     this.journal = journal;
     this.ids = ids;
     this.tagger = tagger;
+    this.dating = dating;
+    this.unreadable = unreadable;
     this.conversion = new EventConversion(journal.system());
-    this.payloads = new Payloads(journal.system());
+    this.payloads = new BlockingPayloads(new Payloads(journal.system()));
   }
 
-  private record Page(List<PersistentRepr> events, long highest) {}
+  @Override
+  public OptionalLong highest(String id) {
+    long highest = PluginReplay.highest(journal, id);
+    return highest == 0 ? OptionalLong.empty() : OptionalLong.of(highest);
+  }
 
   @Override
   public void forEach(Consumer<Item> receiver) {
     ids.accept(id -> read(id, receiver));
   }
 
-  /**
-   * Pages are ranges of sequence numbers. With a limit on the count instead, an empty page would
-   * not prove the end, because a plug-in may count deleted events too.
-   */
   private void read(String id, Consumer<Item> receiver) {
-    long last = 0;
-    long covered = 0;
-    int width = PAGE;
-    Page page;
-    do {
-      page = replay(id, covered + 1, covered + width);
-      covered += width;
-      width = page.events().isEmpty() ? PAGE_IN_GAP : PAGE;
-      for (PersistentRepr event : page.events()) {
-        if (event.sequenceNr() <= last) {
-          throw OperatorException.refused(
-              "'"
-                  + id
-                  + "' repeats the sequence number "
-                  + event.sequenceNr()
-                  + ". Remove the events of its second writer.");
-        }
-        last = event.sequenceNr();
-        Object payload = event.payload();
-        Object tagged =
-            payload instanceof Tagged ? payload : new Tagged(payload, tagger.apply(id, payload));
-        receiver.accept(new Item.Event(id, 0, conversion.toStored(event.withPayload(tagged), 0).join()));
-      }
-    } while (covered < page.highest());
-    if (last < page.highest()) {
-      receiver.accept(new Item.Highest(id, page.highest()));
+    UnreadableItems.Events leftOut = unreadable.new Events(id);
+    long highestWithoutEvent =
+        new PluginReplay(journal, id, dating, leftOut, event -> receiver.accept(toItem(id, event)))
+            .run();
+    leftOut.report();
+    if (highestWithoutEvent > 0) {
+      receiver.accept(new Item.Highest(id, highestWithoutEvent));
     }
   }
 
-  private Page replay(String id, long from, long to) {
-    List<Object> replies =
-        journal.ask(
-            "read the events of '" + id + "'",
-            self -> new JournalProtocol.ReplayMessages(from, to, Long.MAX_VALUE, id, self),
-            JournalProtocol.ReplayedMessage.class::isInstance,
-            JournalProtocol.RecoverySuccess.class);
-    int count = replies.size() - 1;
-    return new Page(
-        replies.stream()
-            .limit(count)
-            .map(it -> ((JournalProtocol.ReplayedMessage) it).persistent())
-            .toList(),
-        ((JournalProtocol.RecoverySuccess) replies.get(count)).highestSequenceNr());
+  private Item toItem(String id, PersistentRepr event) {
+    Object payload = event.payload();
+    Object tagged =
+        payload instanceof Tagged ? payload : new Tagged(payload, tagger.apply(id, payload));
+    String action = "serialize event " + event.sequenceNr() + " of '" + id + "'";
+    return new Item.Event(
+        id, 0, Blocking.await(action, conversion.toStored(event.withPayload(tagged), 0)));
   }
 
   @Override
@@ -108,7 +84,7 @@ final class PluginEvents implements OtherStore {
         item -> {
           boolean fits =
               item instanceof Item.Event next
-                  && run.size() < PAGE
+                  && run.size() < PluginReplay.PAGE
                   && (run.isEmpty() || run.get(0).id().equals(next.id()));
           if (!fits) {
             flush(run);
@@ -130,7 +106,9 @@ final class PluginEvents implements OtherStore {
   }
 
   private PersistentRepr toPersistent(Item.Event item) {
-    PersistentRepr event = conversion.toPersistent(item.id(), item.event()).join();
+    PersistentRepr event =
+        Blocking.await(
+            "deserialize " + item.name(), conversion.toPersistent(item.id(), item.event()));
     List<String> tags = item.event().tags();
     return tags.isEmpty()
         ? event
@@ -154,7 +132,7 @@ final class PluginEvents implements OtherStore {
 
   /** Writes those of the events that are above the journal's highest sequence number. */
   private void append(String id, List<PersistentRepr> events) {
-    long highest = replay(id, 1, 0).highest();
+    long highest = PluginReplay.highest(journal, id);
     long last = events.get(events.size() - 1).sequenceNr();
     List<PersistentEnvelope> writes =
         events.stream()
@@ -189,8 +167,8 @@ final class PluginEvents implements OtherStore {
             it.sequenceNr(),
             it.writer(),
             it.adapterManifest(),
-            payloads.serialize(payloads.deserialize(it.payload()).join()).join(),
-            metadata == null ? null : payloads.serialize(payloads.deserialize(metadata).join()).join(),
+            payloads.rewrite(event.id(), it.payload()),
+            metadata == null ? null : payloads.rewrite(event.id(), metadata),
             List.of(),
             0));
   }

@@ -1,10 +1,10 @@
 package io.pekkoraft.journal.migration;
 
 import io.pekkoraft.cluster.OperatorException;
-import io.pekkoraft.journal.plugin.Payloads;
 import io.pekkoraft.journal.protocol.EntityState;
 import io.pekkoraft.journal.protocol.SerializedValue;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -16,7 +16,7 @@ record PluginStates(
     DurableStateUpdateStore<Object> store,
     Consumer<Consumer<String>> ids,
     BiFunction<String, Object, Set<String>> tagger,
-    Payloads payloads)
+    BlockingPayloads payloads)
     implements OtherStore {
   @Override
   public void forEach(Consumer<Item> receiver) {
@@ -24,12 +24,19 @@ record PluginStates(
         id -> {
           GetObjectResult<Object> found = get(id);
           if (found.revision() > 0) {
-            SerializedValue value = found.value().map(it -> payloads.serialize(it).join()).orElse(null);
+            SerializedValue value =
+                found.value().map(state -> payloads.serialize(id, state)).orElse(null);
             String tag = found.value().map(state -> tagOf(id, state)).orElse("");
             receiver.accept(
                 new Item.State(new EntityState(id, 0, found.revision(), value, tag, 0)));
           }
         });
+  }
+
+  @Override
+  public OptionalLong highest(String id) {
+    long revision = get(id).revision();
+    return revision == 0 ? OptionalLong.empty() : OptionalLong.of(revision);
   }
 
   private String tagOf(String id, Object state) {
@@ -52,7 +59,7 @@ record PluginStates(
         item -> {
           EntityState state = ((Item.State) item).state();
           String id = state.persistenceId();
-          Object value = payloads.deserialize(Objects.requireNonNull(state.value())).join();
+          Object value = payloads.deserialize(id, Objects.requireNonNull(state.value()));
           for (long next = get(id).revision() + 1; next <= state.revision(); next++) {
             Blocking.await(
                 "export " + item.name(), store.upsertObject(id, next, value, state.tag()));
@@ -69,7 +76,7 @@ record PluginStates(
             it.persistenceId(),
             0,
             it.revision(),
-            value == null ? null : payloads.serialize(payloads.deserialize(value).join()).join(),
+            value == null ? null : payloads.rewrite(it.persistenceId(), value),
             "",
             0));
   }

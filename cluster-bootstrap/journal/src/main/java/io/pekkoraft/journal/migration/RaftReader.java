@@ -115,9 +115,26 @@ final class RaftReader {
     }
   }
 
+  void newestSnapshots(Consumer<Item> receiver) {
+    String previous = "";
+    for (String id : snapshotIds()) {
+      if (!id.equals(previous)) {
+        var loaded = clients.of(id).loadSnapshot(id, SnapshotCriteria.ALL);
+        receiver.accept(
+            new Item.Snapshot(id, Blocking.await(ACTION, loaded).orElseThrow().snapshot()));
+      }
+      previous = id;
+    }
+  }
+
   void states(Consumer<Item> receiver) {
     scan(Table.STATES, EntityState::read, EntityState::persistenceId, state -> 0L)
         .forEach(state -> receiver.accept(new Item.State(state)));
+  }
+
+  boolean isEmpty() {
+    return Stream.of(eventIds(), snapshotIds(), stateIds())
+        .noneMatch(ids -> ids.iterator().hasNext());
   }
 
   Iterable<String> eventIds() {

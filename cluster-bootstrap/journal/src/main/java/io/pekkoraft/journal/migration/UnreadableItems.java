@@ -1,0 +1,70 @@
+package io.pekkoraft.journal.migration;
+
+import io.pekkoraft.cluster.OperatorException;
+import java.util.LongSummaryStatistics;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Decides whether an import goes on without what its source cannot deserialize. It does only if the
+ * operator has allowed that, and if a recovery from the newest snapshot does not need the item.
+ *
+ * @param newestSnapshot returns the sequence number of an id's newest snapshot in the source
+ */
+record UnreadableItems(
+    boolean isAllowed, Function<String, OptionalLong> newestSnapshot, Consumer<String> notes) {
+  /** For an export, which only reads back what it has written. */
+  static final UnreadableItems NONE =
+      new UnreadableItems(false, id -> OptionalLong.empty(), note -> {});
+
+  /** Collects the events of one id that are left out. */
+  final class Events implements PluginReplay.Unreadable {
+    private final String id;
+    private final LongSummaryStatistics numbers = new LongSummaryStatistics();
+    private long replacedTo;
+
+    Events(String id) {
+      this.id = id;
+    }
+
+    @Override
+    public void accept(long sequenceNr, Throwable cause) {
+      String failure = "could not read event %d of '%s': %s".formatted(sequenceNr, id, cause);
+      if (numbers.getCount() == 0) {
+        replacedTo = newestSnapshot.apply(id).orElse(0);
+      }
+      if (sequenceNr > replacedTo) {
+        throw OperatorException.failed(
+            failure + ". No snapshot replaces it, so check its class and its serializer.");
+      }
+      requireAllowed(failure);
+      numbers.accept(sequenceNr);
+    }
+
+    void report() {
+      if (numbers.getCount() > 0) {
+        notes.accept(
+            "Not imported: %d unreadable events of '%s', from number %d to %d."
+                .formatted(numbers.getCount(), id, numbers.getMin(), numbers.getMax()));
+      }
+    }
+  }
+
+  /** Is told that the snapshots below one that was read cannot be loaded. */
+  void olderSnapshots(String id, long below, Throwable cause) {
+    requireAllowed("could not read the snapshot of '%s' below %d: %s".formatted(id, below, cause));
+    notes.accept(
+        "Not imported: the snapshots of '%s' below %d, of which the newest is unreadable."
+            .formatted(id, below));
+  }
+
+  private void requireAllowed(String failure) {
+    if (!isAllowed) {
+      throw OperatorException.failed(
+          failure
+              + ". A later snapshot replaces it. Put its class back on the class path, or let an"
+              + " import leave out such items (--skip-unreadable).");
+    }
+  }
+}
