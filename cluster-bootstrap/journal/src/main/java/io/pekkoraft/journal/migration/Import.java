@@ -47,7 +47,7 @@ final class Import {
     }
     plan.progress().accept("looking up the listed ids", 0L);
     List<String> missing =
-        ids.missing(id -> parts.stream().anyMatch(part -> part.other().highest(id).isPresent()));
+        ids.lookUp(id -> parts.stream().anyMatch(part -> part.other().highest(id).isPresent()));
     if (!missing.isEmpty() && !plan.allowsMissingIds()) {
       throw OperatorException.refused(
           ("the source has nothing for these listed ids:%n  '%s'%nCorrect the list and the"

@@ -10,51 +10,53 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The persistence ids that an operator has listed for an import.
  *
  * <p>A line of a file mostly has blanks or quotes around its id because a tool has put them there,
- * but they can be a part of the id. So nothing is guessed: each spelling of a line is imported if
- * the source has it, and a line is missing only if the source has none.
+ * but they can be a part of the id. So the source decides: a line stands for the likeliest of its
+ * spellings that the source has, and that no other line stands for.
  */
 public final class ListedIds {
   private static final Pattern MARGINS = Pattern.compile("^[\\h\\uFEFF]+|\\h+$");
 
   private final Iterable<String> entries;
-  private final Function<String, List<String>> spellingsOfEntry;
-  private final Iterable<String> spellings;
 
-  private ListedIds(
-      Iterable<String> entries,
-      Function<String, List<String>> spellingsOfEntry,
-      Iterable<String> spellings) {
+  /** The ids that were found for the lines of a file, or null if the entries are ids. */
+  private final @Nullable Set<String> found;
+
+  private ListedIds(Iterable<String> entries, @Nullable Set<String> found) {
     this.entries = entries;
-    this.spellingsOfEntry = spellingsOfEntry;
-    this.spellings = spellings;
+    this.found = found;
   }
 
   /** Takes the ids as they are. They need not fit into the heap. */
   public static ListedIds of(Iterable<String> ids) {
-    return new ListedIds(ids, List::of, ids);
+    return new ListedIds(ids, null);
   }
 
   /**
    * @throws OperatorException if the file cannot be read as text
    */
   public static ListedIds read(Path file) {
+    // A line with nothing around its id has no other spelling, so it has to choose first.
     List<String> lines =
-        text(file).lines().filter(line -> !trimmed(line).isEmpty()).distinct().toList();
-    Set<String> spellings = new TreeSet<>();
-    lines.forEach(line -> spellings.addAll(spellingsOf(line)));
-    return new ListedIds(lines, ListedIds::spellingsOf, spellings);
+        text(file)
+            .lines()
+            .filter(line -> !trimmed(line).isEmpty())
+            .distinct()
+            .sorted(Comparator.comparingInt(line -> spellingsOf(line).size()))
+            .toList();
+    return new ListedIds(lines, new TreeSet<>());
   }
 
   private static String text(Path file) {
@@ -91,18 +93,25 @@ public final class ListedIds {
     return MARGINS.matcher(line).replaceAll("");
   }
 
-  /** Returns the ids that are looked up in the source. */
-  Iterable<String> spellings() {
-    return spellings;
+  /** Returns a view of the ids to import, which is complete after {@link #lookUp}. */
+  Iterable<String> ids() {
+    return found == null ? entries : found;
   }
 
-  /** Returns the listed ids that the source has in no spelling. */
-  List<String> missing(Predicate<String> isInSource) {
+  /** Returns the entries for which the source has nothing, as they are written. */
+  List<String> lookUp(Predicate<String> isInSource) {
+    Set<String> taken = found;
+    if (taken != null) {
+      taken.clear();
+    }
     List<String> missing = new ArrayList<>();
     for (String entry : entries) {
-      List<String> ofEntry = spellingsOfEntry.apply(entry);
-      if (ofEntry.stream().noneMatch(isInSource)) {
-        missing.add(ofEntry.get(0));
+      boolean isFound =
+          taken == null
+              ? isInSource.test(entry)
+              : spellingsOf(entry).stream().filter(isInSource).anyMatch(taken::add);
+      if (!isFound) {
+        missing.add(entry);
       }
     }
     return missing;

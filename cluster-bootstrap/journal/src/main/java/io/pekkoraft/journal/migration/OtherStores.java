@@ -59,9 +59,7 @@ final class OtherStores implements AutoCloseable {
     this.system = (ExtendedActorSystem) plan.system().classicSystem();
     this.notes = notes;
     this.unreadable =
-        isImport
-            ? new UnreadableItems(plan.skipsUnreadable(), this::newestSnapshot, notes)
-            : UnreadableItems.NONE;
+        new UnreadableItems(isImport, plan.skipsUnreadable(), this::newestSnapshot, notes);
   }
 
   private OptionalLong newestSnapshot(String persistenceId) {
@@ -208,7 +206,7 @@ final class OtherStores implements AutoCloseable {
               + " cannot list its persistence ids. Give a list (--ids), or for a journal its"
               + " query plugin (--query).");
     }
-    return ids.spellings();
+    return ids.ids();
   }
 
   private static Consumer<Consumer<String>> withoutRepetitions(Iterable<String> ids) {

@@ -1,5 +1,6 @@
 package io.pekkoraft.journal.migration;
 
+import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.journal.protocol.EntitySnapshot;
 import io.pekkoraft.journal.protocol.SerializedValue;
 import java.util.Optional;
@@ -26,7 +27,7 @@ record PluginSnapshots(
 
   @Override
   public OptionalLong highest(String id) {
-    return load(id, Long.MAX_VALUE).stream().mapToLong(it -> it.metadata().sequenceNr()).findAny();
+    return load(id, Long.MAX_VALUE).stream().mapToLong(PluginSnapshots::numberOf).findAny();
   }
 
   private void read(String id, Consumer<Item> receiver) {
@@ -45,21 +46,39 @@ record PluginSnapshots(
     }
   }
 
+  /** Returns the newest snapshot up to a sequence number. */
   private Optional<SelectedSnapshot> load(String id, long upTo) {
-    String action = "read a snapshot of '" + id + "'";
-    SnapshotProtocol.Response reply =
-        store.ask(
-            action,
-            self -> new SnapshotProtocol.LoadSnapshot(id, SnapshotSelectionCriteria.latest(), upTo),
-            SnapshotProtocol.Response.class);
+    Optional<SelectedSnapshot> found = Optional.empty();
+    SnapshotProtocol.Response reply = ask(id, 0, upTo);
+    if (reply instanceof SnapshotProtocol.LoadSnapshotResult result) {
+      found = OptionConverters.toJava(result.snapshot()).filter(it -> numberOf(it) <= upTo);
+    }
+    if (found.isPresent() && numberOf(found.get()) < upTo) {
+      // Some stores answer with an older snapshot if they cannot read the newest. Without one to
+      // fall back on, they fail.
+      reply = ask(id, numberOf(found.get()) + 1, upTo);
+    }
     if (!(reply instanceof SnapshotProtocol.LoadSnapshotFailed failed)) {
-      return OptionConverters.toJava(((SnapshotProtocol.LoadSnapshotResult) reply).snapshot())
-          .filter(found -> found.metadata().sequenceNr() <= upTo);
+      return found;
     } else if (upTo == Long.MAX_VALUE) {
-      throw Blocking.failure(action, failed.cause());
+      throw OperatorException.failed(
+          "could not read the newest snapshot of '%s': %s. Check its class and its serializer."
+              .formatted(id, failed.cause()));
     }
     unreadable.olderSnapshots(id, upTo + 1, failed.cause());
     return Optional.empty();
+  }
+
+  private SnapshotProtocol.Response ask(String id, long from, long upTo) {
+    var criteria = SnapshotSelectionCriteria.create(upTo, Long.MAX_VALUE, from, 0);
+    return store.ask(
+        "read a snapshot of '" + id + "'",
+        self -> new SnapshotProtocol.LoadSnapshot(id, criteria, upTo),
+        SnapshotProtocol.Response.class);
+  }
+
+  private static long numberOf(SelectedSnapshot snapshot) {
+    return snapshot.metadata().sequenceNr();
   }
 
   @Override

@@ -10,14 +10,14 @@ import java.util.function.Function;
  * Decides whether an import goes on without what its source cannot deserialize. It does only if the
  * operator has allowed that, and if a recovery from the newest snapshot does not need the item.
  *
+ * @param isImport false if an export reads back what it has written, all of which it needs
  * @param newestSnapshot returns the sequence number of an id's newest snapshot in the source
  */
 record UnreadableItems(
-    boolean isAllowed, Function<String, OptionalLong> newestSnapshot, Consumer<String> notes) {
-  /** For an export, which only reads back what it has written. */
-  static final UnreadableItems NONE =
-      new UnreadableItems(false, id -> OptionalLong.empty(), note -> {});
-
+    boolean isImport,
+    boolean isAllowed,
+    Function<String, OptionalLong> newestSnapshot,
+    Consumer<String> notes) {
   /** Collects the events of one id that are left out. */
   final class Events implements PluginReplay.Unreadable {
     private final String id;
@@ -31,6 +31,7 @@ record UnreadableItems(
     @Override
     public void accept(long sequenceNr, Throwable cause) {
       String failure = "could not read event %d of '%s': %s".formatted(sequenceNr, id, cause);
+      requireImport(failure);
       if (numbers.getCount() == 0) {
         replacedTo = newestSnapshot.apply(id).orElse(0);
       }
@@ -59,7 +60,14 @@ record UnreadableItems(
             .formatted(id, below));
   }
 
+  private void requireImport(String failure) {
+    if (!isImport) {
+      throw OperatorException.failed(failure + ". Check the target and the item's serializer.");
+    }
+  }
+
   private void requireAllowed(String failure) {
+    requireImport(failure);
     if (!isAllowed) {
       throw OperatorException.failed(
           failure

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,8 +24,8 @@ class ListedIdsTest {
   }
 
   private static void assertImports(ListedIds ids, String... source) {
-    assertThat(ids.spellings()).contains(source).doesNotHaveDuplicates();
-    assertThat(ids.missing(Set.of(source)::contains)).isEmpty();
+    assertThat(ids.lookUp(Set.of(source)::contains)).isEmpty();
+    assertThat(ids.ids()).containsExactlyInAnyOrder(source);
   }
 
   @ParameterizedTest
@@ -49,13 +48,19 @@ class ListedIdsTest {
 
   @Test
   void blanks_and_quotes_that_belong_to_an_id_are_kept() throws IOException {
-    assertImports(read("a\na \n\"b\"\n\"c \"\"d\"\"\"\n", "UTF-8"), "a", "a ", "\"b\"", "c \"d\"");
+    assertImports(read("a \na\n\"b\"\n\"c \"\"d\"\"\"\n", "UTF-8"), "a", "a ", "\"b\"", "c \"d\"");
+  }
+
+  @Test
+  void two_different_lines_never_stand_for_one_id() throws IOException {
+    assertThat(read(" a\n a \n", "UTF-8").lookUp(Set.of("a", "a ")::contains))
+        .containsExactly(" a ");
   }
 
   @Test
   void the_header_and_the_footer_of_a_table_are_named_as_missing() throws IOException {
-    assertThat(read(" id \n----\n Cart|1\n(1 row)\n", "UTF-8").missing("Cart|1"::equals))
-        .isEqualTo(List.of("id", "----", "(1 row)"));
+    assertThat(read(" id \n----\n Cart|1\n(1 row)\n", "UTF-8").lookUp("Cart|1"::equals))
+        .containsExactlyInAnyOrder(" id ", "----", "(1 row)");
   }
 
   @ParameterizedTest
