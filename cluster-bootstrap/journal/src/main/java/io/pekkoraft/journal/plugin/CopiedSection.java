@@ -59,7 +59,14 @@ public final class CopiedSection {
                       + " the data apart by its persistence ids and tags.")
                   .formatted(path, changed.get(GROUP), JOURNAL)));
     }
-    if (!changed.isEmpty()) {
+    if (!all.hasPath(path)) {
+      // Pekko shows such a plug-in only its own section, and not the one that may name a group.
+      LOG.warn(
+          "The plugin '{}' is configured at run time. It shares the data and the settings of {},"
+              + " even if its configuration names another group.",
+          path,
+          JOURNAL);
+    } else if (!changed.isEmpty()) {
       LOG.warn(
           "The plugin '{}' ignores {}. All plugins share the settings in {}.",
           path,

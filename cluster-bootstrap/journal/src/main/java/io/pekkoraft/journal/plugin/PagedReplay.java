@@ -13,7 +13,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +26,26 @@ import org.jspecify.annotations.Nullable;
 final class PagedReplay {
   private static final int PAGE_EVENTS = 1000;
 
+  /** Keeps a replay from running ahead of its entity. One thread at a time calls it. */
+  interface Pace {
+    Pace UNLIMITED =
+        new Pace() {
+          @Override
+          public void endPage() {}
+
+          @Override
+          public CompletableFuture<?> nextEvent() {
+            return CompletableFuture.completedFuture(null);
+          }
+        };
+
+    /** A page was delivered, and another one follows. */
+    void endPage();
+
+    /** Completes when the next event may be delivered. */
+    CompletableFuture<?> nextEvent();
+  }
+
   private final JournalClient client;
   private final Executor executor;
   private final String id;
@@ -34,7 +53,7 @@ final class PagedReplay {
   private final long epoch;
   private final @Nullable SnapshotCriteria snapshots;
   private final Function<EntityEvent, CompletableFuture<?>> receiver;
-  private final Supplier<CompletionStage<?>> whenHandled;
+  private final Pace pace;
   private final CompletableFuture<Void> done = new CompletableFuture<>();
 
   /**
@@ -42,7 +61,6 @@ final class PagedReplay {
    * @param to at most the highest sequence number that the journal has reported for this id
    * @param snapshots those of which the recovery has loaded the newest, or null if that is unknown
    * @param receiver gets the next event when its result for the previous one is complete
-   * @param whenHandled completes when the entity has handled the events that were delivered
    */
   PagedReplay(
       JournalClient client,
@@ -51,7 +69,7 @@ final class PagedReplay {
       long to,
       @Nullable SnapshotCriteria snapshots,
       Function<EntityEvent, CompletableFuture<?>> receiver,
-      Supplier<CompletionStage<?>> whenHandled) {
+      Pace pace) {
     this.client = client;
     this.executor = executor;
     this.id = id;
@@ -59,7 +77,7 @@ final class PagedReplay {
     this.epoch = client.epoch();
     this.snapshots = snapshots;
     this.receiver = receiver;
-    this.whenHandled = whenHandled;
+    this.pace = pace;
   }
 
   /** Replays at most {@code max} events. The stage fails if the receiver does. */
@@ -76,12 +94,13 @@ final class PagedReplay {
     // A follower may not know yet that the open is committed, and learns it from the leader's
     // answer.
     ReadConsistency consistency = isFirst ? ReadConsistency.linearizable() : client.seenSoFar();
-    CompletionStage<JournalPage<StampedEvent>> checked =
+    if (!isFirst) {
+      pace.endPage();
+    }
+    after(
         client
             .eventsOf(id, from, to, (int) Math.min(max, PAGE_EVENTS), consistency)
-            .thenCompose(page -> check(page, from, isFirst).thenApply(sound -> page));
-    after(
-        isFirst ? checked : checked.thenCombine(whenHandled.get(), (page, handled) -> page),
+            .thenCompose(page -> check(page, from, isFirst).thenApply(sound -> page)),
         page -> deliver(page, 0, max));
   }
 
@@ -139,7 +158,12 @@ final class PagedReplay {
 
   private void deliver(JournalPage<StampedEvent> page, int first, long max) {
     for (int i = first; i < page.items().size(); i++) {
-      CompletableFuture<?> received = receiver.apply(page.items().get(i).event());
+      EntityEvent event = page.items().get(i).event();
+      CompletableFuture<?> due = pace.nextEvent();
+      CompletableFuture<?> received =
+          due.isDone()
+              ? receiver.apply(event)
+              : due.thenComposeAsync(now -> receiver.apply(event), executor);
       if (!received.isDone() || received.isCompletedExceptionally()) {
         int next = i + 1;
         after(received, ended -> deliver(page, next, max));

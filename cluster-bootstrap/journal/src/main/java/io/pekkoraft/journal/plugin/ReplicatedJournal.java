@@ -60,7 +60,9 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
     this.time = TimeAndChance.of(system);
     this.replays = classic.dispatchers().lookup(config.getString("replay-dispatcher"));
     this.loaded = LoadedSnapshots.of(system);
-    this.recovering = new RecoveringActors(context().dispatcher());
+    this.recovering =
+        new RecoveringActors(
+            system, context().dispatcher(), config.getDuration("recovery-event-timeout"));
     this.turns = new Turns(context().dispatcher());
     this.refusal = CopiedSection.refusal(classic, config, path);
   }

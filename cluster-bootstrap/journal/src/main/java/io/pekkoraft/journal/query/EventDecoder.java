@@ -1,5 +1,6 @@
 package io.pekkoraft.journal.query;
 
+import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.journal.plugin.Payloads;
 import io.pekkoraft.journal.plugin.ScalaFutures;
 import io.pekkoraft.journal.protocol.EntityEvent;
@@ -7,6 +8,7 @@ import io.pekkoraft.journal.protocol.StampedEvent;
 import io.pekkoraft.journal.protocol.Stamps;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.persistence.journal.EventAdapters;
 import org.apache.pekko.persistence.query.EventEnvelope;
@@ -26,26 +28,19 @@ final class EventDecoder {
     this.offsets = offsets;
   }
 
-  /** A stored event, with the events that its adapter makes of it. */
-  record Decoded(StampedEvent stored, List<Object> adapted, Option<Object> metadata) {}
+  /** A stored event, with the complete results of its serializers. */
+  record Decoded(
+      String query,
+      StampedEvent stored,
+      CompletableFuture<Object> payload,
+      CompletableFuture<Option<Object>> metadata) {}
 
+  /** Never fails, because a failure of the stream would overtake the events before this one. */
   CompletionStage<Decoded> decode(String query, StampedEvent stored) {
-    EntityEvent event = stored.event();
-    return payloads
-        .deserialize(event.payload())
-        .thenCombine(
-            payloads.deserializeOptional(event.metadata()),
-            (payload, metadata) -> new Decoded(stored, adapt(payload, event), metadata))
-        .exceptionally(
-            failure -> {
-              throw QueryFailures.unreadable(
-                  query, stored.persistenceId(), event.sequenceNr(), ScalaFutures.cause(failure));
-            });
-  }
-
-  private List<Object> adapt(Object payload, EntityEvent event) {
-    return CollectionConverters.asJava(
-        adapters.get(payload.getClass()).fromJournal(payload, event.adapterManifest()).events());
+    CompletableFuture<Object> payload = payloads.deserialize(stored.event().payload());
+    var metadata = payloads.deserializeOptional(stored.event().metadata());
+    return CompletableFuture.allOf(payload, metadata)
+        .handle((done, failure) -> new Decoded(query, stored, payload, metadata));
   }
 
   /** For a query of a single id. */
@@ -62,7 +57,22 @@ final class EventDecoder {
     StampedEvent stored = decoded.stored();
     EntityEvent event = stored.event();
     String id = stored.persistenceId();
-    List<Object> adapted = decoded.adapted();
+    List<Object> adapted;
+    Option<Object> metadata;
+    try {
+      Object payload = decoded.payload().join();
+      adapted =
+          CollectionConverters.asJava(
+              adapters
+                  .get(payload.getClass())
+                  .fromJournal(payload, event.adapterManifest())
+                  .events());
+      metadata = decoded.metadata().join();
+    } catch (Throwable thrown) {
+      UserCode.rethrowIfFatal(thrown);
+      throw QueryFailures.unreadable(
+          decoded.query(), id, event.sequenceNr(), ScalaFutures.cause(thrown));
+    }
     int count = adapted.size();
     List<EventEnvelope> envelopes = new ArrayList<>(count);
     for (Object part : adapted) {
@@ -71,8 +81,7 @@ final class EventDecoder {
               ? offsets.after(stored.stamp(), delivered.add(stored.stamp(), id, event.sequenceNr()))
               : offsets.before(stored.stamp(), delivered.at(stored.stamp()));
       envelopes.add(
-          new EventEnvelope(
-              offset, id, event.sequenceNr(), part, event.timestamp(), decoded.metadata()));
+          new EventEnvelope(offset, id, event.sequenceNr(), part, event.timestamp(), metadata));
     }
     return envelopes;
   }

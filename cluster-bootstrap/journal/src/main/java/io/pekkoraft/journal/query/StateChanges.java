@@ -66,35 +66,35 @@ final class StateChanges {
             mode)
         .filterNot(
             state -> start.wasDelivered(state.stamp(), state.persistenceId(), state.revision()))
-        .mapAsync(1, state -> decode(name, state))
+        .mapAsync(1, this::decode)
         .statefulMapConcat(
             () -> {
               DeliveredItems delivered = new DeliveredItems(start);
-              return decoded -> List.of(this.<A>change(decoded, delivered));
+              return decoded -> List.of(this.<A>change(name, decoded, delivered));
             });
   }
 
-  private record Decoded(EntityState state, @Nullable Object value) {}
+  private record Decoded(EntityState state, @Nullable Object value, @Nullable Throwable failure) {}
 
-  private CompletionStage<Decoded> decode(String query, EntityState state) {
+  /** Never fails, because a failure of the stream would overtake the states before this one. */
+  private CompletionStage<Decoded> decode(EntityState state) {
     SerializedValue value = state.value();
-    if (value == null) {
-      return CompletableFuture.completedFuture(new Decoded(state, null));
-    }
-    return payloads
-        .deserialize(value)
-        .thenApply(object -> new Decoded(state, object))
-        .exceptionally(
-            failure -> {
-              throw QueryFailures.unreadable(
-                  query, state.persistenceId(), state.revision(), ScalaFutures.cause(failure));
-            });
+    return value == null
+        ? CompletableFuture.completedFuture(new Decoded(state, null, null))
+        : payloads
+            .deserialize(value)
+            .handle((object, failure) -> new Decoded(state, object, failure));
   }
 
   @SuppressWarnings("unchecked") // Pekko's interface lets the caller choose the type of the states.
-  private <A> DurableStateChange<A> change(Decoded decoded, DeliveredItems delivered) {
+  private <A> DurableStateChange<A> change(
+      String query, Decoded decoded, DeliveredItems delivered) {
     EntityState state = decoded.state();
     String id = state.persistenceId();
+    Throwable failure = decoded.failure();
+    if (failure != null) {
+      throw QueryFailures.unreadable(query, id, state.revision(), ScalaFutures.cause(failure));
+    }
     Offset offset =
         offsets.after(state.stamp(), delivered.add(state.stamp(), id, state.revision()));
     return state.value() == null

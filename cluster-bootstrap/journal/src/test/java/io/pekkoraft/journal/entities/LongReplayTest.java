@@ -68,7 +68,7 @@ class LongReplayTest {
   }
 
   @Test
-  void the_mailbox_of_a_slow_entity_gets_one_page_at_a_time() {
+  void the_mailbox_of_a_slow_entity_gets_one_page_at_a_time_and_its_recovery_does_not_time_out() {
     String settings =
         """
         %s = ${pekko.actor.default-dispatcher}
@@ -89,8 +89,8 @@ class LongReplayTest {
       cluster.await("the first event", LIMIT, () -> DELIVERED.get() > 0);
 
       cluster.machine("a").hangAny(SLOW::equals);
-      cluster.elapse(Duration.ofSeconds(5));
-      assertThat(DELIVERED.get() - handled).isBetween(1, 1000);
+      cluster.elapse(Duration.ofSeconds(100)); // three times Pekko's timeout for an event
+      assertThat(DELIVERED.get() - handled).isBetween(1, 1020);
 
       cluster.machine("a").hangNoMore();
       cluster.await("the recovery", LIMIT, () -> hasRecovered);

@@ -62,7 +62,7 @@ class PagedReplayTest {
             EVENTS,
             null,
             event -> completedFuture(replayed.add(event)),
-            () -> completedFuture(null));
+            PagedReplay.Pace.UNLIMITED);
     CompletionStage<Void> done = cluster.on("a", system -> replay.start(1, Long.MAX_VALUE));
     cluster.await("the first page", LIMIT, () -> deliveries.size() == 1);
     await(() -> client.deleteTo(id, deletedTo));
