@@ -111,7 +111,7 @@ class SameAsJdbcTest {
         }
         case 2 -> {
           List<Tagged> large = newEvents(20_000);
-          send(id, actor -> actor.writeWithoutWaiting(large));
+          var unused = send(id, actor -> actor.writeWithoutWaiting(large));
           yield crashAndRecover(id);
         }
         case 3 -> ask(id, actor -> actor.deleteMessages(Math.min(number, actor.lastSequenceNr())));
@@ -165,11 +165,12 @@ class SameAsJdbcTest {
     }
 
     private String crashAndRecover(String id) throws Exception {
-      send(
-          id,
-          actor -> {
-            throw new IllegalStateException("a crash that the test has planned");
-          });
+      var unused =
+          send(
+              id,
+              actor -> {
+                throw new IllegalStateException("a crash that the test has planned");
+              });
       return ask(id, actor -> actor.answer(actor.lastSequenceNr() + " " + actor.state));
     }
 

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -54,8 +55,12 @@ class NewsWatchTest {
     /** Returns and forgets those that end soon. */
     List<String> woken() {
       group.cluster.elapse(Duration.ofMillis(300));
-      List<String> woken = waits.keySet().stream().filter(it -> waits.get(it).isDone()).toList();
-      woken.forEach(name -> waits.remove(name).join());
+      List<String> woken =
+          waits.entrySet().stream()
+              .filter(it -> it.getValue().isDone())
+              .map(Map.Entry::getKey)
+              .toList();
+      woken.forEach(name -> Objects.requireNonNull(waits.remove(name)).join());
       return woken;
     }
   }
