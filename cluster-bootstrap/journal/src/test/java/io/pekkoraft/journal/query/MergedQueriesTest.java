@@ -18,6 +18,7 @@ import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.protocol.Partitioning;
 import io.pekkoraft.journal.protocol.StampSelection;
 import io.pekkoraft.journal.protocol.StampedEvent;
+import io.pekkoraft.journal.protocol.Topic;
 import io.pekkoraft.journal.query.QueryCluster.Running;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
@@ -177,6 +178,7 @@ class MergedQueriesTest {
     PagedQuery<StampedEvent> query =
         PagedQuery.byStamps(
             TAG,
+            Topic.events(StampSelection.tag(TAG)),
             QueryStart.BEGINNING,
             (client, after, upTo, max, consistency) -> {
               reads.add(client);
