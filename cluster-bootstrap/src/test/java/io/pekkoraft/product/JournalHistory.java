@@ -2,8 +2,10 @@ package io.pekkoraft.product;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,6 +71,7 @@ final class JournalHistory {
 
   private final Map<String, List<Recovered>> recoveries = new HashMap<>();
   private final Map<String, Long> deletable = new HashMap<>();
+  private final Set<Written> behindOffsets = new HashSet<>();
   private long moment;
   private int era;
 
@@ -91,6 +94,21 @@ final class JournalHistory {
     stored.clear();
     stored.putAll(kept);
     recoveries.clear();
+  }
+
+  /**
+   * A recovery sets some partitions back further than others. A partition can then go on with an
+   * event that its lost majority had dropped, behind an offset that another partition has kept.
+   */
+  void setPartitionsBack() {
+    events.stream()
+        .filter(event -> stored.values().stream().noneMatch(newest -> newest.includes(event)))
+        .forEach(behindOffsets::add);
+  }
+
+  /** Whether nobody had seen the event stored when the partitions were set back. */
+  boolean mayBeBehindOffsets(@Nullable Written event) {
+    return behindOffsets.contains(event);
   }
 
   Map<String, Written> stored() {

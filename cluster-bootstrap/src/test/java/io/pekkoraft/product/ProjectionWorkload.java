@@ -162,7 +162,9 @@ final class ProjectionWorkload implements Workload {
           Invariant.EVENTS_IN_ORDER,
           () -> what + " after " + last);
       run.require(
-          model.handled.contains(event.previous) || history.mayBeDeleted(id, event.sequenceNr - 1),
+          model.handled.contains(event.previous)
+              || history.mayBeBehindOffsets(event.previous)
+              || history.mayBeDeleted(id, event.sequenceNr - 1),
           Invariant.PROJECTION_SKIPS_NOTHING,
           () -> what + ", but has not handled " + event.previous);
       run.require(

@@ -69,6 +69,9 @@ final class RecoveryOperation implements Operation {
       run.story.tell("recover from " + survivors);
       lost.recoverInto(recovered, run.random::nextLong, run.timeOfDay());
       run.history.beginEra(admitsLoss(plan) ? State.EMPTY : run.history.era().confirmed);
+      if (admitsLoss(plan) && run.mix.has(Mix.Feature.PARTITIONS)) {
+        run.journal.setPartitionsBack();
+      }
       run.journal.beginEra(admitsLoss(plan) ? Map.of() : run.journal.stored());
       run.idle.beginEra(admitsLoss(plan) ? Map.of() : run.idle.confirmed());
       run.states.beginEra(admitsLoss(plan) ? List.of() : run.states.newest());
