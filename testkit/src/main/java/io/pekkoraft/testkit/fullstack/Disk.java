@@ -347,12 +347,15 @@ public final class Disk {
     }
   }
 
-  /** The names of the directories in this one that hold anything. */
+  /**
+   * The names of the directories in this one that hold anything. One whose last file was deleted is
+   * there until that is durable, so that whoever deletes a tree can flush it.
+   */
   @InternalApi
   public List<String> directories(String path) {
     return directories.entrySet().stream()
         .filter(entry -> entry.getKey().startsWith(path + "/"))
-        .filter(entry -> !entry.getValue().present().isEmpty())
+        .filter(entry -> entry.getValue().holdsAnything())
         .map(entry -> entry.getKey().substring(path.length() + 1).split("/", 2)[0])
         .distinct()
         .toList();

@@ -112,6 +112,11 @@ public final class SimulatedDirectory {
     return present;
   }
 
+  /** Whether it has a file now, or one whose deletion a power loss could undo. */
+  public boolean holdsAnything() {
+    return !files.isEmpty() || !durable().isEmpty();
+  }
+
   /**
    * The power goes.
    *
