@@ -29,10 +29,13 @@ final class ReplacedMembersOperation implements Operation {
   @Override
   public void perform(Run run) throws IOException {
     Node first = run.any(run.deployment.full());
+    Node client = run.deployment.select(node -> node.kind == Node.Kind.CLIENT).get(0);
+    if (!client.listed.contains(first)) {
+      run.elapse(2_500); // it asks for the members every 2 s, and has to find this one alone
+    }
     if (!RecoveryOperation.recoverOffline(run, List.of(first), plan -> {})) {
       return;
     }
-    Node client = run.deployment.select(node -> node.kind == Node.Kind.CLIENT).get(0);
     List<Node> replaced = run.deployment.members().stream().filter(one -> one != first).toList();
     replaced.forEach(node -> node.isAway = true);
     first.era = run.history.era();
