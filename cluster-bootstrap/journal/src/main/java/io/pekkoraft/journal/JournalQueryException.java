@@ -1,7 +1,9 @@
 package io.pekkoraft.journal;
 
+import java.util.Optional;
 import org.apache.pekko.annotation.DoNotInherit;
 import org.apache.pekko.annotation.InternalApi;
+import org.apache.pekko.persistence.query.Offset;
 import org.jspecify.annotations.Nullable;
 
 /** The failure of a query of the replicated journal. Elections and restarts do not cause one. */
@@ -12,8 +14,8 @@ public final class JournalQueryException extends RuntimeException {
   /** Why the query has failed. */
   public enum Reason {
     /**
-     * The offset lies after the end of the journal. It comes from another journal, or from events
-     * that were lost when this one was restored.
+     * The offset comes from another journal, from before an import that gave new offsets, or from
+     * events that were lost in a restore or a recovery.
      */
     UNKNOWN_OFFSET,
     /**
@@ -33,16 +35,36 @@ public final class JournalQueryException extends RuntimeException {
   }
 
   private final Reason reason;
+  private final transient @Nullable Offset lastKept;
 
   @InternalApi
   public JournalQueryException(
       Reason reason, String query, String detail, @Nullable Throwable cause) {
+    this(reason, query, detail, cause, null);
+  }
+
+  @InternalApi
+  public JournalQueryException(
+      Reason reason,
+      String query,
+      String detail,
+      @Nullable Throwable cause,
+      @Nullable Offset lastKept) {
     super("the query of " + query + " has failed (" + reason + "): " + detail, cause);
     this.reason = reason;
+    this.lastKept = lastKept;
   }
 
   /** Returns why the query has failed. */
   public Reason reason() {
     return reason;
+  }
+
+  /**
+   * Returns where the journal's kept history ends, if the query's offset was lost in a restore or a
+   * recovery. A query from there gets all new events.
+   */
+  public Optional<Offset> lastKeptOffset() {
+    return Optional.ofNullable(lastKept);
   }
 }

@@ -11,9 +11,11 @@ import io.pekkoraft.journal.protocol.JournalOperation;
 import io.pekkoraft.journal.protocol.JournalPage;
 import io.pekkoraft.journal.protocol.MigrationOperation.ChangeLock;
 import io.pekkoraft.journal.protocol.PageQuery;
+import io.pekkoraft.journal.protocol.PartitionCondition;
 import io.pekkoraft.journal.protocol.Stamps;
 import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,32 +24,37 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A partition's group, whose first command in each epoch moves its clock to the latest clock of the
- * other partitions. A restore or a recovery can set one partition back behind offsets that come
- * from the others, or are stored there. Readers would skip its new events if it went on from that
- * time.
+ * A partition's group, whose first command in each epoch names that epoch, and moves its clock to
+ * the latest clock of the other partitions. A restore or a recovery can set one partition back
+ * behind offsets that come from the others, or are stored there. Readers would skip its new events
+ * if it went on from that time.
  *
- * <p>Every client holds its commands back until the partition has had a command that names the
- * present epoch. So only the first client needs the other partitions. A change of the lock stores
- * no item, and is sent at once. Thread-safe.
+ * <p>Every client holds its commands back until the partition has had that command. So only the
+ * first client asks the other partitions. It does without those that do not answer if the partition
+ * is in version 2, which leaves its lost stamps behind by itself. A change of the lock stores no
+ * item, and is sent at once. Thread-safe.
  */
 final class AlignedPartition implements EpochRoute {
   private static final byte[] LAST_EPOCH = new PageQuery.LastEpoch().encode();
   private static final byte[] LAST_STAMP = new PageQuery.LastStamp().encode();
+  private static final byte[] CONDITION = new PageQuery.Condition().encode();
+
+  /** How long version 2 waits for the other partitions. */
+  private static final Duration PATIENCE = Duration.ofSeconds(1);
 
   private final EpochRoute own;
-  private final Map<String, EpochRoute> all;
+  private final Map<String, EpochRoute> others;
   private final TimeAndChance time;
 
   /** The binding of the latest epoch that is aligned. */
   private volatile @Nullable EpochBinding aligned;
 
   /**
-   * @param all the groups of all partitions, by their names
+   * @param others the groups of the other partitions, by their names
    */
-  AlignedPartition(EpochRoute own, Map<String, EpochRoute> all, TimeAndChance time) {
+  AlignedPartition(EpochRoute own, Map<String, EpochRoute> others, TimeAndChance time) {
     this.own = own;
-    this.all = all;
+    this.others = others;
     this.time = time;
   }
 
@@ -70,7 +77,8 @@ final class AlignedPartition implements EpochRoute {
     JournalBatch batch = JournalBatch.decode(command);
     if (batch.operations().stream().allMatch(ChangeLock.class::isInstance)) {
       // No clock may move until an import has all locks, or queries would pass its old stamps.
-      return own.proposeIn(epoch, batch.withoutTime().encode(), timeout);
+      return own.proposeIn(
+          epoch, others.isEmpty() ? command : batch.withoutTime().encode(), timeout);
     }
     Attempt attempt = new Attempt(epoch, command, time.monotonicNanos() + timeout.toNanos());
     return own.readIn(epoch, LAST_EPOCH, ReadConsistency.linearizable(), timeout)
@@ -96,32 +104,42 @@ final class AlignedPartition implements EpochRoute {
         return notYet("its epoch is not known");
       } else if (last(outcome) == epoch.epoch()) {
         return send();
+      } else if (others.isEmpty()) {
+        return onClocks(Map.of(), false);
       }
+      return own.readIn(epoch, CONDITION, ReadConsistency.linearizable(), timeLeft())
+          .thenCompose(condition -> askOthers(isVersion2(condition)));
+    }
+
+    private CompletionStage<Outcome> askOthers(boolean skipsSilent) {
+      Duration timeout =
+          skipsSilent ? Collections.min(List.of(PATIENCE, timeLeft().dividedBy(2))) : timeLeft();
       CompletionStage<Map<String, ReadOutcome>> clocks =
           CompletableFuture.completedFuture(new LinkedHashMap<>());
-      for (var group : all.entrySet()) {
+      for (var group : others.entrySet()) {
         clocks =
             clocks.thenCombine(
                 group
                     .getValue()
-                    .readIn(
-                        EpochBinding.NONE, LAST_STAMP, ReadConsistency.linearizable(), timeLeft()),
+                    .readIn(EpochBinding.NONE, LAST_STAMP, ReadConsistency.linearizable(), timeout),
                 (known, clock) -> {
                   known.put(group.getKey(), clock);
                   return known;
                 });
       }
-      return clocks.thenCompose(this::onClocks);
+      return clocks.thenCompose(known -> onClocks(known, skipsSilent));
     }
 
-    private CompletionStage<Outcome> onClocks(Map<String, ReadOutcome> clocks) {
+    private CompletionStage<Outcome> onClocks(
+        Map<String, ReadOutcome> clocks, boolean skipsSilent) {
       long latest = 0;
       for (var clock : clocks.entrySet()) {
         ReadOutcome outcome = clock.getValue();
-        if (outcome instanceof ReadOutcome.Refused) {
+        if (outcome instanceof ReadOutcome.Answered) {
+          latest = Math.max(latest, last(outcome));
+        } else if (!skipsSilent) {
           return notYet("the group '" + clock.getKey() + "' does not answer");
         }
-        latest = Math.max(latest, last(outcome));
       }
       List<JournalOperation> close = List.of(new JournalOperation.Close(Stamps.micros(latest)));
       JournalBatch first = new JournalBatch(1, time.timeOfDayMicros(), epoch.epoch(), 0, close);
@@ -140,6 +158,11 @@ final class AlignedPartition implements EpochRoute {
     }
   }
 
+  private static boolean isVersion2(ReadOutcome condition) {
+    return condition instanceof ReadOutcome.Answered answered
+        && !JournalPage.decode(answered.answer(), PartitionCondition::read, 0, 0).items().isEmpty();
+  }
+
   private static long last(ReadOutcome answered) {
     return JournalPage.decode(((ReadOutcome.Answered) answered).answer(), FieldInput::getByte, 0, 0)
         .last();
@@ -147,7 +170,6 @@ final class AlignedPartition implements EpochRoute {
 
   private static CompletionStage<Outcome> notYet(String reason) {
     return CompletableFuture.completedFuture(
-        new Outcome.NoLeader(
-            "a new or restored partition first takes over the time of all others, but " + reason));
+        new Outcome.NoLeader("a new or restored partition first sets its clock, but " + reason));
   }
 }

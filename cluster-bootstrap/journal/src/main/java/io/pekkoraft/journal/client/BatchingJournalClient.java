@@ -13,6 +13,7 @@ import io.pekkoraft.journal.protocol.JournalOperation;
 import io.pekkoraft.journal.protocol.JournalPage;
 import io.pekkoraft.journal.protocol.MigrationOperation;
 import io.pekkoraft.journal.protocol.PageQuery;
+import io.pekkoraft.journal.protocol.PartitionCondition;
 import io.pekkoraft.journal.protocol.SerializedValue;
 import io.pekkoraft.journal.protocol.SnapshotCriteria;
 import io.pekkoraft.journal.protocol.StampSelection;
@@ -39,6 +40,8 @@ public final class BatchingJournalClient implements JournalClient {
   /** An upper bound of the bytes of an operation, besides its id and its events or its part. */
   private static final int OPERATION_BYTES = 40;
 
+  private static final long ASK_HIGHEST = Long.MAX_VALUE;
+
   private final JournalClientSettings settings;
   private final GroupLink link;
   private final ChangeSender sender;
@@ -53,16 +56,14 @@ public final class BatchingJournalClient implements JournalClient {
    */
   public BatchingJournalClient(
       ActorSystem<?> system, EpochRoute group, JournalClientSettings settings) {
-    this(group, TimeAndChance.of(system), ClientScheduler.of(system), settings);
+    this(system, group, settings, new SeenClock(1));
   }
 
   BatchingJournalClient(
-      EpochRoute group,
-      TimeAndChance time,
-      ClientScheduler scheduler,
-      JournalClientSettings settings) {
+      ActorSystem<?> system, EpochRoute group, JournalClientSettings settings, SeenClock seen) {
+    TimeAndChance time = TimeAndChance.of(system);
     this.settings = settings;
-    this.link = new GroupLink(group, time, scheduler, settings.timeout());
+    this.link = new GroupLink(group, time, ClientScheduler.of(system), settings.timeout(), seen);
     this.sender = new ChangeSender(link, settings, time.newBootId());
     this.reader = new PageReader(link);
     // The reads of a quiet journal's watch time out, which must not count as failures.
@@ -100,18 +101,24 @@ public final class BatchingJournalClient implements JournalClient {
   @Override
   public CompletionStage<Void> deleteTo(String id, long sequenceNr) {
     boolean asOwner = settings.fenceByRecovery();
+    // The first step only asks for the highest number. If it named a higher one that the id can
+    // reach, a late copy of it would delete later events.
     return change(
         Kind.DELETION,
         id,
-        sequenceNr,
-        (count, to) -> new JournalOperation.DeleteEvents(id, asOwner, to));
+        ASK_HIGHEST,
+        (count, highest) ->
+            new JournalOperation.DeleteEvents(
+                id, asOwner, highest == ASK_HIGHEST ? highest : Math.min(highest, sequenceNr)));
   }
 
   @Override
   public CompletionStage<JournalPage<StampedEvent>> eventsOf(
       String id, long from, long to, int max, ReadConsistency consistency) {
     return reader.read(
-        () -> new PageQuery.EventsOf(id, from, to, max), consistency, StampedEvent::read);
+        () -> new PageQuery.EventsOf(id, from, to, max),
+        consistency,
+        in -> seen(StampedEvent.read(in)));
   }
 
   @Override
@@ -170,7 +177,7 @@ public final class BatchingJournalClient implements JournalClient {
                 reader.read(
                     () -> new PageQuery.StateOf(id),
                     ReadConsistency.linearizable(),
-                    EntityState::read))
+                    in -> seen(EntityState.read(in))))
         .thenApply(page -> known(Kind.STATE, id, page).items().stream().findFirst());
   }
 
@@ -209,6 +216,16 @@ public final class BatchingJournalClient implements JournalClient {
     return page;
   }
 
+  private StampedEvent seen(StampedEvent event) {
+    link.seen().saw(Stamps.micros(event.stamp()));
+    return event;
+  }
+
+  private EntityState seen(EntityState state) {
+    link.seen().saw(Stamps.micros(state.stamp()));
+    return state;
+  }
+
   private CompletionStage<Void> change(Kind kind, String id, long first, ChangeSender.Steps steps) {
     return sender.submit(kind, id, first, 0, steps).thenAccept(value -> {});
   }
@@ -219,7 +236,7 @@ public final class BatchingJournalClient implements JournalClient {
     return reader.read(
         () -> new PageQuery.EventsAfter(selection, new PageQuery.Window(after, upTo, max)),
         consistency,
-        StampedEvent::read);
+        in -> seen(StampedEvent.read(in)));
   }
 
   @Override
@@ -237,7 +254,7 @@ public final class BatchingJournalClient implements JournalClient {
     return reader.read(
         () -> new PageQuery.StatesAfter(selection, new PageQuery.Window(after, upTo, max)),
         consistency,
-        EntityState::read);
+        in -> seen(EntityState.read(in)));
   }
 
   @Override
@@ -262,7 +279,18 @@ public final class BatchingJournalClient implements JournalClient {
 
   @Override
   public CompletionStage<Void> migrate(MigrationOperation operation) {
-    return change(Kind.EVENTS, operation.persistenceId(), 0, (count, none) -> operation);
+    Kind kind = operation instanceof MigrationOperation.ChangeLock ? Kind.LOCK : Kind.EVENTS;
+    return change(kind, operation.persistenceId(), 0, (count, none) -> operation);
+  }
+
+  @Override
+  public CompletionStage<JournalPage<PartitionCondition>> condition() {
+    return reader.read(
+        link.epoch(),
+        new PageQuery.Condition(),
+        new PageQuery.LastStamp(),
+        ReadConsistency.linearizable(),
+        PartitionCondition::read);
   }
 
   @Override

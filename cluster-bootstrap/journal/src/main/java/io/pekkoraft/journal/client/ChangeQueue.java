@@ -61,12 +61,12 @@ final class ChangeQueue {
     }
   }
 
-  /** Takes the ready changes that fit into one command and belong to one epoch. */
+  /** Takes the ready changes that fit into one command, beside a close, and belong to one epoch. */
   List<PendingChange> takeBatch(int maxBytes) {
     List<PendingChange> batch = new ArrayList<>();
     long size = 0;
     long keyBytes = 0;
-    while (!ready.isEmpty() && batch.size() < JournalLimits.OPERATIONS) {
+    while (!ready.isEmpty() && batch.size() < JournalLimits.OPERATIONS - 1) {
       PendingChange change = ready.element();
       if (change.hasEnded) {
         release(ready.remove());

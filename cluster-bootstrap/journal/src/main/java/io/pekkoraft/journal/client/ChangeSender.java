@@ -28,6 +28,8 @@ final class ChangeSender {
   /** How often deadlines are checked while there are changes. */
   private static final Duration TICK = Duration.ofMillis(100);
 
+  private static final int CLOSE_BYTES = new JournalOperation.Close(0).encode().length;
+
   private final GroupLink link;
   private final JournalClientSettings settings;
   private final long bootId;
@@ -104,7 +106,7 @@ final class ChangeSender {
       change = new PendingChange(kind, id, epoch, snapshotBytes, value -> steps.make(count, value));
       JournalRequestException refusal =
           isSuccessor && epoch.mayBeOutdated(change.lane)
-              ? epochChanged(change)
+              ? ChangeFailures.epochChanged(change)
               : admit(change, first);
       if (refusal != null) {
         failures.merge(refusal.reason(), 1L, Long::sum);
@@ -128,22 +130,22 @@ final class ChangeSender {
     try {
       change.prepare(first, link.newDeadline());
     } catch (IllegalArgumentException e) {
-      return invalid(change, e);
+      return ChangeFailures.invalid(change, e);
     }
     int bytes = change.operation.length;
     if (bytes > maxOperationBytes()) {
-      return failure(
+      return ChangeFailures.of(
           change,
           Reason.TOO_LARGE,
           "It has %d bytes, and at most %d fit. Write less at once, or raise max-command-bytes."
               .formatted(bytes, maxOperationBytes()));
     }
     if (change.keyBytes > JournalLimits.KEY_BYTES) {
-      return failure(
+      return ChangeFailures.of(
           change, Reason.TOO_LARGE, "It has too many events and tags. Write fewer at once.");
     }
     if (change.snapshotBytes > 0 && queue.snapshotBytes() >= settings.maxWaitingBytes()) {
-      return failure(
+      return ChangeFailures.of(
           change,
           Reason.OVERLOADED,
           "Snapshots of %d bytes are waiting in this process. Try again later."
@@ -155,7 +157,7 @@ final class ChangeSender {
     // Queries wait for a close, and there is only one at a time.
     boolean isClose = change.kind == PendingChange.Kind.CLOCK;
     if (!isClose && !queue.isEmpty() && queue.bytes() + bytes > limit) {
-      return failure(
+      return ChangeFailures.of(
           change,
           Reason.OVERLOADED,
           "Writes of %d bytes are waiting in this process. Try again later."
@@ -173,7 +175,7 @@ final class ChangeSender {
         if (isPaused || inFlight >= settings.commandsInFlight()) {
           return;
         }
-        batch = queue.takeBatch(maxOperationBytes());
+        batch = queue.takeBatch(maxOperationBytes() - CLOSE_BYTES);
         if (batch.isEmpty()) {
           return;
         }
@@ -185,9 +187,12 @@ final class ChangeSender {
         }
       }
       GroupEpoch epoch = batch.get(0).epoch;
+      if (passesSeenClock(batch, operations)) {
+        operations.add(0, new JournalOperation.Close(link.seen().micros()).encode());
+      }
+      Sent sent = new Sent(batch, operations.size(), epoch, link.timeOfDayMicros());
       byte[] command =
-          JournalBatch.encode(
-              bootId, link.timeOfDayMicros(), epoch.number(), epoch.firstCount(), operations);
+          JournalBatch.encode(bootId, sent.micros, epoch.number(), epoch.firstCount(), operations);
       CompletionStage<Outcome> outcome;
       try {
         outcome = link.route().proposeIn(epoch.binding(), command, link.attemptTimeout(deadline));
@@ -197,18 +202,36 @@ final class ChangeSender {
       CompletableFuture<Outcome> answer =
           outcome.exceptionally(e -> new Outcome.Indeterminate(e.toString())).toCompletableFuture();
       boolean isLater = !answer.isDone();
-      var unused = answer.thenAccept(known -> settle(batch, epoch, known, isLater));
+      var unused = answer.thenAccept(known -> settle(sent, known, isLater));
     }
   }
 
+  /** Whether the command begins with a close. No clock may move before an import has its locks. */
+  private boolean passesSeenClock(List<PendingChange> batch, List<byte[]> operations) {
+    return link.seen().spansPartitions()
+        && operations.get(0).length + CLOSE_BYTES <= maxOperationBytes()
+        && batch.stream().noneMatch(change -> change.kind == PendingChange.Kind.LOCK);
+  }
+
+  /**
+   * A command in flight.
+   *
+   * @param operations the number of its changes, plus one if it begins with a close
+   */
+  private record Sent(List<PendingChange> changes, int operations, GroupEpoch epoch, long micros) {}
+
   /** Without {@code sends}, the caller's loop sends the next command, and the stack stays flat. */
-  private void settle(List<PendingChange> batch, GroupEpoch epoch, Outcome outcome, boolean sends) {
+  private void settle(Sent sent, Outcome outcome, boolean sends) {
+    List<PendingChange> batch = sent.changes;
+    GroupEpoch epoch = sent.epoch;
+    int closes = sent.operations - batch.size();
+    long clock = 0;
     List<OperationResult> results = null;
     if (outcome instanceof Outcome.Committed committed) {
       epoch.saw(committed.index());
       try {
         results = OperationResult.decode(committed.result());
-        if (results != null && results.size() != batch.size()) {
+        if (results != null && results.size() != sent.operations) {
           throw new IllegalArgumentException("it has the wrong number of results");
         }
       } catch (IllegalArgumentException e) {
@@ -232,7 +255,11 @@ final class ChangeSender {
           continue;
         }
         if (results != null) {
-          answered(change, results.get(i), completions);
+          OperationResult result = results.get(closes + i);
+          if (change.isAnsweredWithClock && result.code() == OperationResult.Code.DONE) {
+            clock = result.value();
+          }
+          answered(change, result, completions);
         } else if (!refused(change, outcome, completions)) {
           retries.add(change);
         }
@@ -247,6 +274,9 @@ final class ChangeSender {
         isPaused = true;
         pauses = true;
       }
+    }
+    if (results != null) {
+      link.seen().answered(Math.max(clock, closes == 0 ? 0 : results.get(0).value()), sent.micros);
     }
     if (pauses) {
       link.after(GroupLink.RETRY_AFTER, this::resume, this::close);
@@ -270,31 +300,10 @@ final class ChangeSender {
         try {
           queue.proceed(change, result.value(), link.newDeadline());
         } catch (IllegalArgumentException e) {
-          fail(change, invalid(change, e), completions);
+          fail(change, ChangeFailures.invalid(change, e), completions);
         }
       }
-      case CONFLICT -> {
-        String why =
-            "It does not follow the stored %s %d. Another writer was first, or the journal was restored."
-                .formatted(
-                    change.kind == PendingChange.Kind.STATE ? "revision" : "sequence number",
-                    result.value());
-        fail(change, failure(change, Reason.CONFLICT, why), completions);
-      }
-      case LOCKED -> {
-        String why =
-            "The journal is locked, because an import has not finished or an export has begun."
-                + " See docs/journal-migration.md.";
-        fail(change, failure(change, Reason.LOCKED, why), completions);
-      }
-      case FENCED -> {
-        String why =
-            change.epoch.firstCount() == 0
-                ? "The id was recovered elsewhere. Only one entity may write to an id at a time."
-                : "The id was recovered elsewhere, or not since the journal was restored. Restart"
-                    + " the entity or this node.";
-        fail(change, failure(change, Reason.FENCED, why), completions);
-      }
+      default -> fail(change, ChangeFailures.refusedBy(change, result), completions);
     }
   }
 
@@ -309,25 +318,8 @@ final class ChangeSender {
       change.mayBeDone |= outcome.mayBeDone();
       return false;
     }
-    fail(change, failureAfter(change, outcome), completions);
+    fail(change, ChangeFailures.after(change, outcome), completions);
     return true;
-  }
-
-  private static JournalRequestException failureAfter(PendingChange change, Outcome outcome) {
-    if (outcome instanceof Outcome.Committed) {
-      String why = "The members cannot read it. They may run an older release.";
-      return failure(change, Reason.INVALID, why);
-    } else if (outcome instanceof Outcome.TooLarge limit) {
-      String why =
-          "The members take commands of %d bytes. Set the same max-command-bytes everywhere."
-              .formatted(limit.limitBytes());
-      return failure(change, Reason.TOO_LARGE, why);
-    }
-    return switch (Refusal.of(outcome)) {
-      case OTHER_EPOCH -> epochChanged(change);
-      case CLOSED -> GroupLink.closedFailure(change.mayBeDone);
-      default -> failure(change, Reason.UNAVAILABLE, "It was refused: " + outcome + ".");
-    };
   }
 
   private void resume() {
@@ -342,7 +334,10 @@ final class ChangeSender {
     boolean goesOn;
     synchronized (this) {
       for (PendingChange late : queue.matching(change -> link.nanosUntil(change.deadline) <= 0)) {
-        fail(late, failure(late, Reason.UNAVAILABLE, link.noAnswer(lastRefusal)), completions);
+        fail(
+            late,
+            ChangeFailures.of(late, Reason.UNAVAILABLE, link.noAnswer(lastRefusal)),
+            completions);
       }
       goesOn = !queue.isEmpty();
       isTicking = goesOn;
@@ -369,23 +364,5 @@ final class ChangeSender {
     queue.end(change);
     failures.merge(failure.reason(), 1L, Long::sum);
     completions.add(() -> change.result.completeExceptionally(failure));
-  }
-
-  private static JournalRequestException epochChanged(PendingChange change) {
-    String why =
-        "The journal was recovered, restored or formed again. Recover the entity or read the state"
-            + " on this node, or restart the node.";
-    return failure(change, Reason.EPOCH_CHANGED, why);
-  }
-
-  private static JournalRequestException invalid(PendingChange change, RuntimeException cause) {
-    return failure(change, Reason.INVALID, "It is not valid: " + cause.getMessage() + ".");
-  }
-
-  private static JournalRequestException failure(PendingChange change, Reason reason, String why) {
-    return new JournalRequestException(
-        reason,
-        change.mayBeDone || change.isInFlight,
-        "A request for '" + change.lane.persistenceId() + "' failed. " + why);
   }
 }

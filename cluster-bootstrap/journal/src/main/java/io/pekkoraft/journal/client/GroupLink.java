@@ -23,11 +23,18 @@ final class GroupLink {
   private final TimeAndChance time;
   private final ClientScheduler scheduler;
   private final Duration timeout;
+  private final SeenClock seen;
   private final AtomicLong count = new AtomicLong();
   private volatile GroupEpoch epoch;
   private volatile boolean closed;
 
-  GroupLink(EpochRoute group, TimeAndChance time, ClientScheduler scheduler, Duration timeout) {
+  GroupLink(
+      EpochRoute group,
+      TimeAndChance time,
+      ClientScheduler scheduler,
+      Duration timeout,
+      SeenClock seen) {
+    this.seen = seen;
     this.group = group;
     this.time = time;
     this.scheduler = scheduler;
@@ -57,6 +64,10 @@ final class GroupLink {
   /** Whether a request is worth sending again. Each may be, and the route has other members. */
   static boolean retries(Refusal cause) {
     return RetryPolicy.IDEMPOTENT.retries(cause, true);
+  }
+
+  SeenClock seen() {
+    return seen;
   }
 
   long timeOfDayMicros() {

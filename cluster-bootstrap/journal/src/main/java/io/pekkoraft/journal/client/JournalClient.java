@@ -8,6 +8,7 @@ import io.pekkoraft.journal.protocol.FieldInput;
 import io.pekkoraft.journal.protocol.JournalPage;
 import io.pekkoraft.journal.protocol.MigrationOperation;
 import io.pekkoraft.journal.protocol.PageQuery;
+import io.pekkoraft.journal.protocol.PartitionCondition;
 import io.pekkoraft.journal.protocol.SerializedValue;
 import io.pekkoraft.journal.protocol.SnapshotCriteria;
 import io.pekkoraft.journal.protocol.StampSelection;
@@ -134,6 +135,9 @@ public interface JournalClient extends AutoCloseable {
 
   /** Sends an operation of an import or an export. Those with the same id keep their order. */
   CompletionStage<Void> migrate(MigrationOperation operation);
+
+  /** Asks the partition about itself. The page is empty while it is in version 1. */
+  CompletionStage<JournalPage<PartitionCondition>> condition();
 
   /** Sends any query. The read is linearizable. */
   <T> CompletionStage<JournalPage<T>> read(PageQuery query, Function<FieldInput, T> item);

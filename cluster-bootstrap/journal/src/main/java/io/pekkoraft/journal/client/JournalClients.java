@@ -4,7 +4,9 @@ import io.pekkoraft.client.EpochRoute;
 import io.pekkoraft.journal.protocol.FieldInput;
 import io.pekkoraft.journal.protocol.PageQuery;
 import io.pekkoraft.journal.protocol.Partitioning;
+import io.pekkoraft.journal.protocol.Stamps;
 import io.pekkoraft.time.TimeAndChance;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,17 +31,19 @@ public final class JournalClients implements AutoCloseable {
       List<? extends EpochRoute> groups,
       JournalClientSettings settings) {
     this.partitioning = partitioning;
-    Map<String, EpochRoute> byName = new LinkedHashMap<>();
-    for (int i = 0; i < groups.size(); i++) {
-      byName.put(partitioning.group(i), groups.get(i));
-    }
     TimeAndChance time = TimeAndChance.of(system);
-    this.clients =
-        groups.stream()
-            .<EpochRoute>map(
-                group -> groups.size() == 1 ? group : new AlignedPartition(group, byName, time))
-            .<JournalClient>map(group -> new BatchingJournalClient(system, group, settings))
-            .toList();
+    SeenClock seen = new SeenClock(groups.size());
+    List<JournalClient> created = new ArrayList<>();
+    for (int own = 0; own < groups.size(); own++) {
+      Map<String, EpochRoute> others = new LinkedHashMap<>();
+      for (int i = 0; i < groups.size(); i++) {
+        others.put(partitioning.group(i), groups.get(i));
+      }
+      others.remove(partitioning.group(own));
+      EpochRoute aligned = new AlignedPartition(groups.get(own), others, time);
+      created.add(new BatchingJournalClient(system, aligned, settings, seen));
+    }
+    this.clients = List.copyOf(created);
   }
 
   /** Returns the client of the partition that stores an id. */
@@ -55,6 +59,10 @@ public final class JournalClients implements AutoCloseable {
   /** Returns the clients of the partitions that store an inclusive range of slices. */
   public List<JournalClient> ofSlices(int minSlice, int maxSlice) {
     return clients.subList(partitioning.ofSlice(minSlice), partitioning.ofSlice(maxSlice) + 1);
+  }
+
+  public int lastSliceOf(JournalClient partition) {
+    return (clients.indexOf(partition) + 1) * (Stamps.SLICES / clients.size()) - 1;
   }
 
   /** Reads the highest stamp that any partition has reached. The reads are linearizable. */

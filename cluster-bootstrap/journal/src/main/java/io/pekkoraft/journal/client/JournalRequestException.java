@@ -12,6 +12,8 @@ public final class JournalRequestException extends RuntimeException {
     FENCED,
     /** An import or an export has locked the journal. */
     LOCKED,
+    /** The disks of the members are almost full, so the journal takes no new data. */
+    FULL,
     /** The request does not fit into one command. */
     TOO_LARGE,
     /** An argument is not valid, or the group cannot read the request. */

@@ -17,14 +17,19 @@ final class PendingChange {
     DELETION,
     SNAPSHOTS,
     STATE,
-    CLOCK
+    CLOCK,
+    LOCK
   }
 
   /** The changes in one lane are sent one at a time, which keeps their order. */
   record Lane(Kind kind, String persistenceId) {
-    /** A deletion must not cover a later write, so the two share a lane. */
+    /**
+     * A deletion must not cover a later write, so the two share a lane. So does an import with its
+     * lock.
+     */
     static Lane of(Kind kind, String persistenceId) {
-      return new Lane(kind == Kind.DELETION ? Kind.EVENTS : kind, persistenceId);
+      return new Lane(
+          kind == Kind.DELETION || kind == Kind.LOCK ? Kind.EVENTS : kind, persistenceId);
     }
   }
 
@@ -43,6 +48,7 @@ final class PendingChange {
 
   long keyBytes;
   long deadline;
+  boolean isAnsweredWithClock;
 
   /** Whether an earlier attempt or step may have had an effect. */
   boolean mayBeDone;
@@ -76,6 +82,7 @@ final class PendingChange {
     JournalOperation step = Objects.requireNonNull(steps).apply(value);
     operation = step.encode();
     keyBytes = step.keyBytes();
+    isAnsweredWithClock = step.isAnsweredWithClock();
     deadline = newDeadline;
   }
 

@@ -1,6 +1,5 @@
 package io.pekkoraft.journal.group;
 
-import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.client.ClientScheduler;
 import io.pekkoraft.client.EpochRoute;
 import io.pekkoraft.client.GroupRoute;
@@ -162,8 +161,7 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
     TimeAndChance time = TimeAndChance.of(here.system());
     long beganNanos = time.monotonicNanos();
     CompletableFuture<Done> purged =
-        ofMember
-            .persistenceIds(0, 0, 1, ReadConsistency.linearizable()) // the member catches up
+        PendingRemovals.awaitNone(here.system(), ofMember, timeout) // the member also catches up
             .whenComplete((page, failure) -> ofMember.close())
             .thenCompose(caughtUp -> member.snapshot(timeout))
             .thenCompose(committed -> store.purge())
@@ -207,7 +205,7 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
     here.system().classicSystem().registerOnTermination(this::closeStore);
     NodeObservers.startsEarly(here.system(), name());
     if (isPlaced()) {
-      commitRegularly();
+      startDuties();
       boolean isHeld = Objects.requireNonNull(awaited).held().contains(name);
       return isHeld ? host(RaftGroupSetup::joiningAsLearner) : null; // without the table
     }
@@ -215,8 +213,13 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
     if (data.owner().witness()) {
       return null;
     }
-    commitRegularly();
+    startDuties();
     return member;
+  }
+
+  private void startDuties() {
+    commitRegularly();
+    new VoterReporter(here, Objects.requireNonNull(groups.diskSpace()), this::hosted).start();
   }
 
   private synchronized LocalMember host(UnaryOperator<RaftGroupSetup> options) {

@@ -1,15 +1,18 @@
 package io.pekkoraft.journal.machine;
 
 import io.pekkoraft.journal.protocol.PageQuery;
+import io.pekkoraft.journal.protocol.PartitionCondition;
 import io.pekkoraft.journal.protocol.Stamps;
 import io.pekkoraft.journal.store.StoreView;
 import io.pekkoraft.machine.SlowQueries;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A query with everything that its answer depends on. If the store is a captured view, any thread
  * may answer it.
  *
+ * @param condition null in version 1
  * @param cachedHead a copy of the head that the query needs, or null if the store has the latest
  * @param maxKeys how many keys the query looks at
  */
@@ -18,6 +21,7 @@ record BoundQuery(
     StoreView store,
     long lastStamp,
     long lastEpoch,
+    @Nullable PartitionCondition condition,
     @Nullable EntityHead cachedHead,
     int maxKeys)
     implements SlowQueries.Captured {
@@ -38,6 +42,7 @@ record BoundQuery(
     }
     return !(query instanceof PageQuery.LastStamp
         || query instanceof PageQuery.LastEpoch
+        || query instanceof PageQuery.Condition
         || query instanceof PageQuery.WritesAfter);
   }
 
@@ -48,7 +53,9 @@ record BoundQuery(
   @Override
   public byte[] answer() {
     StampScan scan = new StampScan(store, lastStamp, maxKeys);
-    byte[] ofMigration = MigrationReads.answer(store, query);
+    Predicate<byte[]> isDeleted =
+        condition != null && condition.isRemoving() ? EventRemovals.listedIn(store) : key -> false;
+    byte[] ofMigration = MigrationReads.answer(store, isDeleted, query);
     if (ofMigration != null) {
       return ofMigration;
     } else if (query instanceof PageQuery.EventsOf ofId) {
@@ -57,7 +64,7 @@ record BoundQuery(
           cachedHead == null ? HeadTable.read(store, ofId.persistenceId()) : cachedHead,
           ofId);
     } else if (query instanceof PageQuery.EventsAfter after) {
-      return EventTable.eventsAfter(store, scan, after);
+      return EventTable.eventsAfter(store, scan, isDeleted, after);
     } else if (query instanceof PageQuery.IdsAfter after) {
       return EventTable.idsAfter(scan, after);
     } else if (query instanceof PageQuery.StatesAfter after) {
@@ -71,7 +78,11 @@ record BoundQuery(
     } else if (query instanceof PageQuery.LastEpoch) {
       return new PageBuilder(0, 0).encode(lastEpoch);
     }
-    return new PageBuilder(0, 0).encode(lastStamp);
+    PageBuilder page = new PageBuilder(0, 0);
+    if (query instanceof PageQuery.Condition && condition != null) {
+      condition.write(page.add());
+    }
+    return page.encode(lastStamp);
   }
 
   @Override

@@ -5,8 +5,12 @@ final class DeletionBudget {
   private long left;
 
   /** A unit is about one key or one KiB. */
-  DeletionBudget(int units) {
+  DeletionBudget(long units) {
     left = units;
+  }
+
+  static DeletionBudget unlimited() {
+    return new DeletionBudget(Long.MAX_VALUE);
   }
 
   boolean isSpent() {

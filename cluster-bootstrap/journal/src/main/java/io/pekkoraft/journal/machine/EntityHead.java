@@ -16,6 +16,12 @@ final class EntityHead {
   /** The count of the owner's latest open or stored write. */
   long ownerCount;
 
+  /** The count of the owner's latest open, or 0 if that was applied by version 1. */
+  long openCount;
+
+  /** The generation of the migration lock at that open. */
+  long openGeneration;
+
   /** The boot id and the count of the latest stored write, which identify its repetitions. */
   long writer;
 
@@ -27,10 +33,21 @@ final class EntityHead {
   /** Whether the store has an older version of this head, or none. */
   boolean dirty;
 
+  void disown() {
+    owner = 0;
+    ownerCount = 0;
+    openCount = 0;
+    openGeneration = 0;
+  }
+
   byte[] encode() {
-    FieldOutput out = new FieldOutput(56).putLong(highest).putLong(deletedTo);
+    FieldOutput out = new FieldOutput(openCount == 0 ? 56 : 72).putLong(highest).putLong(deletedTo);
     out.putLong(owner).putLong(ownerCount).putLong(writer).putLong(writerCount);
-    return out.putLong(emptyOpen).toBytes();
+    out.putLong(emptyOpen);
+    if (openCount != 0) {
+      out.putLong(openCount).putLong(openGeneration);
+    }
+    return out.toBytes();
   }
 
   static EntityHead decode(byte[] bytes) {
@@ -43,6 +60,10 @@ final class EntityHead {
     head.writer = in.getLong();
     head.writerCount = in.getLong();
     head.emptyOpen = in.getLong();
+    if (!in.isAtEnd()) {
+      head.openCount = in.getLong();
+      head.openGeneration = in.getLong();
+    }
     return head;
   }
 }

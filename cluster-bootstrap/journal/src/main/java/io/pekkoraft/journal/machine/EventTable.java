@@ -3,7 +3,6 @@ package io.pekkoraft.journal.machine;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pekkoraft.journal.protocol.EntityEvent;
-import io.pekkoraft.journal.protocol.FieldInput;
 import io.pekkoraft.journal.protocol.FieldOutput;
 import io.pekkoraft.journal.protocol.JournalBatch;
 import io.pekkoraft.journal.protocol.JournalOperation;
@@ -14,8 +13,7 @@ import io.pekkoraft.journal.protocol.StampedEvent;
 import io.pekkoraft.journal.protocol.Stamps;
 import io.pekkoraft.journal.store.OrderedStore;
 import io.pekkoraft.journal.store.StoreView;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.function.Predicate;
 
 /** The events of all ids, with their indexes by entity type and by tag, and the list of ids. */
 final class EventTable {
@@ -23,6 +21,7 @@ final class EventTable {
   private final JournalCounters counters;
   private final HeadTable heads;
   private final WrittenTopics topics;
+  private final EventRemovals removals;
   private final int emptyHeads;
 
   EventTable(
@@ -30,20 +29,30 @@ final class EventTable {
       JournalCounters counters,
       HeadTable heads,
       WrittenTopics topics,
+      EventRemovals removals,
       int emptyHeads) {
     this.store = store;
     this.counters = counters;
     this.heads = heads;
     this.topics = topics;
+    this.removals = removals;
     this.emptyHeads = emptyHeads;
   }
 
-  OperationResult open(long bootId, JournalOperation.Open open) {
+  /**
+   * @param generation that of the migration lock, or -1 in version 1, whose heads have no room for
+   *     it
+   */
+  OperationResult open(long bootId, JournalOperation.Open open, long generation) {
     String id = open.persistenceId();
     EntityHead head = heads.get(id);
     if (WriteFences.takesOwnership(head, bootId, open.count())) {
       head.owner = bootId;
       head.ownerCount = open.count();
+      if (generation >= 0) {
+        head.openCount = open.count();
+        head.openGeneration = generation;
+      }
       if (head.highest == 0) {
         head.emptyOpen = takePlaceInRing(id);
       }
@@ -69,13 +78,9 @@ final class EventTable {
     return number;
   }
 
-  OperationResult append(JournalBatch batch, JournalOperation.Append write) {
+  /** Stores a write that has passed the {@link WriteFences}. */
+  void append(long bootId, EntityHead head, JournalOperation.Append write) {
     String id = write.persistenceId();
-    EntityHead head = heads.get(id);
-    OperationResult notStored = WriteFences.check(head, batch, write);
-    if (notStored != null) {
-      return notStored;
-    }
     int slice = Stamps.sliceOf(id);
     byte[] ofId = StoreKeys.events(id);
     byte[] ofType = StoreKeys.eventIndex(false, Stamps.entityTypeOf(id));
@@ -86,14 +91,13 @@ final class EventTable {
       head.highest = event.sequenceNr();
     }
     if (write.asOwner()) {
-      head.owner = batch.bootId();
+      head.owner = bootId;
       head.ownerCount = write.count();
     }
-    head.writer = batch.bootId();
+    head.writer = bootId;
     head.writerCount = write.count();
     head.emptyOpen = 0;
     heads.put(id, head);
-    return OperationResult.DONE;
   }
 
   private void listIfNew(String id, EntityHead head, long stamp) {
@@ -138,8 +142,14 @@ final class EventTable {
     }
   }
 
+  /**
+   * @param isAtomic false for version 1, which leaves what exceeds the budget to further commands
+   */
   OperationResult delete(
-      JournalBatch batch, JournalOperation.DeleteEvents deletion, DeletionBudget budget) {
+      JournalBatch batch,
+      JournalOperation.DeleteEvents deletion,
+      DeletionBudget budget,
+      boolean isAtomic) {
     String id = deletion.persistenceId();
     EntityHead head = heads.get(id);
     long to = Math.min(deletion.to(), head.highest);
@@ -152,31 +162,14 @@ final class EventTable {
     // A late copy of "delete everything" would delete newer events, so the sender has to name the
     // highest number instead.
     OperationResult more = new OperationResult(OperationResult.Code.CONTINUE, to);
-    if (deletion.to() > head.highest || budget.isSpent()) {
+    if (deletion.to() > head.highest || (!isAtomic && budget.isSpent())) {
       return more;
     }
-    byte[] ofId = StoreKeys.events(id);
-    byte[] ofType = StoreKeys.eventIndex(false, Stamps.entityTypeOf(id));
-    List<byte[]> keys = new ArrayList<>();
-    store.scan(
-        StoreKeys.numbered(ofId, head.deletedTo + 1),
-        StoreKeys.numbered(ofId, to + 1),
-        (key, value) -> {
-          FieldInput in = new FieldInput(value);
-          long stamp = in.getLong();
-          EntityEvent event = EntityEvent.read(in);
-          keys.add(key);
-          keys.add(StoreKeys.numbered(ofType, stamp));
-          for (String tag : event.tags()) {
-            keys.add(StoreKeys.numbered(StoreKeys.eventIndex(true, tag), stamp));
-          }
-          head.deletedTo = event.sequenceNr();
-          budget.spend(2 + event.tags().size() + value.length / 1024);
-          return !budget.isSpent();
-        });
-    keys.forEach(store::delete);
-    if (!budget.isSpent()) {
+    if (isAtomic) {
+      removals.add(id, head.deletedTo, to, budget);
       head.deletedTo = to;
+    } else {
+      head.deletedTo = removals.remove(id, head.deletedTo, to, budget);
     }
     heads.put(id, head);
     return head.deletedTo == to ? OperationResult.DONE : more;
@@ -205,12 +198,16 @@ final class EventTable {
     return page.encode(head.highest);
   }
 
-  static byte[] eventsAfter(StoreView store, StampScan scan, PageQuery.EventsAfter query) {
+  /**
+   * @param isDeleted tests the key of an event
+   */
+  static byte[] eventsAfter(
+      StoreView store, StampScan scan, Predicate<byte[]> isDeleted, PageQuery.EventsAfter query) {
     StampSelection selection = query.selection();
     return scan.page(
         StoreKeys.eventIndex(selection.byTag(), selection.name()),
         query.window(),
-        selection::includes,
+        (stamp, key) -> selection.includes(stamp) && !isDeleted.test(key),
         (stamp, key, out) ->
             out.putText(StoreKeys.nameOf(key)).putRaw(StampScan.referenced(store, key)));
   }
@@ -219,7 +216,7 @@ final class EventTable {
     return scan.page(
         StoreKeys.IDS,
         query.window(),
-        stamp -> true,
+        (stamp, id) -> true,
         (stamp, id, out) -> out.putBytes(id).putLong(stamp));
   }
 }

@@ -48,6 +48,15 @@ final class JournalCounters {
     }
   }
 
+  /** Whether a command of this epoch follows a restore or a recovery. */
+  boolean isOver(long ofCommand) {
+    return epoch != 0 && ofCommand != 0 && ofCommand != epoch;
+  }
+
+  void leadByAtLeast(long leastMicros) {
+    leadMicros = Math.max(leadMicros, leastMicros);
+  }
+
   /** Moves the clock to that of another partition, unless it is there already. */
   void close(long otherMicros) {
     long step = Math.max(0, otherMicros - micros);

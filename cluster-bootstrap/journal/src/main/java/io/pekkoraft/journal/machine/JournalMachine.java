@@ -2,11 +2,10 @@ package io.pekkoraft.journal.machine;
 
 import io.pekkoraft.api.CapturedFiles;
 import io.pekkoraft.api.CapturedState;
+import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.FileBackedState;
 import io.pekkoraft.api.PreparedCommit;
 import io.pekkoraft.journal.protocol.JournalBatch;
-import io.pekkoraft.journal.protocol.JournalOperation;
-import io.pekkoraft.journal.protocol.MigrationOperation;
 import io.pekkoraft.journal.protocol.OperationResult;
 import io.pekkoraft.journal.protocol.PageQuery;
 import io.pekkoraft.journal.store.OrderedStore;
@@ -20,7 +19,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -52,18 +51,15 @@ public final class JournalMachine
     }
   }
 
+  private static final String REMOVAL_TIMER = "removals";
+
+  /** Between two portions of removals, so that writes pass meanwhile. */
+  private static final Duration REMOVAL_PAUSE = Duration.ofMillis(10);
+
   private final OrderedStore store;
   private final GroupPolicy policy;
-  private final int deletionUnits;
   private final int scannedKeys;
-  private final JournalCounters counters = new JournalCounters();
-  private final WrittenTopics topics = new WrittenTopics();
-  private final HeadTable heads;
-  private final EventTable events;
-  private final UploadTable uploads;
-  private final EntitySnapshotTable snapshots;
-  private final StateTable states;
-  private final MigrationWrites migration;
+  private final JournalChanges changes;
 
   /** False during a change, and so after one that failed, until the state is replaced. */
   private boolean isWhole = true;
@@ -85,14 +81,8 @@ public final class JournalMachine
   private JournalMachine(OrderedStore store, Bounds bounds, GroupPolicy policy) {
     this.store = store;
     this.policy = policy;
-    this.deletionUnits = bounds.deletionUnits;
     this.scannedKeys = bounds.scannedKeys;
-    this.heads = new HeadTable(store, bounds.cachedHeads);
-    this.events = new EventTable(store, counters, heads, topics, bounds.emptyHeads);
-    this.uploads = new UploadTable(store, counters);
-    this.snapshots = new EntitySnapshotTable(store, uploads);
-    this.states = new StateTable(store, counters, topics);
-    this.migration = new MigrationWrites(store, counters, heads, events, states);
+    this.changes = new JournalChanges(store, bounds);
   }
 
   @Override
@@ -101,31 +91,59 @@ public final class JournalMachine
   }
 
   @Override
+  public int newestVersion() {
+    return 2;
+  }
+
+  @Override
+  public void useVersion(int version) {
+    changes.useVersion(version);
+  }
+
+  @Override
+  public byte[] apply(CommandContext context, byte[] command) {
+    boolean hadTimer = !changes.removals.isEmpty();
+    byte[] result = apply(context.index(), command);
+    if (!hadTimer) {
+      removeLater(context);
+    }
+    return result;
+  }
+
+  @Override
+  public void timer(CommandContext context, String name) {
+    requireWhole();
+    isWhole = false;
+    changes.removeSome();
+    isWhole = true;
+    removeLater(context);
+  }
+
+  private void removeLater(CommandContext context) {
+    if (!changes.removals.isEmpty()) {
+      context.startTimer(REMOVAL_TIMER, REMOVAL_PAUSE);
+    }
+  }
+
+  @Override
   public byte[] apply(long index, byte[] command) {
     requireWhole();
     JournalBatch batch;
     try {
-      batch = JournalBatch.decode(command);
+      batch = changes.decode(command);
     } catch (IllegalArgumentException malformed) {
       requireOwnLog(malformed);
       return OperationResult.malformed();
     }
     isWhole = false;
-    topics.beginCommand(index);
-    counters.advanceTo(batch.micros(), batch.epoch());
-    uploads.removeAbandoned();
-    DeletionBudget budget = new DeletionBudget(deletionUnits);
-    List<OperationResult> results = new ArrayList<>(batch.operations().size());
-    for (JournalOperation operation : batch.operations()) {
-      results.add(apply(batch, operation, budget));
-    }
+    List<OperationResult> results = changes.apply(index, batch);
     isWhole = true;
     return OperationResult.encode(results);
   }
 
   /** A log that begins with a foreign command holds the state of an application's own group. */
   private void requireOwnLog(IllegalArgumentException malformed) {
-    if (counters.micros == 0) {
+    if (changes.counters.micros == 0) {
       throw new IllegalStateException(
           "The log of this group begins with a command that is not the journal's, so the state that"
               + " it holds would be lost. Set pekko-raft.journal.group to another name, and"
@@ -134,47 +152,13 @@ public final class JournalMachine
     }
   }
 
-  private OperationResult apply(
-      JournalBatch batch, JournalOperation operation, DeletionBudget budget) {
-    if (operation instanceof MigrationOperation ofMigration) {
-      return migration.apply(batch, ofMigration);
-    } else if (operation instanceof JournalOperation.Close close) {
-      counters.close(close.micros());
-      return OperationResult.DONE;
-    } else if (!migration.admits(batch.bootId())) {
-      return MigrationWrites.LOCKED;
-    } else if (operation instanceof JournalOperation.Append write) {
-      return events.append(batch, write);
-    } else if (operation instanceof JournalOperation.Open open) {
-      return events.open(batch.bootId(), open);
-    } else if (operation instanceof JournalOperation.DeleteEvents deletion) {
-      return events.delete(batch, deletion, budget);
-    } else if (operation instanceof JournalOperation.PutState put) {
-      return states.put(batch, put);
-    }
-    return changeSnapshots(batch, operation, budget);
-  }
-
-  private OperationResult changeSnapshots(
-      JournalBatch batch, JournalOperation operation, DeletionBudget budget) {
-    EntityHead head = heads.get(operation.persistenceId());
-    if (WriteFences.mayBeOutdated(head, batch)) {
-      return WriteFences.fenced(head);
-    } else if (operation instanceof JournalOperation.AddPart add) {
-      return snapshots.addPart(batch.bootId(), add);
-    } else if (operation instanceof JournalOperation.SaveSnapshot save) {
-      return snapshots.save(batch.bootId(), save);
-    }
-    return snapshots.delete(batch.bootId(), (JournalOperation.DeleteSnapshots) operation, budget);
-  }
-
   /** A malformed query throws an exception, which refuses only that read. */
   @Override
   public byte[] query(byte[] bytes) {
     requireWhole();
     PageQuery query = PageQuery.decode(bytes);
     return query instanceof PageQuery.WritesAfter recent
-        ? topics.answer(recent)
+        ? changes.topics.answer(recent)
         : bind(query, store).answer();
   }
 
@@ -191,8 +175,18 @@ public final class JournalMachine
 
   private BoundQuery bind(PageQuery query, StoreView view) {
     EntityHead head =
-        query instanceof PageQuery.EventsOf ofId ? heads.copyIfCached(ofId.persistenceId()) : null;
-    return new BoundQuery(query, view, counters.lastStamp(), counters.epoch(), head, scannedKeys);
+        query instanceof PageQuery.EventsOf ofId
+            ? changes.heads.copyIfCached(ofId.persistenceId())
+            : null;
+    JournalCounters counters = changes.counters;
+    return new BoundQuery(
+        query,
+        view,
+        counters.lastStamp(),
+        counters.epoch(),
+        changes.condition(),
+        head,
+        scannedKeys);
   }
 
   @Override
@@ -206,10 +200,12 @@ public final class JournalMachine
     store.setAside();
   }
 
-  /** Results do not contain stamps, so only this shows a member that gives out different ones. */
+  /**
+   * Not all results contain the clock, so only this shows a member that gives out different stamps.
+   */
   @Override
   public long hashOfState() {
-    return counters.hash();
+    return changes.counters.hash();
   }
 
   @Override
@@ -276,18 +272,13 @@ public final class JournalMachine
     return store.reusableFiles();
   }
 
-  /** Writes what is kept in the heap to the store. */
   private void flush() {
     requireWhole();
-    heads.flush();
-    counters.save(store);
+    changes.flush();
   }
 
   private void reload() {
-    heads.discard();
-    topics.forget();
-    counters.load(store);
-    migration.reload();
+    changes.reload();
     isWhole = true;
   }
 

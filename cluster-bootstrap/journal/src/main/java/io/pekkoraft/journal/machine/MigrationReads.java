@@ -6,6 +6,7 @@ import io.pekkoraft.journal.protocol.MigrationLock;
 import io.pekkoraft.journal.protocol.PageQuery;
 import io.pekkoraft.journal.protocol.ScannedId;
 import io.pekkoraft.journal.store.StoreView;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,9 +25,9 @@ final class MigrationReads {
    * Returns null for an ordinary query that may be answered. Snapshots can always be loaded, since
    * the import compares them, and a recovery fails at its next step.
    */
-  static byte @Nullable [] answer(StoreView store, PageQuery query) {
+  static byte @Nullable [] answer(StoreView store, Predicate<byte[]> isDeleted, PageQuery query) {
     if (query instanceof PageQuery.Scan scan) {
-      return scan(store, scan);
+      return scan(store, isDeleted, scan);
     } else if (query instanceof PageQuery.LockState) {
       PageBuilder page = new PageBuilder(1, 0);
       lock(store).write(page.add());
@@ -36,7 +37,8 @@ final class MigrationReads {
         query instanceof PageQuery.SnapshotOf
             || query instanceof PageQuery.PartOf
             || query instanceof PageQuery.LastStamp
-            || query instanceof PageQuery.LastEpoch;
+            || query instanceof PageQuery.LastEpoch
+            || query instanceof PageQuery.Condition;
     if (!isHarmless && lock(store).mode() == MigrationLock.Mode.IMPORT) {
       throw new IllegalArgumentException(
           "an import has not finished. Start the application after it has");
@@ -44,7 +46,7 @@ final class MigrationReads {
     return null;
   }
 
-  private static byte[] scan(StoreView store, PageQuery.Scan scan) {
+  private static byte[] scan(StoreView store, Predicate<byte[]> isDeleted, PageQuery.Scan scan) {
     byte[] prefix =
         switch (scan.table()) {
           case EVENTS -> StoreKeys.events(scan.afterId());
@@ -59,8 +61,8 @@ final class MigrationReads {
         (key, value) -> {
           if (page.isFull()) {
             page.continueAt(0);
-          } else {
-            writeItem(store, scan.table(), key, value, page.add());
+          } else if (scan.table() != PageQuery.Table.EVENTS || !isDeleted.test(key)) {
+            writeItem(store, isDeleted, scan.table(), key, value, page.add());
           }
           return page.atEnd;
         });
@@ -68,7 +70,12 @@ final class MigrationReads {
   }
 
   private static void writeItem(
-      StoreView store, PageQuery.Table table, byte[] key, byte[] value, FieldOutput out) {
+      StoreView store,
+      Predicate<byte[]> isDeleted,
+      PageQuery.Table table,
+      byte[] key,
+      byte[] value,
+      FieldOutput out) {
     String id = StoreKeys.nameOf(key);
     switch (table) {
       case EVENTS -> out.putText(id).putRaw(value);
@@ -77,7 +84,8 @@ final class MigrationReads {
       case HEADS -> {
         long highest = EntityHead.decode(value).highest;
         byte[] last = StoreKeys.numbered(StoreKeys.events(id), highest);
-        new ScannedId(id, highest, highest > 0 && store.get(last) == null).write(out);
+        boolean isGone = highest > 0 && (store.get(last) == null || isDeleted.test(last));
+        new ScannedId(id, highest, isGone).write(out);
       }
     }
   }

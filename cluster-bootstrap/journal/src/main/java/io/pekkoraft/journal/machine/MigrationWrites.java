@@ -5,10 +5,12 @@ import io.pekkoraft.journal.protocol.JournalBatch;
 import io.pekkoraft.journal.protocol.MigrationLock;
 import io.pekkoraft.journal.protocol.MigrationLock.Mode;
 import io.pekkoraft.journal.protocol.MigrationOperation;
+import io.pekkoraft.journal.protocol.OffsetGap;
 import io.pekkoraft.journal.protocol.OperationResult;
 import io.pekkoraft.journal.store.OrderedStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Keeps the {@link MigrationLock}, and applies the operations of an import. */
 final class MigrationWrites {
@@ -36,6 +38,22 @@ final class MigrationWrites {
 
   void reload() {
     lock = MigrationReads.lock(store);
+  }
+
+  long generation() {
+    return lock.generation();
+  }
+
+  /** Returns what an operation imports without its former offsets, if anything. */
+  static Optional<OffsetGap.Cause> newOffsetsOf(MigrationOperation operation) {
+    if (operation instanceof MigrationOperation.ImportEvents imported
+        && imported.events().stream().allMatch(event -> event.stamp() == 0)) {
+      return Optional.of(OffsetGap.Cause.IMPORTED_EVENTS);
+    }
+    return operation instanceof MigrationOperation.ImportState imported
+            && imported.state().stamp() == 0
+        ? Optional.of(OffsetGap.Cause.IMPORTED_STATES)
+        : Optional.empty();
   }
 
   /**

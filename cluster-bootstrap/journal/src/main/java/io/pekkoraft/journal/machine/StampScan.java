@@ -4,10 +4,14 @@ import io.pekkoraft.journal.protocol.FieldOutput;
 import io.pekkoraft.journal.protocol.PageQuery;
 import io.pekkoraft.journal.store.StoreView;
 import java.util.HexFormat;
-import java.util.function.LongPredicate;
 
 /** Answers a query from an index whose keys end with stamps. */
 final class StampScan {
+  /** Decides whether an entry of the index belongs on the page. */
+  interface Selector {
+    boolean test(long stamp, byte[] reference);
+  }
+
   /** Writes the item that an entry of the index refers to. */
   interface ItemWriter {
     void write(long stamp, byte[] reference, FieldOutput out);
@@ -36,7 +40,7 @@ final class StampScan {
     this.maxKeys = maxKeys;
   }
 
-  byte[] page(byte[] prefix, PageQuery.Window window, LongPredicate selected, ItemWriter item) {
+  byte[] page(byte[] prefix, PageQuery.Window window, Selector selected, ItemWriter item) {
     reached = Math.max(0, window.after());
     long upTo = Math.min(window.upTo(), lastStamp);
     PageBuilder page = new PageBuilder(Math.min(window.max(), ITEMS), Math.max(reached, upTo));
@@ -45,7 +49,7 @@ final class StampScan {
           long stamp = StoreKeys.numberOf(key);
           if (page.isFull() || ++visited > maxKeys) {
             page.continueAt(stamp - 1);
-          } else if (selected.test(stamp)) {
+          } else if (selected.test(stamp, reference)) {
             item.write(stamp, reference, page.add());
           }
           reached = stamp;

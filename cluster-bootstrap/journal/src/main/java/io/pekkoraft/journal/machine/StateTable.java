@@ -38,7 +38,7 @@ final class StateTable {
     this.topics = topics;
   }
 
-  OperationResult put(JournalBatch batch, JournalOperation.PutState put) {
+  OperationResult put(JournalBatch batch, JournalOperation.PutState put, boolean isFull) {
     long bootId = batch.bootId();
     String id = put.persistenceId();
     byte[] key = StoreKeys.state(id);
@@ -49,6 +49,8 @@ final class StateTable {
       OperationResult notStored = check(stored, bootId, put);
       if (notStored != null) {
         return notStored;
+      } else if (isFull) {
+        return OperationResult.FULL;
       }
       indexKeys(stored.state).forEach(store::delete);
       tag = put.value() == null ? stored.state.tag() : tag;
@@ -57,6 +59,8 @@ final class StateTable {
     } else if (put.revision() > 1 && batch.epochCount() != 0) {
       // The sender has outlived a restore, which has lost the earlier revisions.
       return new OperationResult(OperationResult.Code.CONFLICT, 0);
+    } else if (isFull) {
+      return OperationResult.FULL;
     }
     long stamp = counters.nextStamp(Stamps.sliceOf(id));
     EntityState state =
@@ -130,7 +134,7 @@ final class StateTable {
     return scan.page(
         StoreKeys.stateIndex(selection.byTag(), selection.name()),
         query.window(),
-        selection::includes,
+        (stamp, key) -> selection.includes(stamp),
         (stamp, key, out) -> Stored.decode(StampScan.referenced(store, key)).state.write(out));
   }
 }

@@ -11,9 +11,12 @@ import java.nio.ByteBuffer;
 final class StoreKeys {
   static final byte[] COUNTERS = {'c'};
   static final byte[] IDS = {'i'};
+  static final byte[] GAPS = {'l'};
   static final byte[] MIGRATION = {'m'};
   static final byte[] UPLOADS = {'u'};
   static final byte[] AFTER_UPLOADS = {'u' + 1};
+  static final byte[] REPORTS = {'v'};
+  static final byte[] REMOVALS = {'x'};
 
   /** These two enclose all keys. */
   static final byte[] FIRST = {};
@@ -39,6 +42,10 @@ final class StoreKeys {
   /** The prefix that a stamp follows. */
   static byte[] eventIndex(boolean byTag, String name) {
     return named(byTag ? 't' : 'y', name);
+  }
+
+  static byte[] removal(String id) {
+    return named('x', id);
   }
 
   static byte[] state(String id) {

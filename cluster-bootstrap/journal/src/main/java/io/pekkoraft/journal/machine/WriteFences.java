@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>A write has to follow the highest sequence number, so a history never forks.
  *   <li>An open makes its process the owner, and only the owner's later writes are stored. So a
  *       write is either included in what a recovery replays, or never stored.
- *   <li>Only the owner deletes events, so none disappears while the owner replays them.
+ *   <li>Only the owner deletes events, so none disappears while the owner replays them. From
+ *       version 2 on, only the owner changes snapshots.
  *   <li>After a restore, a process that kept running has to show that its entity is up to date.
  *   <li>A repetition of the latest write succeeds without being stored again.
  * </ol>
@@ -52,6 +53,17 @@ final class WriteFences {
    */
   private static boolean mayBeginAnywhere(EntityHead head, JournalBatch batch) {
     return head.highest == 0 && !mayBeOutdated(head, batch);
+  }
+
+  /**
+   * Returns whether the id was opened again after the instance that sends this change of snapshots.
+   * An open from before an export does not count, because the events may be elsewhere by now, and
+   * then no open will follow.
+   */
+  static boolean isDeposed(EntityHead head, JournalBatch batch, long count, long generation) {
+    return head.owner != 0
+        && head.openGeneration == generation
+        && (head.owner != batch.bootId() || count < head.openCount);
   }
 
   static boolean mayDelete(

@@ -5,6 +5,7 @@ import io.pekkoraft.journal.RaftJournal;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.client.JournalClients;
 import io.pekkoraft.journal.group.JournalGroup;
+import io.pekkoraft.journal.protocol.JournalLimits;
 import io.pekkoraft.journal.protocol.JournalPage;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +24,6 @@ import org.apache.pekko.projection.ProjectionId;
  * journal was restored since then.
  */
 public final class OffsetRecord<O> {
-  private static final String ENTITY_TYPE = "pekko-raft-projection";
   static final CompletionStage<Void> NOTHING_TO_DO = CompletableFuture.completedFuture(null);
 
   private final DurableStateUpdateStore<O> store;
@@ -42,7 +42,10 @@ public final class OffsetRecord<O> {
     // The encoded name has no separator, so two projections never share a state.
     this.persistenceId =
         String.join(
-            "|", ENTITY_TYPE, URLEncoder.encode(id.name(), StandardCharsets.UTF_8), id.key());
+            "|",
+            JournalLimits.PROJECTION_TYPE,
+            URLEncoder.encode(id.name(), StandardCharsets.UTF_8),
+            id.key());
     JournalClients clients = JournalGroup.of(system).clients();
     this.client = clients.of(persistenceId);
     this.sourceClock = SourceClock.of(plan.source(), clients, client);

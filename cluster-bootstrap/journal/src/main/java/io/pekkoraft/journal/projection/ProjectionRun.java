@@ -3,6 +3,7 @@ package io.pekkoraft.journal.projection;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.pekkoraft.callback.UserCode;
+import io.pekkoraft.journal.JournalQueryException;
 import io.pekkoraft.journal.plugin.ScalaFutures;
 import io.pekkoraft.journal.projection.ProjectionPlan.Saving;
 import java.util.List;
@@ -16,6 +17,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.japi.pf.PFBuilder;
+import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.projection.javadsl.Handler;
 import org.apache.pekko.projection.javadsl.SourceProvider;
 import org.apache.pekko.stream.KillSwitches;
@@ -23,13 +25,18 @@ import org.apache.pekko.stream.SharedKillSwitch;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A projection from one start until it stops or fails. Callbacks name their executor, because those
  * of a stage that wraps a Scala future would otherwise run on the JVM's common pool.
  */
 final class ProjectionRun<O, E> {
+  private static final Logger LOG = LoggerFactory.getLogger(ProjectionRun.class);
+
   private final ActorSystem<?> system;
+  private final String id;
   private final Executor executor;
   private final SourceProvider<O, E> provider;
   private final Handler<E> handler;
@@ -43,6 +50,7 @@ final class ProjectionRun<O, E> {
   ProjectionRun(
       ActorSystem<?> system, ProjectionPlan<O, E> plan, Handler<E> handler, Saving saving) {
     this.system = system;
+    this.id = plan.id().id();
     this.executor = system.executionContext();
     this.provider = plan.source();
     this.handler = handler;
@@ -72,13 +80,39 @@ final class ProjectionRun<O, E> {
 
   private CompletionStage<Done> runStream(Optional<O> offset) {
     Source<E, NotUsed> envelopes =
-        Source.completionStageSource(call(() -> provider.source(() -> completedFuture(offset))))
-            .via(stopSwitch.flow())
-            .mapMaterializedValue(started -> NotUsed.getInstance());
+        sourceAfter(offset)
+            .recoverWithRetries(
+                1,
+                new PFBuilder<Throwable, Source<E, NotUsed>>()
+                    .match(
+                        JournalQueryException.class,
+                        lost ->
+                            lost.lastKeptOffset().isPresent()
+                                && offset.filter(Offset.class::isInstance).isPresent(),
+                        this::sourceAfterLoss)
+                    .build())
+            .via(stopSwitch.flow());
     return untilFailure(untilFailure(envelopes).mapAsync(1, this::process))
         .groupedWithin(saving.afterEnvelopes(), saving.afterDuration())
         .mapAsync(1, this::saveLast)
         .runWith(Sink.ignore(), system);
+  }
+
+  private Source<E, NotUsed> sourceAfter(Optional<O> offset) {
+    return Source.completionStageSource(call(() -> provider.source(() -> completedFuture(offset))))
+        .mapMaterializedValue(started -> NotUsed.getInstance());
+  }
+
+  /** The offset has outlived its event, which another partition has stored. */
+  @SuppressWarnings("unchecked") // the stored offset is one of Pekko's too
+  private Source<E, NotUsed> sourceAfterLoss(JournalQueryException lost) {
+    Offset kept = lost.lastKeptOffset().orElseThrow();
+    LOG.warn(
+        "The projection {} has handled events that a restore or a recovery has lost. It continues"
+            + " from {}, and may get events of other partitions again. Check its read model.",
+        id,
+        kept);
+    return sourceAfter(Optional.of((O) kept));
   }
 
   /** Completes instead of failing, so that the offset of the work already done is stored. */

@@ -91,8 +91,12 @@ public final class FieldInput {
     return this;
   }
 
+  public boolean isAtEnd() {
+    return position == bytes.length;
+  }
+
   public void expectEnd() {
-    JournalLimits.require(position == bytes.length, "there are bytes after the last field");
+    JournalLimits.require(isAtEnd(), "there are bytes after the last field");
   }
 
   private int take(int length) {

@@ -17,6 +17,12 @@ public final class JournalLimits {
   /** The most parts of one snapshot. */
   public static final int SNAPSHOT_PARTS = 1 << 16;
 
+  /** How far a sender's time may be ahead of the clocks that the voters have reported. */
+  public static final long LEAD_MICROS = 60_000_000;
+
+  /** The entity type of the durable states that hold the offsets of projections. */
+  public static final String PROJECTION_TYPE = "pekko-raft-projection";
+
   private JournalLimits() {}
 
   static void require(boolean condition, String otherwise) {

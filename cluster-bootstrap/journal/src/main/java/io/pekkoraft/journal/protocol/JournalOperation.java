@@ -13,11 +13,10 @@ public sealed interface JournalOperation
     permits JournalOperation.Open,
         JournalOperation.Append,
         JournalOperation.DeleteEvents,
-        JournalOperation.AddPart,
-        JournalOperation.SaveSnapshot,
-        JournalOperation.DeleteSnapshots,
+        JournalOperation.OfSnapshots,
         JournalOperation.PutState,
         JournalOperation.Close,
+        JournalOperation.Report,
         MigrationOperation {
 
   String persistenceId();
@@ -30,6 +29,25 @@ public sealed interface JournalOperation
    */
   default long keyBytes() {
     return 0;
+  }
+
+  /** The first version of the state machine that knows this operation. */
+  default int version() {
+    return this instanceof Report ? 2 : 1;
+  }
+
+  /** Whether it makes the store grow, apart from the head of its id. */
+  default boolean addsData() {
+    return this instanceof Append
+        || this instanceof AddPart
+        || this instanceof SaveSnapshot
+        || (this instanceof PutState put && put.value != null)
+        || (this instanceof MigrationOperation && !(this instanceof MigrationOperation.ChangeLock));
+  }
+
+  /** Whether the result, if it is done, has the partition's clock. It has 0 in version 1. */
+  default boolean isAnsweredWithClock() {
+    return this instanceof Append || this instanceof PutState || this instanceof Close;
   }
 
   default byte[] encode() {
@@ -64,6 +82,8 @@ public sealed interface JournalOperation
       case 10 -> new MigrationOperation.ImportHighest(id, in.getLong());
       case 11 -> new MigrationOperation.ImportState(EntityState.read(in));
       case 12 -> new Close(in.getLong());
+      case 13 ->
+          new Report(id, in.getLong(), in.getLong(), in.getFlag(), in.getVarint(), in.getVarint());
       default -> throw new IllegalArgumentException("the operation " + kind + " is unknown");
     };
   }
@@ -93,6 +113,37 @@ public sealed interface JournalOperation
     @Override
     public void write(FieldOutput out) {
       out.putByte(12).putText(NO_ID).putLong(micros);
+    }
+  }
+
+  /**
+   * What a voter says about its clock and its disk. It does not move the partition's clock.
+   *
+   * @param epoch the only epoch in which it can be appended
+   * @param voters how many voters have a store, and so send reports
+   * @param needed how many of those it takes to commit
+   */
+  record Report(String node, long epoch, long micros, boolean isDiskLow, int voters, int needed)
+      implements JournalOperation {
+    private static final int MOST_VOTERS = 255;
+
+    public Report {
+      JournalLimits.checkId(node);
+      JournalLimits.require(
+          micros >= 0 && micros <= Stamps.LATEST_MICROS, "a clock cannot have this time");
+      JournalLimits.require(
+          0 < needed && needed <= voters && voters <= MOST_VOTERS, "the voters are miscounted");
+    }
+
+    @Override
+    public String persistenceId() {
+      return node;
+    }
+
+    @Override
+    public void write(FieldOutput out) {
+      out.putByte(13).putText(node).putLong(epoch).putLong(micros).putFlag(isDiskLow);
+      out.putVarint(voters).putVarint(needed);
     }
   }
 
@@ -149,7 +200,8 @@ public sealed interface JournalOperation
   }
 
   /**
-   * Deletes the events up to and including a sequence number, or some of the oldest of them.
+   * Deletes the events up to and including a sequence number. Version 1 may delete only some of the
+   * oldest of them.
    *
    * @param asOwner whether the deletion is refused if another process owns the id
    */
@@ -164,10 +216,15 @@ public sealed interface JournalOperation
     }
   }
 
+  /** A change of the snapshots of an id. */
+  sealed interface OfSnapshots extends JournalOperation
+      permits AddPart, SaveSnapshot, DeleteSnapshots {
+    long count();
+  }
+
   /** Uploads a part of a snapshot other than the last. Parts are numbered from 0. */
   @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
-  record AddPart(String persistenceId, long count, int part, byte[] bytes)
-      implements JournalOperation {
+  record AddPart(String persistenceId, long count, int part, byte[] bytes) implements OfSnapshots {
     public AddPart {
       JournalLimits.checkId(persistenceId);
       checkPart(part);
@@ -183,7 +240,7 @@ public sealed interface JournalOperation
   @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
   record SaveSnapshot(
       String persistenceId, long count, long sequenceNr, long timestamp, int part, byte[] bytes)
-      implements JournalOperation {
+      implements OfSnapshots {
     public SaveSnapshot {
       JournalLimits.checkId(persistenceId);
       JournalLimits.require(sequenceNr >= 0, "a sequence number must not be negative");
@@ -197,9 +254,9 @@ public sealed interface JournalOperation
     }
   }
 
-  /** Deletes the selected snapshots, or some of the newest of them. */
+  /** Deletes the selected snapshots. Version 1 may delete only some of the newest of them. */
   record DeleteSnapshots(String persistenceId, long count, SnapshotCriteria criteria)
-      implements JournalOperation {
+      implements OfSnapshots {
     public DeleteSnapshots {
       JournalLimits.checkId(persistenceId);
     }

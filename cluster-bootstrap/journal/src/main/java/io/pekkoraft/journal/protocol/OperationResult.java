@@ -7,6 +7,9 @@ import org.jspecify.annotations.Nullable;
 public record OperationResult(Code code, long value) {
   public static final OperationResult DONE = new OperationResult(Code.DONE, 0);
 
+  /** The partition has no room for new data. Clients of 0.3.0 know no code for that. */
+  public static final OperationResult FULL = new OperationResult(Code.LOCKED, 1);
+
   /** The result of a malformed command, of which no operation was applied. */
   private static final byte[] MALFORMED = {JournalLimits.VERSION, 0};
 
@@ -16,6 +19,7 @@ public record OperationResult(Code code, long value) {
   public enum Code {
     /**
      * It took effect, now or in an earlier attempt. For an open, the value is the highest number.
+     * See also {@link JournalOperation#isAnsweredWithClock}.
      */
     DONE(0),
     /** Send it again, with the value as its sequence number, its revision or its part. */
@@ -24,7 +28,7 @@ public record OperationResult(Code code, long value) {
     CONFLICT(2),
     /** The id was opened again, or the journal was restored, after the sender had opened it. */
     FENCED(3),
-    /** The {@link MigrationLock} does not allow it. */
+    /** The {@link MigrationLock} does not allow it, or the result is {@link #FULL}. */
     LOCKED(4);
 
     private final int number;

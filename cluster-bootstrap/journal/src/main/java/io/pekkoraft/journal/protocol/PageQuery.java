@@ -33,6 +33,7 @@ public sealed interface PageQuery {
           case 10 -> new Scan(Table.valueOf(in.getText()), in.getText(), in.getLong());
           case 11 -> new LastEpoch();
           case 12 -> new WritesAfter(in.getLong());
+          case 13 -> new Condition();
           default -> throw new IllegalArgumentException("the query " + kind + " is unknown");
         };
     in.expectEnd();
@@ -78,6 +79,17 @@ public sealed interface PageQuery {
     @Override
     public void write(FieldOutput out) {
       out.putByte(12).putLong(index);
+    }
+  }
+
+  /**
+   * Asks for the {@link PartitionCondition}. The page is empty in version 1 of the state machine,
+   * and members of 0.3.0 reject this query.
+   */
+  record Condition() implements PageQuery {
+    @Override
+    public void write(FieldOutput out) {
+      out.putByte(13);
     }
   }
 

@@ -4,6 +4,7 @@ import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.client.JournalClients;
 import io.pekkoraft.journal.protocol.JournalPage;
+import io.pekkoraft.journal.protocol.OffsetGap;
 import io.pekkoraft.journal.protocol.PageQuery;
 import io.pekkoraft.journal.protocol.StampSelection;
 import io.pekkoraft.journal.protocol.StampedEvent;
@@ -71,7 +72,11 @@ public final class EventQueries {
             client.events(selection, after, upTo, max, consistency);
     return pages
         .byStamps(
-            PagedQuery.byStamps(name, Topic.events(selection), start, reader),
+            pages.checked(
+                PagedQuery.byStamps(name, Topic.events(selection), start, reader),
+                start,
+                selection,
+                OffsetGap.Cause.IMPORTED_EVENTS),
             selection.minSlice(),
             selection.maxSlice(),
             StampedEvent::stamp,

@@ -3,7 +3,9 @@ package io.pekkoraft.journal.query;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.client.JournalClients;
 import io.pekkoraft.journal.plugin.ScalaFutures;
+import io.pekkoraft.journal.protocol.OffsetGap;
 import io.pekkoraft.journal.protocol.StampSelection;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -32,6 +34,13 @@ final class JournalPages {
   private ReadSlots slotsOf(JournalClient partition) {
     return slots.computeIfAbsent(
         partition, first -> new ReadSlots(settings.concurrentReads(), executor));
+  }
+
+  /** Returns the query with a check of its offset; see {@link OffsetCheck}. */
+  <T> PagedQuery<T> checked(
+      PagedQuery<T> query, QueryStart start, StampSelection selection, OffsetGap.Cause ofImport) {
+    List<JournalClient> partitions = clients.ofSlices(selection.minSlice(), selection.maxSlice());
+    return new OffsetCheck<>(clients, partitions, query, start, ofImport).checkedQuery();
   }
 
   /** Reads a query by stamps from the partitions that store a range of slices. */

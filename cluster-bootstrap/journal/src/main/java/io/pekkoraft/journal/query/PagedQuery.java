@@ -24,6 +24,10 @@ record PagedQuery<T>(
         JournalClient partition, long position, long end, int max, ReadConsistency consistency);
   }
 
+  PagedQuery<T> withReader(Reader<T> other) {
+    return new PagedQuery<>(name, topic, other, start, end, reached);
+  }
+
   static <T> PagedQuery<T> byStamps(String name, Topic topic, QueryStart start, Reader<T> reader) {
     return new PagedQuery<>(name, topic, reader, start.after(), Long.MAX_VALUE, start.reached());
   }

@@ -3,6 +3,7 @@ package io.pekkoraft.journal.query;
 import io.pekkoraft.journal.JournalQueryException;
 import io.pekkoraft.journal.JournalQueryException.Reason;
 import io.pekkoraft.journal.client.JournalRequestException;
+import org.apache.pekko.persistence.query.Offset;
 
 /** Translates the failures of the journal's client into those that users of queries see. */
 final class QueryFailures {
@@ -40,6 +41,28 @@ final class QueryFailures {
                 + " or from events that were lost in a restore. Check the read model, and"
                 + " then reset its offset")
             .formatted(query.reached(), lastStamp),
+        null);
+  }
+
+  static JournalQueryException lostOffset(String query, Offset lastKept) {
+    return new JournalQueryException(
+        Reason.UNKNOWN_OFFSET,
+        query,
+        "the event of the offset was lost in a restore or a recovery, so the read model has data"
+            + " that the journal lacks. Rebuild it, or correct it and continue from the last kept"
+            + " offset, which is "
+            + lastKept,
+        null,
+        lastKept);
+  }
+
+  static JournalQueryException offsetBeforeImport(String query) {
+    return new JournalQueryException(
+        Reason.UNKNOWN_OFFSET,
+        query,
+        "the offset is from before the import, which gave new offsets, so the whole history would"
+            + " come again. Clear the stored offset, and then rebuild the read model or set a new"
+            + " offset. See docs/journal-migration.md",
         null);
   }
 

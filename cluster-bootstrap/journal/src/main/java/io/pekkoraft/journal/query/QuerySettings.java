@@ -3,6 +3,7 @@ package io.pekkoraft.journal.query;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import java.time.Duration;
+import org.slf4j.LoggerFactory;
 
 /** The section {@code pekko-raft.journal.query}, or a copy of it. */
 record QuerySettings(
@@ -16,6 +17,14 @@ record QuerySettings(
           case "timestamp" -> OffsetFormat.TIMESTAMP;
           default -> throw bad(section, "offsets", "it must be sequence or timestamp");
         };
+    if (offsets == OffsetFormat.TIMESTAMP) {
+      LoggerFactory.getLogger(QuerySettings.class)
+          .warn(
+              "{}.offsets = timestamp is deprecated. The offset store of R2DBC projections drops"
+                  + " an entity's events without a word after a gap in its sequence numbers, or"
+                  + " when ranges of slices are merged. Use sequence; see docs/journal-queries.md.",
+              PATH);
+    }
     Duration pause = section.getDuration("pause-after-empty-read");
     if (pause.isNegative() || pause.compareTo(Duration.ofMinutes(1)) > 0) {
       throw bad(section, "pause-after-empty-read", "it must be from 0 to 1 minute");

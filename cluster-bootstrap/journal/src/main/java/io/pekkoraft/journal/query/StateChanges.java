@@ -1,10 +1,12 @@
 package io.pekkoraft.journal.query;
 
+import com.typesafe.config.Config;
 import io.pekkoraft.journal.client.JournalClients;
 import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.plugin.Payloads;
 import io.pekkoraft.journal.plugin.ScalaFutures;
 import io.pekkoraft.journal.protocol.EntityState;
+import io.pekkoraft.journal.protocol.OffsetGap;
 import io.pekkoraft.journal.protocol.SerializedValue;
 import io.pekkoraft.journal.protocol.StampSelection;
 import io.pekkoraft.journal.protocol.Topic;
@@ -27,14 +29,16 @@ final class StateChanges {
   private final JournalPages pages;
   private final Payloads payloads;
   private final OffsetFormat offsets;
+  private final boolean hasDeletionsBySlices;
 
   StateChanges(ExtendedActorSystem system) {
-    QuerySettings settings =
-        QuerySettings.of(system.settings().config().getConfig(QuerySettings.PATH));
+    Config section = system.settings().config().getConfig(QuerySettings.PATH);
+    QuerySettings settings = QuerySettings.of(section);
     JournalClients clients = JournalGroup.of(Adapter.toTyped(system)).clients();
     this.pages = new JournalPages(clients, settings, system.dispatcher());
     this.payloads = new Payloads(system);
     this.offsets = settings.offsets();
+    this.hasDeletionsBySlices = section.getBoolean("deleted-states-by-slices");
   }
 
   <A> Source<DurableStateChange<A>, NotUsed> byTag(String tag, Offset offset, QueryMode mode) {
@@ -59,13 +63,18 @@ final class StateChanges {
             client.stateChanges(selection, after, upTo, max, consistency);
     return pages
         .byStamps(
-            PagedQuery.byStamps(name, Topic.states(selection), start, reader),
+            pages.checked(
+                PagedQuery.byStamps(name, Topic.states(selection), start, reader),
+                start,
+                selection,
+                OffsetGap.Cause.IMPORTED_STATES),
             selection.minSlice(),
             selection.maxSlice(),
             EntityState::stamp,
             mode)
         .filterNot(
             state -> start.wasDelivered(state.stamp(), state.persistenceId(), state.revision()))
+        .filter(state -> state.value() != null || selection.byTag() || hasDeletionsBySlices)
         .mapAsync(1, this::decode)
         .statefulMapConcat(
             () -> {

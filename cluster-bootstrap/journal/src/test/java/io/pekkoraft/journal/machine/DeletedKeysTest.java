@@ -55,7 +55,7 @@ class DeletedKeysTest {
               .page(
                   StoreKeys.IDS,
                   new PageQuery.Window(after, Long.MAX_VALUE, 256),
-                  stamp -> true,
+                  (stamp, reference) -> true,
                   (stamp, value, out) -> out.putLong(stamp));
       JournalPage<Long> page = JournalPage.decode(bytes, FieldInput::getLong, 0, 0);
       found.addAll(page.items());

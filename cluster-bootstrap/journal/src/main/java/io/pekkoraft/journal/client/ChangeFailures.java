@@ -1,0 +1,75 @@
+package io.pekkoraft.journal.client;
+
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.journal.client.JournalRequestException.Reason;
+import io.pekkoraft.journal.protocol.OperationResult;
+import io.pekkoraft.message.Refusal;
+
+/** Says why a change has failed, and what to do about it. */
+final class ChangeFailures {
+  private ChangeFailures() {}
+
+  /** For a result that is neither done nor to be continued. */
+  static JournalRequestException refusedBy(PendingChange change, OperationResult result) {
+    if (result.equals(OperationResult.FULL)) {
+      String why =
+          "The journal takes no new data, because the disks of its members are almost full. Enlarge"
+              + " them, or delete data and purge it. See docs/journal.md#full-disks.";
+      return of(change, Reason.FULL, why);
+    } else if (result.code() == OperationResult.Code.LOCKED) {
+      String why =
+          "The journal is locked, because an import has not finished or an export has begun."
+              + " See docs/journal-migration.md.";
+      return of(change, Reason.LOCKED, why);
+    } else if (result.code() == OperationResult.Code.CONFLICT) {
+      String why =
+          "It does not follow the stored %s %d. Another writer was first, or the journal was restored."
+              .formatted(
+                  change.kind == PendingChange.Kind.STATE ? "revision" : "sequence number",
+                  result.value());
+      return of(change, Reason.CONFLICT, why);
+    }
+    String why =
+        change.epoch.firstCount() == 0
+            ? "The id was recovered elsewhere. Only one entity may write to an id at a time."
+            : "The id was recovered elsewhere, or not since the journal was restored. Restart"
+                + " the entity or this node.";
+    return of(change, Reason.FENCED, why);
+  }
+
+  /** For a command that had no results. */
+  static JournalRequestException after(PendingChange change, Outcome outcome) {
+    if (outcome instanceof Outcome.Committed) {
+      String why = "The members cannot read it. They may run an older release.";
+      return of(change, Reason.INVALID, why);
+    } else if (outcome instanceof Outcome.TooLarge limit) {
+      String why =
+          "The members take commands of %d bytes. Set the same max-command-bytes everywhere."
+              .formatted(limit.limitBytes());
+      return of(change, Reason.TOO_LARGE, why);
+    }
+    return switch (Refusal.of(outcome)) {
+      case OTHER_EPOCH -> epochChanged(change);
+      case CLOSED -> GroupLink.closedFailure(change.mayBeDone);
+      default -> of(change, Reason.UNAVAILABLE, "It was refused: " + outcome + ".");
+    };
+  }
+
+  static JournalRequestException epochChanged(PendingChange change) {
+    String why =
+        "The journal was recovered, restored or formed again. Recover the entity or read the state"
+            + " on this node, or restart the node.";
+    return of(change, Reason.EPOCH_CHANGED, why);
+  }
+
+  static JournalRequestException invalid(PendingChange change, RuntimeException cause) {
+    return of(change, Reason.INVALID, "It is not valid: " + cause.getMessage() + ".");
+  }
+
+  static JournalRequestException of(PendingChange change, Reason reason, String why) {
+    return new JournalRequestException(
+        reason,
+        change.mayBeDone || change.isInFlight,
+        "A request for '" + change.lane.persistenceId() + "' failed. " + why);
+  }
+}

@@ -1,0 +1,212 @@
+package io.pekkoraft.journal.machine;
+
+import io.pekkoraft.journal.protocol.JournalBatch;
+import io.pekkoraft.journal.protocol.JournalLimits;
+import io.pekkoraft.journal.protocol.JournalOperation;
+import io.pekkoraft.journal.protocol.MigrationOperation;
+import io.pekkoraft.journal.protocol.OperationResult;
+import io.pekkoraft.journal.protocol.PartitionCondition;
+import io.pekkoraft.journal.store.OrderedStore;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies well-formed commands to the tables of a partition. Version 1 is what 0.3.0 does, and must
+ * not change, because its logs are replayed and its members run beside newer ones. Each difference
+ * of version 2 is decided in this class.
+ */
+final class JournalChanges {
+  /** It exceeds what one wrong clock can have added to the stamps that a restore has lost. */
+  private static final long JUMP_MICROS = 2 * JournalLimits.LEAD_MICROS;
+
+  final JournalCounters counters = new JournalCounters();
+  final WrittenTopics topics = new WrittenTopics();
+  final HeadTable heads;
+  final EventRemovals removals;
+
+  private final OrderedStore store;
+  private final int deletionUnits;
+  private final VoterReports reports = new VoterReports();
+  private final GapTable gaps;
+  private final EventTable events;
+  private final UploadTable uploads;
+  private final EntitySnapshotTable snapshots;
+  private final StateTable states;
+  private final MigrationWrites migration;
+  private boolean isVersion2;
+
+  JournalChanges(OrderedStore store, JournalMachine.Bounds bounds) {
+    this.store = store;
+    this.deletionUnits = bounds.deletionUnits();
+    this.heads = new HeadTable(store, bounds.cachedHeads());
+    this.removals = new EventRemovals(store);
+    this.gaps = new GapTable(store);
+    this.events = new EventTable(store, counters, heads, topics, removals, bounds.emptyHeads());
+    this.uploads = new UploadTable(store, counters);
+    this.snapshots = new EntitySnapshotTable(store, uploads);
+    this.states = new StateTable(store, counters, topics);
+    this.migration = new MigrationWrites(store, counters, heads, events, states);
+  }
+
+  void useVersion(int version) {
+    isVersion2 = version >= 2;
+  }
+
+  /**
+   * Reads and checks a whole command.
+   *
+   * @throws IllegalArgumentException if it is malformed in the present version
+   */
+  JournalBatch decode(byte[] command) {
+    JournalBatch batch = JournalBatch.decode(command);
+    if (!isVersion2 && batch.operations().stream().anyMatch(it -> it.version() > 1)) {
+      throw new IllegalArgumentException("an operation is unknown in version 1");
+    }
+    return batch;
+  }
+
+  List<OperationResult> apply(long index, JournalBatch batch) {
+    topics.beginCommand(index);
+    advanceClock(batch);
+    uploads.removeAbandoned();
+    DeletionBudget budget = new DeletionBudget(deletionUnits);
+    List<OperationResult> results = new ArrayList<>(batch.operations().size());
+    for (JournalOperation operation : batch.operations()) {
+      OperationResult result = apply(batch, operation, budget);
+      boolean tellsClock =
+          isVersion2
+              && result.code() == OperationResult.Code.DONE
+              && operation.isAnsweredWithClock();
+      results.add(tellsClock ? new OperationResult(result.code(), counters.micros) : result);
+    }
+    return results;
+  }
+
+  private void advanceClock(JournalBatch batch) {
+    if (!isVersion2 || !counters.isOver(batch.epoch())) {
+      counters.advanceTo(reports.timeOf(batch), batch.epoch());
+      return;
+    }
+    long kept = counters.micros;
+    counters.leadByAtLeast(JUMP_MICROS);
+    counters.advanceTo(reports.timeOf(batch), batch.epoch());
+    // The lost stamps may have followed the clock of another partition.
+    if (!batch.operations().isEmpty()
+        && batch.operations().get(0) instanceof JournalOperation.Close close) {
+      counters.close(close.micros());
+    }
+    gaps.addLost(kept, counters.micros);
+  }
+
+  private OperationResult apply(
+      JournalBatch batch, JournalOperation operation, DeletionBudget budget) {
+    boolean isFull = reports.isFull(batch) && needsRoom(operation);
+    if (operation instanceof MigrationOperation ofMigration) {
+      return isFull ? OperationResult.FULL : migrate(batch, ofMigration);
+    } else if (operation instanceof JournalOperation.Close close) {
+      counters.close(close.micros());
+      return OperationResult.DONE;
+    } else if (operation instanceof JournalOperation.Report report) {
+      reports.add(report);
+      return OperationResult.DONE;
+    } else if (!migration.admits(batch.bootId())) {
+      return MigrationWrites.LOCKED;
+    } else if (operation instanceof JournalOperation.Append write) {
+      return append(batch, write, isFull);
+    } else if (operation instanceof JournalOperation.Open open) {
+      return events.open(batch.bootId(), open, isVersion2 ? migration.generation() : -1);
+    } else if (operation instanceof JournalOperation.DeleteEvents deletion) {
+      return events.delete(batch, deletion, budget, isVersion2);
+    } else if (operation instanceof JournalOperation.PutState put) {
+      return states.put(batch, put, isFull);
+    }
+    return isFull
+        ? OperationResult.FULL
+        : changeSnapshots(batch, (JournalOperation.OfSnapshots) operation, budget);
+  }
+
+  /**
+   * Without the offsets of projections, handlers would get the same events for ever. Without the
+   * ids that Cluster Sharding remembers, no entity could start and delete its data.
+   */
+  private static boolean needsRoom(JournalOperation operation) {
+    String id = operation.persistenceId();
+    return operation.addsData()
+        && !id.startsWith(JournalLimits.PROJECTION_TYPE + "|")
+        && !id.startsWith("/sharding/");
+  }
+
+  private OperationResult migrate(JournalBatch batch, MigrationOperation operation) {
+    long before = counters.micros;
+    OperationResult result = migration.apply(batch, operation);
+    if (isVersion2 && result.equals(OperationResult.DONE)) {
+      MigrationWrites.newOffsetsOf(operation).ifPresent(cause -> gaps.addImport(cause, before));
+    }
+    return result;
+  }
+
+  private OperationResult append(
+      JournalBatch batch, JournalOperation.Append write, boolean isFull) {
+    EntityHead head = heads.get(write.persistenceId());
+    OperationResult notStored = WriteFences.check(head, batch, write);
+    if (notStored != null) {
+      return notStored;
+    } else if (isFull) {
+      return OperationResult.FULL;
+    }
+    if (isVersion2 && !write.asOwner()) {
+      head.disown(); // an owner from the time of fence-by-recovery would refuse all snapshots
+    }
+    events.append(batch.bootId(), head, write);
+    return OperationResult.DONE;
+  }
+
+  private OperationResult changeSnapshots(
+      JournalBatch batch, JournalOperation.OfSnapshots change, DeletionBudget budget) {
+    EntityHead head = heads.get(change.persistenceId());
+    if (WriteFences.mayBeOutdated(head, batch)
+        || (isVersion2
+            && WriteFences.isDeposed(head, batch, change.count(), migration.generation()))) {
+      return WriteFences.fenced(head);
+    } else if (change instanceof JournalOperation.AddPart add) {
+      return snapshots.addPart(batch.bootId(), add);
+    } else if (change instanceof JournalOperation.SaveSnapshot save) {
+      return snapshots.save(batch.bootId(), save);
+    }
+    return snapshots.delete(
+        batch.bootId(),
+        (JournalOperation.DeleteSnapshots) change,
+        isVersion2 ? DeletionBudget.unlimited() : budget);
+  }
+
+  /** Removes as many keys of deleted events as one command may. */
+  void removeSome() {
+    removals.workOff(new DeletionBudget(deletionUnits));
+  }
+
+  /** Returns null in version 1. */
+  @Nullable PartitionCondition condition() {
+    return isVersion2
+        ? new PartitionCondition(counters.epoch(), !removals.isEmpty(), gaps.all())
+        : null;
+  }
+
+  /** Writes what is kept in the heap to the store. */
+  void flush() {
+    heads.flush();
+    counters.save(store);
+    reports.save(store);
+  }
+
+  /** Forgets what is kept in the heap, because the store's contents were replaced. */
+  void reload() {
+    heads.discard();
+    topics.forget();
+    counters.load(store);
+    reports.load(store);
+    gaps.reload();
+    removals.reload();
+    migration.reload();
+  }
+}

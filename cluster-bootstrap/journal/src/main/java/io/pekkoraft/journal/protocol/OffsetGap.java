@@ -1,0 +1,59 @@
+package io.pekkoraft.journal.protocol;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Microseconds in which a partition has no stamp and never will have one. An offset that claims to
+ * come from there belongs to another history.
+ *
+ * @param after the last microsecond before the gap
+ * @param upTo the last microsecond of the gap
+ */
+public record OffsetGap(Cause cause, long after, long upTo) {
+
+  /** What has left the gap. */
+  public enum Cause {
+    /** A restore or a recovery has lost whatever was stored there. */
+    RESTORE(0),
+    /** An import has given new offsets to events, so their former ones mean nothing. */
+    IMPORTED_EVENTS(1),
+    /** The same for durable states. */
+    IMPORTED_STATES(2);
+
+    private final int number;
+
+    Cause(int number) {
+      this.number = number;
+    }
+  }
+
+  public boolean contains(long micros) {
+    return after < micros && micros <= upTo;
+  }
+
+  /**
+   * Returns the gaps with one more that a restore has left. Adjacent ones are joined, so that the
+   * microsecond before a gap is never in another one.
+   */
+  public static List<OffsetGap> withLost(List<OffsetGap> gaps, long after, long upTo) {
+    List<OffsetGap> next = new ArrayList<>(gaps);
+    OffsetGap last = gaps.isEmpty() ? null : gaps.get(gaps.size() - 1);
+    if (last != null && last.cause == Cause.RESTORE && last.upTo == after) {
+      next.set(gaps.size() - 1, new OffsetGap(Cause.RESTORE, last.after, upTo));
+    } else {
+      next.add(new OffsetGap(Cause.RESTORE, after, upTo));
+    }
+    return next;
+  }
+
+  public void write(FieldOutput out) {
+    out.putByte(cause.number).putLong(after).putLong(upTo);
+  }
+
+  public static OffsetGap read(FieldInput in) {
+    int cause = in.getByte();
+    JournalLimits.require(cause < Cause.values().length, "the cause of a gap is unknown");
+    return new OffsetGap(Cause.values()[cause], in.getLong(), in.getLong());
+  }
+}

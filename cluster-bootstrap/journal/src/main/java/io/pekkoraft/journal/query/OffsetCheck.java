@@ -1,0 +1,137 @@
+package io.pekkoraft.journal.query;
+
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.journal.JournalQueryException;
+import io.pekkoraft.journal.client.JournalClient;
+import io.pekkoraft.journal.client.JournalClients;
+import io.pekkoraft.journal.protocol.JournalPage;
+import io.pekkoraft.journal.protocol.OffsetGap;
+import io.pekkoraft.journal.protocol.PartitionCondition;
+import io.pekkoraft.journal.protocol.Stamps;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.persistence.query.Offset;
+
+/**
+ * Refuses an offset that lies in an {@link OffsetGap} of the partition which has issued it. The
+ * gaps of other partitions say nothing, because this one may have gone on while they were down.
+ */
+final class OffsetCheck<T> {
+  private final JournalClients clients;
+  private final List<JournalClient> partitions;
+  private final PagedQuery<T> query;
+  private final QueryStart start;
+  private final OffsetGap.Cause ofImport;
+
+  /**
+   * @param partitions those that the query reads
+   * @param ofImport the gap of an import that concerns the query's items
+   */
+  OffsetCheck(
+      JournalClients clients,
+      List<JournalClient> partitions,
+      PagedQuery<T> query,
+      QueryStart start,
+      OffsetGap.Cause ofImport) {
+    this.clients = clients;
+    this.partitions = partitions;
+    this.query = query;
+    this.start = start;
+    this.ofImport = ofImport;
+  }
+
+  /**
+   * Returns the query with the check as a part of its first read, which is the only linearizable
+   * one. The check follows that read, so a restore between the two cannot slip through.
+   */
+  PagedQuery<T> checkedQuery() {
+    return query.withReader(
+        (partition, position, end, max, consistency) -> {
+          var page = query.reader().read(partition, position, end, max, consistency);
+          boolean isFirst = consistency instanceof ReadConsistency.Linearizable;
+          return isFirst && partition.equals(partitions.get(0))
+              ? page.thenCompose(answer -> check().thenApply(passed -> answer))
+              : page;
+        });
+  }
+
+  private CompletionStage<?> check() {
+    CompletionStage<?> all = CompletableFuture.completedFuture(null);
+    for (JournalClient issuer : issuers()) {
+      all = all.thenCompose(passed -> issuer.condition().thenCompose(it -> check(issuer, it)));
+    }
+    return all;
+  }
+
+  private List<JournalClient> issuers() {
+    long stamp = start.reached();
+    if (stamp == 0) {
+      return List.of();
+    } else if (!start.seen().isEmpty()) {
+      return start.seen().keySet().stream().sorted().map(clients::of).distinct().toList();
+    }
+    boolean hasSlice = Stamps.offsetOf(stamp) == stamp;
+    return hasSlice ? clients.ofSlices(Stamps.slice(stamp), Stamps.slice(stamp)) : partitions;
+  }
+
+  private CompletionStage<?> check(JournalClient issuer, JournalPage<PartitionCondition> page) {
+    for (OffsetGap gap : gapsOf(page)) {
+      boolean concernsQuery = gap.cause() == OffsetGap.Cause.RESTORE || gap.cause() == ofImport;
+      if (concernsQuery && gap.contains(Stamps.micros(start.reached()))) {
+        return refuseUnlessWithinEvent(refusal(issuer, gap));
+      }
+    }
+    return CompletableFuture.completedFuture(null);
+  }
+
+  /** Includes the gap that the first command after a restore is going to record. */
+  private static List<OffsetGap> gapsOf(JournalPage<PartitionCondition> page) {
+    List<OffsetGap> gaps = new ArrayList<>();
+    for (PartitionCondition condition : page.items()) {
+      gaps.addAll(condition.gaps());
+      if (condition.lastEpoch() != 0 && condition.lastEpoch() != page.epoch()) {
+        gaps = OffsetGap.withLost(gaps, Stamps.micros(page.last()), Long.MAX_VALUE);
+      }
+    }
+    return gaps;
+  }
+
+  private JournalQueryException refusal(JournalClient issuer, OffsetGap gap) {
+    if (gap.cause() != OffsetGap.Cause.RESTORE) {
+      return QueryFailures.offsetBeforeImport(query.name());
+    }
+    Offset kept =
+        start.seen().isEmpty()
+            ? Offset.sequence(Stamps.offsetOf(Stamps.of(gap.after(), clients.lastSliceOf(issuer))))
+            : Offset.timestamp(OffsetFormat.timeOf(Stamps.of(gap.after() + 1, 0)));
+    return QueryFailures.lostOffset(query.name(), kept);
+  }
+
+  /**
+   * The first parts of a split event have its stamp minus one, which can look like an offset of the
+   * neighbouring partition.
+   */
+  private CompletionStage<?> refuseUnlessWithinEvent(JournalQueryException refusal) {
+    long offset = start.reached();
+    if (!start.seen().isEmpty() || offset == Long.MAX_VALUE) {
+      throw refusal;
+    }
+    int slice = Stamps.slice(offset + 1);
+    return query
+        .reader()
+        .read(
+            clients.ofSlices(slice, slice).get(0),
+            offset,
+            offset + 1,
+            1,
+            ReadConsistency.linearizable())
+        .thenAccept(
+            next -> {
+              if (next.items().isEmpty()) {
+                throw refusal;
+              }
+            });
+  }
+}
