@@ -51,6 +51,7 @@ final class Catalog {
           new EmptiedDisksOperation(),
           new UnreachableReplacementOperation(),
           new DamageOperation(),
+          new LowDisksOperation(),
           new OutageOperation(),
           new AbsenceOperation(),
           RemovalOperation.fromEachGroup(),

@@ -59,6 +59,7 @@ final class EntityInstance {
   private final int era;
   private final long began;
   private final Written before;
+  private final FullJournal full;
 
   private final ActorRef<Order> parent;
   private @Nullable Recovered recovery;
@@ -85,6 +86,7 @@ final class EntityInstance {
     era = history.era();
     began = history.nextMoment();
     before = history.stored(kind.id);
+    full = new FullJournal(run, process, kind.id);
     beginStep("a recovery", timeout.multipliedBy(3)); // the snapshot, the fence and the events
     parent =
         process.system.systemActorOf(
@@ -179,7 +181,7 @@ final class EntityInstance {
     // A process hears of a new era only when it asks, so its first entities there may fail too.
     boolean mayBeOutdated = history.era() > 0 && process.node.kind == Node.Kind.CLIENT;
     run.require(
-        hasTimedOut || kind.isContested || mayBeOutdated,
+        hasTimedOut || kind.isContested || mayBeOutdated || (recovery != null && full.hasRefused()),
         Invariant.ENTITY_SURVIVES,
         () -> kind.id + " has failed at " + process.node + (recovery == null ? " to recover" : ""));
   }

@@ -1,6 +1,8 @@
 package io.pekkoraft.product;
 
+import io.pekkoraft.journal.JournalQueryException;
 import io.pekkoraft.journal.RaftReadJournal;
+import io.pekkoraft.journal.plugin.ScalaFutures;
 import io.pekkoraft.product.JournalHistory.Written;
 import java.util.HashMap;
 import java.util.Map;
@@ -53,6 +55,7 @@ final class EventQueryWorkload implements Workload {
     final int era;
     final Map<String, Written> handled = new HashMap<>();
     Offset offset = Offset.noOffset();
+    String idOfOffset = "";
 
     ReadModel(int era) {
       this.era = era;
@@ -91,6 +94,9 @@ final class EventQueryWorkload implements Workload {
       if (running == null || running.hasEnded) {
         ReadModel model = models.get(process.node);
         if (model == null || model.era != history.era()) {
+          if (model != null && !model.handled.isEmpty()) {
+            tryOffsetOf(model);
+          }
           model = new ReadModel(history.era());
           models.put(process.node, model);
         }
@@ -98,6 +104,41 @@ final class EventQueryWorkload implements Workload {
       } else if (run.chance(0.2)) {
         running.cancel();
       }
+    }
+
+    /** Continues from the offset of an earlier era, which is refused only if its event is lost. */
+    private void tryOffsetOf(ReadModel old) {
+      int era = history.era();
+      process.then(
+          source(old.offset, false)
+              .runWith(Sink.headOption(), process.system)
+              .handleAsync(
+                  (first, failure) ->
+                      failure != null
+                          && ScalaFutures.cause(failure) instanceof JournalQueryException refusal
+                          && refusal.lastKeptOffset().isPresent(),
+                  Runnable::run),
+          isRefused -> {
+            if (isRefused) {
+              run.story.reached(Situation.LOST_OFFSET_REFUSED);
+              requireLost(old, era);
+            }
+          });
+    }
+
+    private void requireLost(ReadModel old, int era) {
+      long number = old.handled.getOrDefault(old.idOfOffset, Written.NONE).sequenceNr;
+      process.then(
+          journal
+              .currentEventsByPersistenceId(old.idOfOffset, number, number)
+              .filter(stored -> stored.offset().equals(old.offset))
+              .runWith(Sink.headOption(), process.system)
+              .handleAsync((kept, failure) -> failure == null && kept.isPresent(), Runnable::run),
+          isKept ->
+              run.require(
+                  !isKept || era != history.era(),
+                  Invariant.KEPT_OFFSETS_STAY,
+                  () -> name + " at " + process.node + " is refused " + old.offset));
     }
 
     Source<Delivery, NotUsed> source(Offset after, boolean isLive) {
@@ -183,6 +224,7 @@ final class EventQueryWorkload implements Workload {
                   .formatted(name, process.node, next, event, last));
       model.handled.put(next.id, event);
       model.offset = next.offset;
+      model.idOfOffset = next.id;
       if (isLive && event.writtenNanos > beganNanos) {
         process.served(name, event.writtenNanos);
       }

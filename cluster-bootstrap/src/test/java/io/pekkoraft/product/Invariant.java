@@ -21,6 +21,7 @@ enum Invariant {
   RECOVERY_FENCES("no write follows a later recovery"),
   ENTITY_SURVIVES("an entity without a rival fails only at its deadline"),
   EVENTS_IN_ORDER("a query delivers each event once and in order"),
+  KEPT_OFFSETS_STAY("the offset of a kept event is never refused"),
   REVISION_IS_KEPT("a confirmed revision is not lost"),
   ONE_VALUE_PER_REVISION("no durable state forks"),
   LATEST_STATES("a query delivers the latest revision of each state"),

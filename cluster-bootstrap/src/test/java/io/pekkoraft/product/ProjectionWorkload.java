@@ -46,6 +46,9 @@ final class ProjectionWorkload implements Workload {
     final Set<Written> handled = new HashSet<>(Set.of(Written.NONE));
     final Map<Long, Written> byOffset = new HashMap<>();
 
+    /** The latest era in which each offset was handled. */
+    final Map<Long, Integer> eras = new HashMap<>();
+
     /** The highest offset that was read back from the journal, by era. */
     final Map<Integer, Long> storedOffsets = new HashMap<>();
 
@@ -105,7 +108,11 @@ final class ProjectionWorkload implements Workload {
     }
 
     private void sawStored(int era, long offset) {
-      model.storedOffsets.merge(era, offset, Math::max);
+      // One partition can keep an offset whose event another has lost. The projection then goes
+      // back.
+      if (!run.mix.has(Mix.Feature.PARTITIONS) || model.eras.getOrDefault(offset, era) == era) {
+        model.storedOffsets.merge(era, offset, Math::max);
+      }
       Written event = model.byOffset.get(offset);
       run.require(
           event != null,
@@ -144,6 +151,7 @@ final class ProjectionWorkload implements Workload {
           () -> {
             model.handled.add(event);
             model.byOffset.put(offset, event);
+            model.eras.merge(offset, era, Math::max);
             done.complete(Done.getInstance());
           };
       if (run.chance(0.01)) {

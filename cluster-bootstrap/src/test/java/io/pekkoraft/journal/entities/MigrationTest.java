@@ -20,6 +20,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -35,6 +36,7 @@ import org.apache.pekko.persistence.journal.EventAdapter;
 import org.apache.pekko.persistence.journal.EventSeq;
 import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.persistence.query.TimestampOffset;
 import org.apache.pekko.persistence.typed.javadsl.RetentionCriteria;
 import org.apache.pekko.projection.ProjectionBehavior;
 import org.apache.pekko.projection.ProjectionId;
@@ -403,6 +405,20 @@ class MigrationTest {
       JournalMigration.Report report = migration.importAll();
       assertThat(report.events()).isEqualTo(6);
       assertThat(report.notes().toString()).contains("new offsets", "may omit ids");
+      Instant before = Instant.now().minusSeconds(600);
+      for (Offset former :
+          List.of(
+              Offset.sequence(5),
+              new TimestampOffset(
+                  before, before, new scala.collection.immutable.Map.Map1<>("Diary|1", 2L)))) {
+        var query = RaftReadJournal.get(moved).currentEventsBySlices("Diary", 0, 1023, former);
+        assertThatThrownBy(() -> await(query.runWith(Sink.seq(), moved)))
+            .hasMessageContaining("from before the import");
+      }
+      var byTime =
+          RaftReadJournal.get(moved)
+              .currentEventsBySlices("Diary", 0, 1023, Offset.timestamp(before));
+      assertThat(await(byTime.runWith(Sink.seq(), moved))).hasSize(6);
 
       await(new Note(moved, "1").append("note"));
       await(JournalGroup.of(moved).clients().all().get(0).deleteState("Note|1", 2));

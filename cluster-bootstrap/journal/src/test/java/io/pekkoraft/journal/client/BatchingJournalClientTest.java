@@ -4,6 +4,7 @@ import static io.pekkoraft.api.ReadConsistency.linearizable;
 import static java.lang.Long.MAX_VALUE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.api.Outcome;
 import io.pekkoraft.journal.client.JournalProcesses.Caller;
 import io.pekkoraft.journal.client.JournalRequestException.Reason;
 import io.pekkoraft.journal.protocol.EntityEvent;
@@ -280,12 +281,30 @@ class BatchingJournalClientTest {
   }
 
   @Test
-  void a_write_waits_for_a_deletion_of_many_steps_beyond_its_own_deadline() {
+  void a_late_copy_of_a_deletion_beyond_the_last_event_covers_no_later_event() {
+    Caller caller = in("d");
+    caller.call(c -> write(c, "late", 1));
+    caller.traffic.commands.clear();
+    caller.call(c -> c.deleteTo("late", 2));
+    List<byte[]> copies = List.copyOf(caller.traffic.commands);
+    caller.call(c -> write(c, "late", 2));
+
+    for (byte[] copy : copies) {
+      Outcome outcome =
+          group.await(cluster.on("a", it -> group.member("a").propose(copy, TIMEOUT)));
+      assertThat(outcome).isInstanceOf(Outcome.Committed.class);
+    }
+
+    assertThat(numbers(caller, "late")).containsExactly(2L);
+  }
+
+  @Test
+  void a_write_waits_for_a_deletion_of_several_steps_beyond_its_own_deadline() {
     Caller caller = group.new Caller("d", JournalClientSettings.of(Duration.ofSeconds(1), 1 << 20));
     List<EntityEvent> events =
         LongStream.rangeClosed(1, 14_000).mapToObj(n -> event(n, 0).get(0)).toList();
     caller.call(c -> c.write("long", 0, events));
-    cluster.delay(ClientEnvelope.class, Duration.ofMillis(100));
+    cluster.delay(ClientEnvelope.class, Duration.ofMillis(200));
     Duration start = cluster.now();
     try {
       CompletableFuture<Void> deletion = caller.start(c -> c.deleteTo("long", MAX_VALUE));

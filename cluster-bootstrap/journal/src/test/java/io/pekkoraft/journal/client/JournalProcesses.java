@@ -56,6 +56,7 @@ final class JournalProcesses {
   /** Counts what a client sends, and can lose the outcomes of its commands. */
   static final class Traffic {
     final List<Integer> commandSizes = new ArrayList<>();
+    final List<byte[]> commands = new ArrayList<>();
     int reads;
     long epochOfLastCommand;
     boolean losesEveryOtherOutcome;
@@ -69,6 +70,7 @@ final class JournalProcesses {
         public CompletionStage<Outcome> proposeIn(
             EpochBinding epoch, byte[] command, Duration timeout) {
           commandSizes.add(command.length);
+          commands.add(command);
           epochOfLastCommand = JournalBatch.decode(command).epoch();
           boolean isLost = losesEveryOtherOutcome && commandSizes.size() % 2 == 1;
           return group

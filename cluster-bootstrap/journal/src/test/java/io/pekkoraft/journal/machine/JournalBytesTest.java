@@ -4,6 +4,7 @@ import static io.pekkoraft.journal.machine.MachineUnderTest.event;
 import static io.pekkoraft.journal.machine.MachineUnderTest.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.journal.protocol.EntityEvent;
 import io.pekkoraft.journal.protocol.EntitySnapshot;
 import io.pekkoraft.journal.protocol.JournalBatch;
 import io.pekkoraft.journal.protocol.JournalOperation;
@@ -16,10 +17,11 @@ import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Version 1 of the journal's formats, field by field. These bytes must never change. */
+/** The journal's formats, field by field. These bytes must never change. */
 class JournalBytesTest {
   private static final String ID = "03 617c62 "; // "a|b", in slice 903
   private static final String VALUE = "07 016d 0178 ";
@@ -96,6 +98,33 @@ class JournalBytesTest {
         .isEqualTo(bytes("01 01 02 02 L1 03 L2"));
     assertThat(new EntitySnapshot(1, 2, value("x"), null).content())
         .isEqualTo(bytes("01 " + VALUE + "00"));
+  }
+
+  @Test
+  void version_2_adds_these_bytes() throws IOException {
+    journal.machine.useVersion(2);
+    String report = "0d 016e L1 L3e8 01 03 02 ";
+    JournalOperation decoded = new JournalOperation.Report("n", 1, 1000, true, 3, 2);
+    assertThat(decoded.encode()).isEqualTo(bytes(report));
+    List<EntityEvent> events = LongStream.rangeClosed(1, 6).mapToObj(n -> event(n)).toList();
+    journal.applyAll(
+        10,
+        new JournalOperation.Open("a|b", 1),
+        new JournalOperation.Append("a|b", 2, true, 0, events),
+        new JournalOperation.DeleteEvents("a|b", true, 6),
+        decoded);
+    assertThat(journal.apply(10, new JournalOperation.PutState("a|b", 6, 1, value("x"), "t", 8)))
+        .isEqualTo(new OperationResult(OperationResult.Code.LOCKED, 1));
+    journal.epoch = 2;
+    journal.applyAll(10);
+
+    String gaps = "01 00 L3ee L72711e8 ";
+    assertThat(journal.image())
+        .containsSequence(bytes(entry("68" + ID, "L6 L6 La L2 La L2 L0 L1 L0")))
+        .containsSequence(bytes(entry("6c", gaps)))
+        .containsSequence(bytes(entry("76", "01" + report)))
+        .containsSequence(bytes(entry("78" + ID, "L5 L6")));
+    check(new PageQuery.Condition(), "0d", "01 L2 01 " + gaps + "L0 01 L1c9c47a3ff");
   }
 
   @Test

@@ -46,13 +46,15 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Two processes, with clocks an hour apart, write to the same ids. Their commands arrive late, out
  * of order and several times. One member is compared with {@link JournalModel}. A second member has
- * a smaller cache, commits, rolls back and is restored, and has to stay equal to the first.
+ * a smaller cache, commits, rolls back and is restored, and has to stay equal to the first. Both
+ * begin in version 1, and change to version 2 at a random step.
  */
 class JournalMachineModelTest {
   private static final int SEEDS = Integer.getInteger("raft.journal.seeds", 20);
   private static final List<String> IDS =
       List.of("cart|1", "cart|11", "cart|\u00e4", "car|t", "plain", "order|1");
   private static final List<String> TAGS = List.of("t", "tt");
+  private static final Map.Entry<byte[], byte[]> TIMER = Map.entry(new byte[0], new byte[0]);
 
   private final Map<Code, Integer> codes = new EnumMap<>(Code.class);
 
@@ -94,6 +96,9 @@ class JournalMachineModelTest {
 
     private long offset;
 
+    /** The length of the log at the change to version 2. */
+    private int upgradedAt = Integer.MAX_VALUE;
+
     Run(long seed, OrderedStore store) {
       random = new Random(seed);
       troubled = new MachineUnderTest(store, 1);
@@ -104,7 +109,12 @@ class JournalMachineModelTest {
     }
 
     void run() throws IOException {
+      int upgrade = random.nextInt(200);
       for (int step = 0; step < 300; step++) {
+        if (step == upgrade) {
+          upgradedAt = log.size();
+          steady.machine.useVersion(2);
+        }
         network.add(newBatch(random.nextInt(8) == 0 ? 1 : 0, step));
         while (random.nextInt(4) != 0 && !network.isEmpty()) {
           int at = random.nextInt(3) == 0 ? random.nextInt(network.size()) : network.size() - 1;
@@ -119,6 +129,7 @@ class JournalMachineModelTest {
           case 2 -> restore(step);
           case 3 -> checkQueries();
           case 4, 5, 6 -> readOnePage();
+          case 7 -> fireTimer();
           default -> {}
         }
       }
@@ -129,6 +140,22 @@ class JournalMachineModelTest {
           .containsAll(model.events.stream().filter(e -> e.event().tags().contains("t")).toList());
       assertThat(troubled.image()).isEqualTo(steady.image());
       assertThat(troubled.machine.hashOfState()).isEqualTo(steady.machine.hashOfState());
+    }
+
+    private boolean isVersion2() {
+      return log.size() > upgradedAt;
+    }
+
+    private void fireTimer() {
+      steady.machine.timer(new Timers(), "removals");
+      log.add(TIMER);
+      replayFrom(log.size() - 1);
+    }
+
+    private OperationResult withClock(OperationResult result) {
+      return isVersion2() && result.code() == Code.DONE
+          ? new OperationResult(Code.DONE, model.clock())
+          : result;
     }
 
     private JournalBatch newBatch(int process, int step) {
@@ -200,9 +227,9 @@ class JournalMachineModelTest {
         if (operation instanceof JournalOperation.Open open) {
           assertThat(result).isEqualTo(model.open(batch.bootId(), open));
         } else if (operation instanceof JournalOperation.Append write) {
-          assertThat(result).isEqualTo(model.append(batch.bootId(), write));
+          assertThat(result).isEqualTo(withClock(model.append(batch.bootId(), write)));
         } else if (operation instanceof JournalOperation.PutState put) {
-          assertThat(result).isEqualTo(model.put(batch.bootId(), put));
+          assertThat(result).isEqualTo(withClock(model.put(batch.bootId(), put)));
         } else if (operation instanceof JournalOperation.DeleteEvents deletion) {
           if (model.mayDelete(batch.bootId(), deletion)) {
             deleted(deletion.persistenceId(), deletion.to(), result);
@@ -213,7 +240,7 @@ class JournalMachineModelTest {
       }
     }
 
-    /** A deletion that is not done may have deleted some of the oldest events. */
+    /** In version 1, a deletion that is not done may have deleted some of the oldest events. */
     private void deleted(String id, long to, OperationResult result) {
       if (result.code() == Code.DONE) {
         model.deleteTo(id, to);
@@ -221,14 +248,20 @@ class JournalMachineModelTest {
       }
       assertThat(result.value()).isEqualTo(Math.min(to, model.highest(id)));
       List<Long> left = steady.numbersOf(id);
-      if (to <= model.highest(id)) {
+      if (to <= model.highest(id) && !isVersion2()) {
         model.deleteTo(id, left.isEmpty() ? to : Math.min(to, left.get(0) - 1));
       }
     }
 
     private void replayFrom(int index) {
-      for (Map.Entry<byte[], byte[]> entry : log.subList(index, log.size())) {
-        assertThat(troubled.machine.apply(1, entry.getKey())).isEqualTo(entry.getValue());
+      for (int at = index; at < log.size(); at++) {
+        Map.Entry<byte[], byte[]> entry = log.get(at);
+        troubled.machine.useVersion(at < upgradedAt ? 1 : 2);
+        if (entry.equals(TIMER)) {
+          troubled.machine.timer(new Timers(), "removals");
+        } else {
+          assertThat(troubled.machine.apply(1, entry.getKey())).isEqualTo(entry.getValue());
+        }
       }
     }
 

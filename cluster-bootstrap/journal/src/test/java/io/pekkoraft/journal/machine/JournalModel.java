@@ -34,6 +34,10 @@ final class JournalModel {
     clock = Math.max(clock, micros);
   }
 
+  long clock() {
+    return clock;
+  }
+
   long highest(String id) {
     return highest.getOrDefault(id, 0L);
   }

@@ -12,6 +12,7 @@ import io.pekkoraft.journal.protocol.PageQuery;
 import io.pekkoraft.journal.protocol.SerializedValue;
 import io.pekkoraft.journal.protocol.SnapshotCriteria;
 import io.pekkoraft.journal.protocol.SnapshotHeader;
+import io.pekkoraft.journal.protocol.StampSelection;
 import io.pekkoraft.journal.protocol.StampedEvent;
 import io.pekkoraft.journal.store.MemoryStore;
 import io.pekkoraft.journal.store.OrderedStore;
@@ -35,6 +36,7 @@ final class MachineUnderTest {
 
   final OrderedStore store;
   final JournalMachine machine;
+  private final Timers timers = new Timers();
 
   /** The time of day, the epoch and the epoch count of the next commands. */
   long micros = 1000;
@@ -72,11 +74,36 @@ final class MachineUnderTest {
   List<OperationResult> applyAll(long bootId, JournalOperation... operations) {
     byte[] command =
         new JournalBatch(bootId, micros, epoch, epochCount, List.of(operations)).encode();
-    return Objects.requireNonNull(OperationResult.decode(machine.apply(1, command)));
+    return Objects.requireNonNull(OperationResult.decode(machine.apply(timers, command)));
   }
 
   OperationResult apply(long bootId, JournalOperation operation) {
     return applyAll(bootId, operation).get(0);
+  }
+
+  /** Returns false if no timer runs. */
+  boolean fireTimer() {
+    if (!timers.isRunning) {
+      return false;
+    }
+    timers.isRunning = false;
+    machine.timer(timers, "removals");
+    return true;
+  }
+
+  List<StampedEvent> all(StampSelection selection) {
+    List<StampedEvent> events = new ArrayList<>();
+    long after = 0;
+    while (true) {
+      PageQuery.Window window = new PageQuery.Window(after, Long.MAX_VALUE, 3);
+      JournalPage<StampedEvent> page =
+          page(new PageQuery.EventsAfter(selection, window), StampedEvent::read);
+      events.addAll(page.items());
+      if (page.atEnd()) {
+        return events;
+      }
+      after = page.next();
+    }
   }
 
   <T> JournalPage<T> page(PageQuery query, Function<FieldInput, T> item) {

@@ -9,23 +9,23 @@ import io.pekkoraft.cluster.BackedUpGroups;
 import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.journal.JournalQueryException;
 import io.pekkoraft.journal.JournalQueryException.Reason;
+import io.pekkoraft.journal.JournalVersions;
 import io.pekkoraft.journal.RaftJournal;
 import io.pekkoraft.journal.RaftProjection;
 import io.pekkoraft.journal.RaftReadJournal;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.client.JournalClients;
 import io.pekkoraft.journal.group.JournalGroup;
+import io.pekkoraft.journal.protocol.EntityEvent;
 import io.pekkoraft.journal.protocol.Partitioning;
 import io.pekkoraft.journal.protocol.StampSelection;
 import io.pekkoraft.journal.protocol.StampedEvent;
+import io.pekkoraft.journal.protocol.Stamps;
 import io.pekkoraft.journal.protocol.Topic;
 import io.pekkoraft.journal.query.QueryCluster.Running;
-import io.pekkoraft.log.NodeId;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
-import io.pekkoraft.testkit.fullstack.Disk;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,15 +33,16 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.persistence.query.Sequence;
 import org.apache.pekko.persistence.query.TimestampOffset;
 import org.apache.pekko.projection.ProjectionId;
 import org.apache.pekko.projection.eventsourced.javadsl.EventSourcedProvider;
@@ -67,6 +68,7 @@ class MergedQueriesTest {
 
   @BeforeEach
   void useEachPartition() {
+    JournalVersions.awaitSecond(cluster);
     IntStream.range(0, 4).forEach(partition -> world.store(idIn("Other", partition), "other", "x"));
   }
 
@@ -125,7 +127,14 @@ class MergedQueriesTest {
   void a_timestamp_offset_tells_apart_the_events_of_one_microsecond() {
     storeAhead(0, "ahead");
     Offset offset = current(noOffset()).get(0).offset();
-    IntStream.range(0, 3).forEach(partition -> store(partition, "event " + partition));
+    for (int partition = 0; partition < 3; partition++) {
+      String id = idIn("Single", partition);
+      var event =
+          new EntityEvent(1, "w", "", world.serialize("event " + partition), null, List.of(TAG), 7);
+      // The writes of one process would follow each other.
+      JournalClients own = cluster.on("b", system -> JournalGroup.of(system).separateClients());
+      world.ask("b", system -> own.of(id).write(id, 0, List.of(event)).thenApply(done -> true));
+    }
 
     Set<Instant> times = new HashSet<>();
     for (int i = 0; i < 3; i++) {
@@ -224,6 +233,49 @@ class MergedQueriesTest {
   }
 
   @Test
+  void an_offset_in_the_gap_of_another_partition_is_valid() throws IOException {
+    backUp(0);
+    store(1, "kept");
+    Offset offset = current(noOffset()).get(0).offset();
+    restoreWithOlder(0);
+    restartClient();
+    store(0, "new");
+
+    assertThat(current(offset)).map(EventEnvelope::event).containsExactly("new");
+  }
+
+  @Test
+  void the_offset_within_a_split_event_is_valid_although_the_partition_before_has_a_gap()
+      throws IOException {
+    String first =
+        Stream.iterate(0, i -> i + 1)
+            .map(i -> "Order|" + i)
+            .filter(id -> Stamps.sliceOf(id) == 256)
+            .findFirst()
+            .orElseThrow();
+    backUp(0);
+    world.store(first, TAG, "split");
+    long stamp = ((Sequence) current(noOffset()).get(0).offset()).value();
+    restoreWithOlder(0);
+    restartClient();
+
+    assertThat(current(Offset.sequence(stamp - 1))).hasSize(1);
+  }
+
+  @Test
+  void a_restored_partition_serves_although_another_one_does_not_answer() throws IOException {
+    backUp(0);
+    restoreWithOlder(0);
+    world.ask("a", system -> RaftJournal.get(system).whenReady(LIMIT));
+    world.ask("a", system -> member(3).stop(LIMIT));
+    restartClient();
+    store(0, "new");
+
+    var ofFirst = world.journal("b").currentEventsBySlices("Order", 0, 255, noOffset());
+    assertThat(world.all("b", ofFirst)).hasSize(1);
+  }
+
+  @Test
   void a_projection_gets_the_new_events_of_a_partition_that_went_back_behind_its_offset()
       throws IOException {
     int source = (FOUR.ofId("pekko-raft-projection|orders|key") + 1) % 4;
@@ -276,20 +328,15 @@ class MergedQueriesTest {
   }
 
   private Path backUp(int partition) {
-    Path file = directory.resolve(partition + ".backup");
-    world.ask("a", system -> member(partition).backup(file, LIMIT));
-    return file;
+    return world.backUp(partition, directory);
   }
 
   /** Restores one partition from its earlier backup, and the others as they are now. */
   private void restoreWithOlder(int partition) throws IOException {
     IntStream.range(0, 4).filter(other -> other != partition).forEach(this::backUp);
-    cluster.crash("a");
-    BackedUpGroups backups = BackedUpGroups.of(List.of(directory), why -> {});
-    Path disk = Files.createDirectory(directory.resolve("disk"));
-    backups.restore(NodeId.of("a"), "", disk.resolve("data"), false, new Random(1)::nextLong);
-    cluster.machine("a").disk().putBack(Disk.Copy.readFrom(disk));
-    cluster.start("a");
+    world.restore(
+        IntStream.range(0, 4).mapToObj(it -> directory.resolve(it + ".backup")).toList(),
+        directory);
   }
 
   private void restartClient() {
@@ -319,10 +366,16 @@ class MergedQueriesTest {
     world.store(idIn("Order", partition), TAG, event);
   }
 
+  /** The member's clock is wrong too, or the journal would not take over that time. */
   private void storeAhead(int partition, String event) {
-    cluster.machine("b").setTimeOfDayError(Duration.ofHours(1));
+    setClocksAhead(Duration.ofHours(1));
     store(partition, event);
-    cluster.machine("b").setTimeOfDayError(Duration.ZERO);
+    setClocksAhead(Duration.ZERO);
+  }
+
+  private void setClocksAhead(Duration error) {
+    cluster.names().forEach(node -> cluster.machine(node).setTimeOfDayError(error));
+    cluster.elapse(Duration.ofMillis(1_100));
   }
 
   private static String idIn(String type, int partition) {

@@ -1,5 +1,6 @@
 package io.pekkoraft.journal.query;
 
+import io.pekkoraft.cluster.BackedUpGroups;
 import io.pekkoraft.journal.RaftJournal;
 import io.pekkoraft.journal.RaftReadJournal;
 import io.pekkoraft.journal.client.JournalClient;
@@ -9,13 +10,19 @@ import io.pekkoraft.journal.plugin.ScalaFutures;
 import io.pekkoraft.journal.protocol.EntityEvent;
 import io.pekkoraft.journal.protocol.Partitioning;
 import io.pekkoraft.journal.protocol.SerializedValue;
+import io.pekkoraft.log.NodeId;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import io.pekkoraft.testkit.fullstack.Disk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -146,6 +153,23 @@ final class QueryCluster implements AutoCloseable {
                 .of(id)
                 .write(id, highest, events)
                 .thenApply(stored -> true));
+  }
+
+  /** Backs up a's member of a partition into a directory. */
+  Path backUp(int partition, Path directory) {
+    Path file = directory.resolve(partition + ".backup");
+    ask("a", system -> RaftJournal.get(system).members().get(partition).backup(file, LIMIT));
+    return file;
+  }
+
+  /** Restores the files at a, while b goes on. */
+  void restore(List<Path> files, Path directory) throws IOException {
+    cluster.crash("a");
+    Path disk = Files.createTempDirectory(directory, "disk");
+    BackedUpGroups.of(files, why -> {})
+        .restore(NodeId.of("a"), "", disk.resolve("data"), false, new Random(1)::nextLong);
+    cluster.machine("a").disk().putBack(Disk.Copy.readFrom(disk));
+    cluster.start("a");
   }
 
   @Override

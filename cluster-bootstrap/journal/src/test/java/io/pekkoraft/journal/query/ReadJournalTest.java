@@ -75,6 +75,7 @@ class ReadJournalTest {
       new QueryCluster(
           QueryCluster.kit()
               .processes(4)
+              .config("b", "pekko-raft.journal.query.deleted-states-by-slices = off")
               .config(
                   """
                   pekko-raft.journal.events {
@@ -289,6 +290,13 @@ class ReadJournalTest {
         .map(ReadJournalTest::text)
         .containsExactly("untagged", "new", "-2");
     assertThatIllegalArgumentException().isThrownBy(() -> store.changes("", noOffset()));
+
+    JavaStateQueries<String> withoutDeletions = stateStore("b");
+    assertThat(
+            world.all("b", withoutDeletions.currentChangesBySlices("Stock", 0, 1023, noOffset())))
+        .map(ReadJournalTest::text)
+        .containsExactly("untagged", "new");
+    assertThat(world.all("b", withoutDeletions.currentChanges("stock", noOffset()))).hasSize(2);
   }
 
   @SuppressWarnings("unchecked")

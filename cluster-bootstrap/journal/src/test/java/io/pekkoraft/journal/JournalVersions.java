@@ -1,0 +1,28 @@
+package io.pekkoraft.journal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import java.time.Duration;
+
+/** A new journal begins in version 1 of its state machine, and changes within a moment. */
+public final class JournalVersions {
+  private static final Duration LIMIT = Duration.ofSeconds(60);
+
+  private JournalVersions() {}
+
+  /** Waits until all members are in version 2, and have sent their first reports. */
+  public static void awaitSecond(ApplicationCluster cluster) {
+    for (String node : cluster.names()) {
+      var ready = cluster.on(node, it -> RaftJournal.get(it).whenReady(LIMIT));
+      cluster.await("the journal", LIMIT, ready);
+    }
+    cluster.elapse(Duration.ofMillis(1_500));
+    for (String node : cluster.names()) {
+      for (var member : RaftJournal.get(cluster.system(node)).members()) {
+        var status = cluster.on(node, it -> member.status());
+        assertThat(cluster.await("a status", LIMIT, status).version()).isEqualTo(2);
+      }
+    }
+  }
+}

@@ -1,0 +1,87 @@
+package io.pekkoraft.journal.entities;
+
+import static io.pekkoraft.journal.entities.SimulatedEntities.KIT;
+import static io.pekkoraft.journal.entities.SimulatedEntities.LIMIT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.journal.JournalVersions;
+import io.pekkoraft.journal.RaftJournal;
+import io.pekkoraft.journal.RaftReadJournal;
+import io.pekkoraft.journal.client.JournalRequestException.Reason;
+import io.pekkoraft.journal.group.JournalGroup;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.time.Duration;
+import java.util.List;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** The disks of a journal's members come close to being full. */
+@ExtendWith(QuietLog.class)
+class FullDisksTest {
+  private final SimulatedEntities entities = SimulatedEntities.start(KIT);
+  private final ApplicationCluster cluster = entities.cluster();
+
+  @BeforeEach
+  void awaitVersion2() {
+    JournalVersions.awaitSecond(cluster);
+  }
+
+  @AfterEach
+  void stop() {
+    entities.close();
+  }
+
+  private void leaveLittleRoom(String... nodes) {
+    List.of(nodes).forEach(node -> cluster.machine(node).disk().setUsable(1L << 30));
+    cluster.elapse(Duration.ofMillis(1_200));
+  }
+
+  private void requireRefusedWrite() {
+    Diary diary = entities.diary("a", "1");
+    var unused = diary.append("refused");
+    entities.await(diary.stopped());
+    var client = JournalGroup.of(cluster.system("a")).clients().all().get(0);
+    assertThat(client.failures(Reason.FULL)).isEqualTo(1);
+  }
+
+  @Test
+  void a_full_journal_serves_all_but_new_data_and_goes_on_when_there_is_room() {
+    entities.await(entities.diary("a", "1").append("x"));
+    ClassicEntity classic = cluster.on("b", ClassicEntity::new);
+    classic.run(actor -> actor.write("old"));
+    classic.expect(cluster, "recovered", "stored 1");
+    leaveLittleRoom("a", "b", "c");
+
+    requireRefusedWrite();
+    assertThat(entities.await(entities.diary("c", "1").read())).isEqualTo("x");
+    List<String> ids =
+        entities.await(
+            cluster.on(
+                "c",
+                it -> RaftReadJournal.get(it).currentPersistenceIds().runWith(Sink.seq(), it)));
+    assertThat(ids).hasSize(2);
+    classic.run(actor -> actor.deleteMessages(1));
+    classic.expect(cluster, "deleted");
+    entities.await(cluster.on("b", system -> RaftJournal.get(system).purge(LIMIT)));
+    cluster.names().forEach(entities::awaitReady);
+
+    List.of("a", "b").forEach(node -> cluster.machine(node).disk().heal());
+    cluster.elapse(Duration.ofMillis(1_200));
+    assertThat(entities.await(entities.diary("a", "1").append("y"))).isEqualTo("xy");
+  }
+
+  @Test
+  void one_low_disk_stops_the_writes_only_when_another_member_is_gone() {
+    leaveLittleRoom("b");
+    assertThat(entities.await(entities.diary("a", "1").append("x"))).isEqualTo("x");
+
+    cluster.crash("c");
+    cluster.elapse(Duration.ofSeconds(110));
+
+    requireRefusedWrite();
+  }
+}

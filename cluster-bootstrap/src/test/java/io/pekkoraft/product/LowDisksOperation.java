@@ -1,0 +1,36 @@
+package io.pekkoraft.product;
+
+import java.util.List;
+
+/** The members store the same, so their disks come close to being full together. */
+final class LowDisksOperation implements Operation {
+  static final String NAME = "low disks";
+
+  @Override
+  public String name() {
+    return NAME;
+  }
+
+  @Override
+  public double weight() {
+    return 1.5;
+  }
+
+  @Override
+  public boolean fits(Mix mix) {
+    return mix.has(Mix.Feature.JOURNAL);
+  }
+
+  @Override
+  public void perform(Run run) {
+    List<Node> members = run.deployment.members();
+    run.story.tell("all disks are low");
+    run.service.disturb();
+    members.forEach(node -> node.machine.disk().setUsable(1L << 30));
+    run.elapse(1_500);
+    Storm.blow(run);
+    run.story.tell("the disks have room again");
+    members.forEach(node -> node.machine.disk().heal());
+    run.service.await();
+  }
+}
