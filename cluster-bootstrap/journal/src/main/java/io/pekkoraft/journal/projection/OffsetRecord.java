@@ -24,12 +24,13 @@ import org.apache.pekko.projection.ProjectionId;
  * journal was restored since then.
  */
 public final class OffsetRecord<O> {
-  static final CompletionStage<Void> NOTHING_TO_DO = CompletableFuture.completedFuture(null);
+  private static final CompletionStage<Void> NOTHING_TO_DO =
+      CompletableFuture.completedFuture(null);
 
   private final DurableStateUpdateStore<O> store;
   private final String persistenceId;
   private final JournalClient client;
-  private final Optional<SourceClock> sourceClock;
+  private final Optional<SourceEpoch> sourceEpoch;
   private volatile long revision;
   private volatile long epoch;
 
@@ -48,12 +49,12 @@ public final class OffsetRecord<O> {
             id.key());
     JournalClients clients = JournalGroup.of(system).clients();
     this.client = clients.of(persistenceId);
-    this.sourceClock = SourceClock.of(plan.source(), clients, client);
+    this.sourceEpoch = SourceEpoch.of(plan.source(), clients, client);
   }
 
   public CompletionStage<Optional<O>> load() {
-    return sourceClock
-        .map(SourceClock::begin)
+    return sourceEpoch
+        .map(SourceEpoch::begin)
         .orElse(NOTHING_TO_DO)
         .thenCompose(begun -> readEpoch(ReadConsistency.linearizable()))
         .thenCompose(
@@ -70,10 +71,10 @@ public final class OffsetRecord<O> {
 
   public CompletionStage<Done> save(O offset) {
     long next = revision + 1;
-    return sourceClock
-        .map(clock -> clock.pass(offset))
+    return sourceEpoch
+        .map(SourceEpoch::requireSame)
         .orElse(NOTHING_TO_DO)
-        .thenCompose(passed -> readEpoch(client.seenSoFar()))
+        .thenCompose(same -> readEpoch(client.seenSoFar()))
         .thenCompose(
             present -> {
               requireEpoch(present, epoch);

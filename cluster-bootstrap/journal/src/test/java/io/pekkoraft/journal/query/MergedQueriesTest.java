@@ -81,7 +81,7 @@ class MergedQueriesTest {
   void no_event_appears_behind_an_offset_that_came_from_a_clock_an_hour_ahead() {
     storeAhead(2, "ahead");
     Offset offset = current(noOffset()).get(0).offset();
-    store(0, "later");
+    storeElsewhere(0, "later");
 
     assertThat(current(offset)).map(EventEnvelope::event).containsExactly("later");
   }
@@ -127,14 +127,7 @@ class MergedQueriesTest {
   void a_timestamp_offset_tells_apart_the_events_of_one_microsecond() {
     storeAhead(0, "ahead");
     Offset offset = current(noOffset()).get(0).offset();
-    for (int partition = 0; partition < 3; partition++) {
-      String id = idIn("Single", partition);
-      var event =
-          new EntityEvent(1, "w", "", world.serialize("event " + partition), null, List.of(TAG), 7);
-      // The writes of one process would follow each other.
-      JournalClients own = cluster.on("b", system -> JournalGroup.of(system).separateClients());
-      world.ask("b", system -> own.of(id).write(id, 0, List.of(event)).thenApply(done -> true));
-    }
+    IntStream.range(0, 3).forEach(partition -> storeElsewhere(partition, "event " + partition));
 
     Set<Instant> times = new HashSet<>();
     for (int i = 0; i < 3; i++) {
@@ -364,6 +357,14 @@ class MergedQueriesTest {
 
   private void store(int partition, String event) {
     world.store(idIn("Order", partition), TAG, event);
+  }
+
+  /** Stores an id's first event like a process that has seen nothing of the journal yet. */
+  private void storeElsewhere(int partition, String event) {
+    String id = idIn("Single", partition);
+    var first = new EntityEvent(1, "w", "", world.serialize(event), null, List.of(TAG), 7);
+    JournalClients own = cluster.on("b", system -> JournalGroup.of(system).separateClients());
+    world.ask("b", system -> own.of(id).write(id, 0, List.of(first)).thenApply(done -> true));
   }
 
   /** The member's clock is wrong too, or the journal would not take over that time. */

@@ -1,0 +1,56 @@
+package io.pekkoraft.journal.projection;
+
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.journal.client.JournalClient;
+import io.pekkoraft.journal.client.JournalClients;
+import io.pekkoraft.journal.protocol.JournalPage;
+import io.pekkoraft.journal.protocol.Stamps;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.projection.BySlicesSourceProvider;
+
+/**
+ * Keeps a projection from storing an offset after its source was restored. In version 1 of the
+ * state machine, the source's new events could lie before that offset. This is needed only if the
+ * projection's query does not include the partition that stores the offset.
+ */
+final class SourceEpoch {
+  private final JournalClient source;
+  private volatile long epoch;
+
+  private SourceEpoch(JournalClient source) {
+    this.source = source;
+  }
+
+  /** All partitions of a query have passed its offsets, so it is enough to follow one of them. */
+  static Optional<SourceEpoch> of(Object provider, JournalClients clients, JournalClient storing) {
+    List<JournalClient> sources =
+        provider instanceof BySlicesSourceProvider range && isValid(range)
+            ? clients.ofSlices(range.minSlice(), range.maxSlice())
+            : clients.all();
+    return sources.contains(storing)
+        ? Optional.empty()
+        : Optional.of(new SourceEpoch(sources.get(0)));
+  }
+
+  /** The query itself reports a range that is not valid. */
+  private static boolean isValid(BySlicesSourceProvider range) {
+    return 0 <= range.minSlice()
+        && range.minSlice() <= range.maxSlice()
+        && range.maxSlice() < Stamps.SLICES;
+  }
+
+  CompletionStage<Void> begin() {
+    return read(ReadConsistency.linearizable()).thenAccept(present -> epoch = present);
+  }
+
+  CompletionStage<Void> requireSame() {
+    return read(source.seenSoFar())
+        .thenAccept(present -> OffsetRecord.requireEpoch(present, epoch));
+  }
+
+  private CompletionStage<Long> read(ReadConsistency consistency) {
+    return source.persistenceIds(0, 0, 1, consistency).thenApply(JournalPage::epoch);
+  }
+}
