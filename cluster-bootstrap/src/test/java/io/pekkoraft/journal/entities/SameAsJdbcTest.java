@@ -82,6 +82,7 @@ class SameAsJdbcTest {
     private final Map<String, ActorRef> actors = new HashMap<>();
     private final List<String> observed = new ArrayList<>();
     private Diary diary;
+    private Note note;
     private int events;
 
     RandomProgram(ActorSystem<?> system, String readJournal, long seed) {
@@ -91,12 +92,13 @@ class SameAsJdbcTest {
       this.random = new SplittableRandom(seed);
       this.name = "seed" + seed + "-";
       this.diary = newDiary();
+      this.note = new Note(system, name);
     }
 
     List<String> run() throws Exception {
       for (int i = 0; i < STEPS; i++) {
         String id = name + random.nextInt(2);
-        int kind = random.nextInt(12);
+        int kind = random.nextInt(14);
         observed.add(i + ": step " + kind + " of " + id + " gives " + step(kind, id));
       }
       return observed;
@@ -131,6 +133,11 @@ class SameAsJdbcTest {
             all(((CurrentEventsByTagQuery) queries).currentEventsByTag(name, Offset.noOffset()));
         case 9 -> idsWithEvents();
         case 10 -> await(diary.append(number + ",", ";"));
+        case 11 -> await(note.append(number + ","));
+        case 12 -> {
+          note = new Note(system, name);
+          yield await(note.read());
+        }
         default -> {
           diary = newDiary();
           yield await(diary.read());
@@ -155,7 +162,8 @@ class SameAsJdbcTest {
     }
 
     private Diary newDiary() {
-      return new Diary(system, name, RetentionCriteria.snapshotEvery(4, 1));
+      return new Diary(
+          system, name, RetentionCriteria.snapshotEvery(4, 1).withDeleteEventsOnSnapshot());
     }
 
     private List<Tagged> newEvents(int padding) {
