@@ -11,10 +11,6 @@ import io.pekkoraft.testing.RunningProgram;
 import io.pekkoraft.testing.Waiting;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,8 +41,7 @@ class CartsScalingIT {
   private final Path project = Path.of(System.getProperty("raft.applications"), "carts");
   private final int port = FreePorts.takeInARow(6);
   private final int httpPort = FreePorts.takeInARow(6);
-  private final HttpClient http =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final CartsClient client = new CartsClient(httpPort);
   private final List<Writer> writers = IntStream.range(0, 6).mapToObj(Writer::new).toList();
   private final Queue<String> failures = new ConcurrentLinkedQueue<>();
 
@@ -166,11 +161,7 @@ class CartsScalingIT {
       for (int attempt = number; !isEnding; attempt++) {
         int next = confirmed + 1;
         int node = attempt % inService;
-        String answer =
-            send(
-                request(node, cart(next) + "/tea")
-                    .header("Content-Type", "application/x-www-form-urlencoded")
-                    .PUT(HttpRequest.BodyPublishers.ofString("quantity=" + next)));
+        String answer = client.put(node, cart(next) + "/tea", next);
         if (answer.equals(tea(next))) {
           confirmed = next;
         } else {
@@ -209,20 +200,7 @@ class CartsScalingIT {
     return Files.readString(home(id).resolve("log"));
   }
 
-  private HttpRequest.Builder request(int node, String path) {
-    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + (httpPort + node) + path))
-        .timeout(Duration.ofSeconds(30));
-  }
-
   private String get(String path) {
-    return send(request(0, path));
-  }
-
-  /** Returns the status and the body, or the failure. */
-  private String send(HttpRequest.Builder request) {
-    return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
-        .thenApply(response -> response.statusCode() + " " + response.body())
-        .exceptionally(Throwable::toString)
-        .join();
+    return client.get(0, path);
   }
 }

@@ -1,0 +1,44 @@
+package io.pekkoraft.cli;
+
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+
+/**
+ * Calls the nodes of the sample {@code src/it/carts}. Returns the status and the body, or the
+ * failure.
+ */
+final class CartsClient {
+  private final HttpClient http =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final int firstPort;
+
+  CartsClient(int firstPort) {
+    this.firstPort = firstPort;
+  }
+
+  String get(int node, String path) {
+    return send(request(node, path));
+  }
+
+  String put(int node, String path, int quantity) {
+    return send(
+        request(node, path)
+            .header("Content-Type", "application/x-www-form-urlencoded")
+            .PUT(HttpRequest.BodyPublishers.ofString("quantity=" + quantity)));
+  }
+
+  private HttpRequest.Builder request(int node, String path) {
+    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + (firstPort + node) + path))
+        .timeout(Duration.ofSeconds(30));
+  }
+
+  private String send(HttpRequest.Builder request) {
+    return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
+        .thenApply(response -> response.statusCode() + " " + response.body())
+        .exceptionally(Throwable::toString)
+        .join();
+  }
+}
