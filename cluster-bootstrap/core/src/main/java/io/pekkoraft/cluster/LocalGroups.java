@@ -6,6 +6,7 @@ import io.pekkoraft.cluster.config.NodeConfiguration;
 import io.pekkoraft.cluster.config.NodeConfiguration.ListedMember;
 import io.pekkoraft.cluster.config.RemotingRequirements;
 import io.pekkoraft.cluster.directory.DataDirectory;
+import io.pekkoraft.cluster.directory.DiskSpace;
 import io.pekkoraft.cluster.member.GroupDeletions;
 import io.pekkoraft.cluster.member.LocalMember;
 import io.pekkoraft.cluster.member.Participation;
@@ -34,6 +35,7 @@ public final class LocalGroups {
   /** Null in a client, which hosts no group. */
   private final @Nullable DataDirectory data;
 
+  private final @Nullable DiskSpace diskSpace;
   private final @Nullable GroupDeletions deletions;
   private final Map<String, LocalMember> members = new ConcurrentHashMap<>();
   private final Set<String> beingDeleted = new HashSet<>();
@@ -44,12 +46,19 @@ public final class LocalGroups {
   LocalGroups(ProcessContext here, @Nullable DataDirectory data) {
     this.here = here;
     this.data = data;
+    this.diskSpace =
+        data == null ? null : new DiskSpace(data.files(), here.system().settings().config());
     this.deletions = data == null ? null : new GroupDeletions(here, data);
   }
 
   /** Null in a client. */
   public @Nullable DataDirectory data() {
     return data;
+  }
+
+  /** Null in a client. */
+  public @Nullable DiskSpace diskSpace() {
+    return diskSpace;
   }
 
   /** A view that follows later changes. */

@@ -308,6 +308,11 @@ public final class DirectoryStorage implements Storage {
   }
 
   @Override
+  public long totalBytes() throws IOException {
+    return Files.getFileStore(directory).getTotalSpace();
+  }
+
+  @Override
   public String describe() {
     return directory.toString();
   }

@@ -48,6 +48,11 @@ public interface Storage extends AutoCloseable {
     return Long.MAX_VALUE;
   }
 
+  /** Returns the size of the volume that holds the directory, as far as that is known. */
+  default long totalBytes() throws IOException {
+    return Long.MAX_VALUE;
+  }
+
   /** Returns a name for this directory to use in messages, usually its path. */
   String describe();
 

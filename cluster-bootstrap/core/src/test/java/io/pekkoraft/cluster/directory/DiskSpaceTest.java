@@ -1,0 +1,104 @@
+package io.pekkoraft.cluster.directory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import io.pekkoraft.persistence.file.Storage;
+import io.pekkoraft.persistence.file.StorageFile;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class DiskSpaceTest {
+  private static final long MIB = 1 << 20;
+  private static final long GIB = 1 << 30;
+
+  private final Volume volume = new Volume();
+  private final DiskSpace space =
+      new DiskSpace(
+          volume,
+          ConfigFactory.parseString("pekko-raft.persistence.journal.free-space-reserve = 256 MiB"));
+
+  @Test
+  void a_small_volume_is_low_with_less_than_a_tenth_above_the_reserve() {
+    volume.total = 1000 * MIB;
+
+    assertThat(isLowWith(356 * MIB)).isFalse();
+    assertThat(isLowWith(356 * MIB - 1)).isTrue();
+  }
+
+  @Test
+  void a_large_volume_is_low_with_less_than_four_gibibytes_above_the_reserve() {
+    volume.total = 1000 * GIB;
+
+    assertThat(isLowWith(4 * GIB + 256 * MIB)).isFalse();
+    assertThat(isLowWith(4 * GIB + 256 * MIB - 1)).isTrue();
+  }
+
+  @Test
+  void a_low_disk_has_room_again_only_at_a_quarter_more() {
+    volume.total = 1000 * MIB;
+    assertThat(isLowWith(0)).isTrue();
+
+    assertThat(isLowWith(381 * MIB - 1)).isTrue();
+    assertThat(isLowWith(381 * MIB)).isFalse();
+    assertThat(isLowWith(356 * MIB)).isFalse();
+  }
+
+  private boolean isLowWith(long freeBytes) {
+    volume.free = freeBytes;
+    return space.isLow();
+  }
+
+  /** Has a size, but no files. */
+  private static final class Volume implements Storage {
+    long total;
+    long free;
+
+    @Override
+    public long usableBytes() {
+      return free;
+    }
+
+    @Override
+    public long totalBytes() {
+      return total;
+    }
+
+    @Override
+    public List<String> list() {
+      return List.of();
+    }
+
+    @Override
+    public StorageFile create(String name) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public StorageFile open(String name) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public StorageFile openForReading(String name) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void rename(String from, String to) {}
+
+    @Override
+    public void delete(String name) {}
+
+    @Override
+    public void syncDirectory() {}
+
+    @Override
+    public String describe() {
+      return "volume";
+    }
+
+    @Override
+    public void close() {}
+  }
+}
