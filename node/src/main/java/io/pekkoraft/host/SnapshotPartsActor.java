@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -41,6 +42,7 @@ import org.slf4j.LoggerFactory;
  */
 final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Command> {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotPartsActor.class);
+  private static final Duration PAUSE_WITHOUT_ROOM = Duration.ofSeconds(1);
 
   /** What the node asks of it. */
   sealed interface Command {}
@@ -64,6 +66,9 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
     ON
   }
 
+  /** The pause after a part for which the disk had no room is over. */
+  private record Resume(String refusal) implements Command {}
+
   private record Waiting(NodeCommand.SnapshotPartRead part, long untilNanos) {}
 
   private final SnapshotFiles files;
@@ -77,6 +82,11 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
 
   /** Of the followers that are being sent a snapshot. */
   private final Map<NodeId, SnapshotPartReader> readers = new HashMap<>();
+
+  /** One for each part that has come during the pause. The sender would repeat them at once. */
+  private final List<SnapshotDescriptor> refused = new ArrayList<>();
+
+  private boolean hasWarnedOfRoom;
 
   private Set<Long> needed = Set.of();
 
@@ -121,6 +131,7 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
         .onMessage(Read.class, this::onRead)
         .onMessage(Go.class, go -> onGo())
         .onMessage(Store.class, this::onStore)
+        .onMessage(Resume.class, this::onResume)
         .onMessage(Keep.class, this::onKeep)
         .onMessage(DeleteBefore.class, this::onDelete)
         .onSignal(PostStop.class, this::onStop)
@@ -171,6 +182,10 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
   }
 
   private Behavior<Command> onStore(Store store) {
+    if (!refused.isEmpty()) {
+      refused.add(store.snapshot());
+      return this;
+    }
     SnapshotDescriptor done = received;
     if (done != null
         && isSame(done, store.snapshot())
@@ -191,18 +206,37 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
       forget();
       node.tell(new NodeCommand.SnapshotPartStored(store.snapshot(), 0, false));
     } catch (IOException e) {
-      forget();
-      node.tell(new NodeCommand.StorageFailed(notStored(store.snapshot(), e)));
+      onNotStored(store.snapshot(), e);
     }
     return this;
   }
 
-  private IOException notStored(SnapshotDescriptor snapshot, IOException cause) {
-    return new IOException(
-        "[%s] cannot take a snapshot of %d bytes from another member: %s."
-                .formatted(files.describe(), snapshot.length(), cause.getMessage())
-            + " If that disk is too full for it, free some space; then start the member again",
-        cause);
+  private void onNotStored(SnapshotDescriptor snapshot, IOException cause) {
+    boolean isFull = files.lacksRoomFor(snapshot.length());
+    forget();
+    String what =
+        "[%s] cannot take a snapshot of %d bytes from another member: %s. "
+            .formatted(files.describe(), snapshot.length(), cause.getMessage());
+    if (!isFull) {
+      String advice = "Check that disk, and start the member again";
+      node.tell(new NodeCommand.StorageFailed(new IOException(what + advice, cause)));
+      return;
+    }
+    String refusal = what + "Free some space, and the member goes on by itself";
+    if (!hasWarnedOfRoom) {
+      hasWarnedOfRoom = true;
+      LOG.warn("{}", refusal);
+    }
+    refused.add(snapshot);
+    getContext().scheduleOnce(PAUSE_WITHOUT_ROOM, getContext().getSelf(), new Resume(refusal));
+  }
+
+  private Behavior<Command> onResume(Resume resume) {
+    for (SnapshotDescriptor snapshot : refused) {
+      node.tell(new NodeCommand.SnapshotPartStored(snapshot, 0, false, resume.refusal()));
+    }
+    refused.clear();
+    return this;
   }
 
   /**
@@ -273,6 +307,7 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
             file.contentHash());
     forget();
     received = local;
+    hasWarnedOfRoom = false;
     node.tell(new NodeCommand.SnapshotPartStored(local, local.length(), true));
   }
 

@@ -303,8 +303,12 @@ public final class Applier {
     return stopped != null;
   }
 
-  /** Stops applying if a query, a commit or an export has found the store damaged. */
+  /** Stops applying if a query, a commit or an export has found the store unusable. */
   public @Nullable NodeCommand checkStore() {
+    Throwable diskFull = answers.takeDiskFull();
+    if (diskFull != null && stopped == null) {
+      return failed(appliedIndex, diskFull);
+    }
     StateLostException lost = stopped == null && store != null ? store.damage() : null;
     return lost == null || appliedIndex == 0 ? null : failed(appliedIndex, lost);
   }

@@ -6,6 +6,7 @@ import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.message.ReadRequest;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 final class QueryAnswers {
   private final MachineAdapter machine;
   private final @Nullable DurableState store;
+
+  private final AtomicReference<@Nullable Throwable> diskFull = new AtomicReference<>();
 
   QueryAnswers(MachineAdapter machine, @Nullable DurableState store) {
     this.machine = machine;
@@ -46,8 +49,18 @@ final class QueryAnswers {
     }
   }
 
+  /** Returns, once, the exception of a query that the store's full disk has failed. */
+  @Nullable Throwable takeDiskFull() {
+    return diskFull.get() == null ? null : diskFull.getAndSet(null);
+  }
+
   ReadOutcome refusal(Throwable thrown) {
-    if (store instanceof ReplaceableStore replaceable && replaceable.damage() != null) {
+    boolean isDiskFull = thrown instanceof LocalFailure && DiskFullException.isCauseOf(thrown);
+    if (isDiskFull) {
+      diskFull.set(thrown);
+    }
+    if (isDiskFull
+        || (store instanceof ReplaceableStore replaceable && replaceable.damage() != null)) {
       // The query is not at fault, so the client may try again.
       return new ReadOutcome.Refused(new Outcome.MemberFailed(thrown.toString()));
     }

@@ -51,6 +51,7 @@ record StatusReport(Role role, Subsystems subsystems) {
             subsystems.staleDisk.reason(),
             subsystems.noMember(),
             subsystems.stalls.trouble(),
+            subsystems.receiver.trouble(),
             stopped == null ? "" : stopped.toString(),
             subsystems.results.hashes().trouble())
         .filter(why -> !why.isEmpty())

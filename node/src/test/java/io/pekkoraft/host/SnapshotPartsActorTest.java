@@ -23,6 +23,7 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import org.apache.pekko.actor.testkit.typed.Effect;
 import org.apache.pekko.actor.testkit.typed.javadsl.BehaviorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.junit.jupiter.api.AfterEach;
@@ -121,13 +122,17 @@ class SnapshotPartsActorTest {
         new SnapshotDescriptor(
             small.position(), 5, small.configuration(), "theirs", 1L << 62, small.contentHash());
     parts.run(new SnapshotPartsActor.Store(huge, 0, new Bytes(new byte[PART])));
-    assertThat(node.receiveMessage())
-        .isInstanceOfSatisfying(
-            NodeCommand.StorageFailed.class,
-            failed ->
-                assertThat(failed.cause())
-                    .hasMessageContainingAll(
-                        directory.toString(), (1L << 62) + " are to come", "free some space"));
+    parts.run(new SnapshotPartsActor.Store(huge, PART, new Bytes(new byte[PART])));
+    assertThat(node.hasMessages()).as("an answer before the pause is over").isFalse();
+
+    parts.run((SnapshotPartsActor.Command) ((Effect.Scheduled<?>) parts.getEffect()).message());
+    assertThat(node.getAllReceived())
+        .hasSize(2)
+        .allSatisfy(
+            answer ->
+                assertThat(((NodeCommand.SnapshotPartStored) answer).refusal())
+                    .contains(directory.toString(), (1L << 62) + " are to come", "Free some"));
+    assertThat(store(small, 0).nextOffset()).isEqualTo(PART);
   }
 
   /** A member that resumes a transfer begins with the first part, to learn how much is there. */

@@ -12,10 +12,12 @@ import io.pekkoraft.cluster.member.LocalMember;
 import io.pekkoraft.cluster.member.Participation;
 import io.pekkoraft.cluster.member.ProcessContext;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.time.TimeAndChance;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -47,7 +49,12 @@ public final class LocalGroups {
     this.here = here;
     this.data = data;
     this.diskSpace =
-        data == null ? null : new DiskSpace(data.files(), here.system().settings().config());
+        data == null
+            ? null
+            : new DiskSpace(
+                data.files(),
+                here.system().settings().config(),
+                TimeAndChance.of(here.system())::monotonicNanos);
     this.deletions = data == null ? null : new GroupDeletions(here, data);
   }
 
@@ -89,6 +96,7 @@ public final class LocalGroups {
         LocalMember.start(
             here,
             directory,
+            Objects.requireNonNull(diskSpace),
             group,
             setup.participation(),
             setup.stateMachine(),

@@ -3,7 +3,9 @@ package io.pekkoraft.metrics;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
 import io.pekkoraft.cluster.config.ProductVersion;
+import io.pekkoraft.cluster.directory.DiskSpace;
 import io.pekkoraft.downing.Expulsion;
 import io.pekkoraft.downing.NodeAgent;
 import io.pekkoraft.downing.actor.DowningSettings;
@@ -14,7 +16,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
 
-/** The version of a process, and how long its certificates remain valid. */
+/** The version of a process, its free disk space, and how long its certificates remain valid. */
 @InternalApi
 public final class ProcessMeters {
   private ProcessMeters() {}
@@ -30,6 +32,19 @@ public final class ProcessMeters {
     if (DowningSettings.holdsLease(system.settings().config())) {
       downing(DowningStatus.of(system), registry);
     }
+  }
+
+  static void disk(DiskSpace disk, Tags tags, MeterRegistry registry) {
+    Gauge.builder("pekko.raft.disk.free", () -> disk.recent().freeBytes())
+        .description("Free space on the volume of the data directory")
+        .baseUnit("bytes")
+        .tags(tags)
+        .register(registry);
+    Gauge.builder("pekko.raft.disk.needed", () -> disk.recent().neededBytes())
+        .description("With less free space than this, the disk is low")
+        .baseUnit("bytes")
+        .tags(tags)
+        .register(registry);
   }
 
   private static void downing(DowningStatus status, MeterRegistry registry) {

@@ -4,10 +4,12 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.cluster.SystemService;
 import io.pekkoraft.cluster.SystemServices;
+import io.pekkoraft.cluster.member.LocalMember;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.node.NodeObservers;
@@ -64,6 +66,7 @@ public final class RaftMetrics {
   private final List<String> metered;
   private final GroupCounts counts;
   private long looks;
+  private boolean hasDiskMeters;
 
   /** Guarded by this object, as is {@link #hosted}. */
   private final Map<String, GroupMeters> groups = new HashMap<>();
@@ -132,6 +135,11 @@ public final class RaftMetrics {
     boolean hasOwnMeters = GroupNames.matches(metered, name);
     if (member.isPresent()) {
       hosted.add(name);
+      if (!hasDiskMeters && member.get() instanceof LocalMember local) {
+        hasDiskMeters = true;
+        Tags tags = Tags.of(CLUSTER, cluster, "node", local.identity().node().toString());
+        ProcessMeters.disk(local.diskSpace(), tags, registry);
+      }
       if (hasOwnMeters) {
         var unused =
             member

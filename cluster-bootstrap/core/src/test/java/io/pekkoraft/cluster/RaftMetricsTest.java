@@ -46,6 +46,7 @@ class RaftMetricsTest {
         .results()
         .map(MatchResult::group)
         .filter(name -> !name.equals("pekko_raft_certificate_expiry_seconds")) // only with TLS
+        .filter(name -> !name.startsWith("pekko_raft_journal_")) // see JournalMetersTest
         .distinct()
         .toList();
   }
@@ -69,6 +70,7 @@ class RaftMetricsTest {
           () -> isTimed(registry, "applied") && isTimed(registry, "answered"));
       assertThat(registry.find("pekko.raft.elections").tag("reason", "start").counters())
           .anyMatch(elections -> elections.count() > 0);
+      assertThat(sum(registry, "disk.free")).isPositive();
       assertThat(sum(registry, "index.applied")).isGreaterThan(1);
       assertThat(registry.find("pekko.raft.role.changes").tag("to", "leader").counters())
           .isNotEmpty();

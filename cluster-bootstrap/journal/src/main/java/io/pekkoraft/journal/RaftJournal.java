@@ -167,8 +167,8 @@ public final class RaftJournal implements Extension {
    *
    * @return a stage that completes when those files no longer contain that data. It waits for a
    *     backup or transfer that still uses older files. It fails with a {@link TimeoutException}
-   *     after {@code timeout}, and the rewrite then goes on. Partitions are purged one after the
-   *     other, and each call begins with the first, so allow enough time for all
+   *     after {@code timeout}, and a rewrite that has begun then goes on. Partitions are purged one
+   *     after the other, and each call begins with the first, so allow enough time for all
    */
   public CompletionStage<Done> purge(Duration timeout) {
     return Completions.of(system).handOver(group.purge(Objects.requireNonNull(timeout, "timeout")));

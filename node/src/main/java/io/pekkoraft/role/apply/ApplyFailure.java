@@ -3,6 +3,7 @@ package io.pekkoraft.role.apply;
 import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.machine.DiskFullException;
 import io.pekkoraft.machine.LocalFailure;
 import io.pekkoraft.machine.StateLostException;
 import io.pekkoraft.machine.StoreNotOpenedException;
@@ -15,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Why a member has stopped applying, what its operator should do, and when it asks another member
- * for a state with which it can go on.
+ * for a state with which it can go on. After a full disk it tries again by itself instead, because
+ * another member's state would need even more room.
  */
 final class ApplyFailure {
   /**
@@ -29,6 +31,15 @@ final class ApplyFailure {
   private static final String LOCAL_ADVICE =
       "free or repair the disk of this member, and restart it. The command is not at fault, so do"
           + " not skip it";
+
+  private static final String FULL_ADVICE =
+      "free some space on the disk of this member, which then goes on by itself. The command is not"
+          + " at fault, so do not skip it";
+
+  /**
+   * Each attempt may apply the log again, so the pause doubles, up to so many election timeouts.
+   */
+  private static final int LONGEST_PAUSE_WHEN_FULL = 32;
 
   private final NodeContext node;
 
@@ -45,6 +56,9 @@ final class ApplyFailure {
 
   /** No state of another member helps: it takes a newer state machine, or another store. */
   private boolean needsOperator;
+
+  private boolean isDiskFull;
+  private long pauseWhenFullNanos;
 
   ApplyFailure(NodeContext node) {
     this.node = node;
@@ -70,7 +84,22 @@ final class ApplyFailure {
    * @param base the entry whose state was restored last
    */
   boolean canBeHelped(long base) {
-    return stopped != null && !needsOperator && (awaitsStateAt > 0 || stopped.index() > base);
+    return stopped != null
+        && !needsOperator
+        && !isDiskFull
+        && (awaitsStateAt > 0 || stopped.index() > base);
+  }
+
+  /** Whether it is time to see if a disk that was full has room again. */
+  boolean isRetryDue() {
+    return isDiskFull && node.monotonicNanos() - threwNanos >= pauseWhenFullNanos;
+  }
+
+  private long nextPauseWhenFullNanos() {
+    long shortest = node.settings().electionTimeoutNanos();
+    long longest = LONGEST_PAUSE_WHEN_FULL * shortest;
+    boolean hasWorked = threwNanos - goesOnNanos > 2 * longest;
+    return hasWorked ? shortest : Math.max(shortest, Math.min(longest, 2 * pauseWhenFullNanos));
   }
 
   /**
@@ -106,6 +135,10 @@ final class ApplyFailure {
     threwNanos = node.monotonicNanos();
     threw = threwNanos - goesOnNanos >= pauseNanos(threw + 1) ? 1 : threw + 1;
     needsOperator = cause instanceof UnknownVersionException;
+    isDiskFull = DiskFullException.isCauseOf(cause) && !(cause instanceof StateLostException);
+    if (isDiskFull) {
+      pauseWhenFullNanos = nextPauseWhenFullNanos();
+    }
     if (cause instanceof StateLostException && index == base) {
       awaitsStateAt = Math.max(1, index);
     }
@@ -122,6 +155,9 @@ final class ApplyFailure {
   }
 
   private String advice(Throwable cause, boolean wasRestoring) {
+    if (isDiskFull) {
+      return FULL_ADVICE;
+    }
     if (cause instanceof LocalFailure) {
       return LOCAL_ADVICE;
     }
@@ -182,6 +218,7 @@ final class ApplyFailure {
   void restored(long index) {
     awaitsStateAt = 0;
     needsOperator = false;
+    isDiskFull = false;
     goesOnNanos = node.monotonicNanos();
     if (stopped != null) {
       stopped = null;

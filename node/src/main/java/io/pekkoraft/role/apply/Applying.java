@@ -359,7 +359,10 @@ public final class Applying {
 
   /** Called often. */
   public void look() {
-    if (loader.endsPause()) {
+    if (failure.isRetryDue()) {
+      restoreOwn();
+      advance();
+    } else if (loader.endsPause()) {
       advance();
     }
   }

@@ -28,6 +28,8 @@ public final class SnapshotReceiver {
   private final LogCompaction compaction;
   private final SnapshotFetch fetch;
   private final ArrivingParts arriving;
+  private String refusal = "";
+  private long refusedIndex;
 
   public SnapshotReceiver(
       NodeContext node,
@@ -86,6 +88,8 @@ public final class SnapshotReceiver {
   public void onPartStored(SnapshotPartStored stored, @Nullable NodeId leader) {
     ArrivingParts.Sent part = arriving.stored();
     fetch.stored(stored);
+    refusal = stored.refusal();
+    refusedIndex = stored.snapshot().index();
     if (leader == null) {
       return;
     }
@@ -98,6 +102,11 @@ public final class SnapshotReceiver {
     if (part != null && part.term() == state().term()) { // an earlier leader had another clock
       answer(leader, part.sentNanos(), snapshot.index(), stored.nextOffset(), stored.complete());
     }
+  }
+
+  /** Says that the disk has no room for a snapshot that is still needed; empty otherwise. */
+  public String trouble() {
+    return applying.appliedIndex() < refusedIndex ? refusal : "";
   }
 
   /** Puts a snapshot, whose file is durable, in the place of the log and of the state. */

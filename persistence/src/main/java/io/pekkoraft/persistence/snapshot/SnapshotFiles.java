@@ -107,6 +107,15 @@ public final class SnapshotFiles implements AutoCloseable {
     return writer;
   }
 
+  /** Whether the disk is known to have less room than a snapshot of this length may need. */
+  public boolean lacksRoomFor(long length) {
+    try {
+      return storage.usableBytes() - SnapshotTrailer.CHUNK < length;
+    } catch (IOException unknown) {
+      return false;
+    }
+  }
+
   FilePool pool() {
     return pool;
   }

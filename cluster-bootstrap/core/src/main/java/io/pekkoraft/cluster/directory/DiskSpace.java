@@ -3,12 +3,14 @@ package io.pekkoraft.cluster.directory;
 import com.typesafe.config.Config;
 import io.pekkoraft.persistence.file.Storage;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Says whether the volume of a node's data directory is low on space. Safe to use from any thread.
- * Each call asks the file system, and so may block.
+ * Its methods ask the file system, and so may block.
  *
  * <p>The disk is low when the free space above the reserve falls below a margin, which is the
  * lesser of 4 GiB and a tenth of the volume. It has room again at a quarter more, so that the
@@ -18,6 +20,7 @@ public final class DiskSpace {
   private static final Logger LOG = LoggerFactory.getLogger(DiskSpace.class);
   private static final String RESERVE = "pekko-raft.persistence.journal.free-space-reserve";
   private static final long LARGEST_MARGIN_BYTES = 4L << 30;
+  private static final long RECENT_NANOS = Duration.ofSeconds(1).toNanos();
 
   /**
    * One look at the disk.
@@ -33,9 +36,13 @@ public final class DiskSpace {
 
   private final Storage files;
   private final long reserveBytes;
+  private final LongSupplier monotonicNanos;
   private Reading last = new Reading(Long.MAX_VALUE, 0);
+  private long readNanos;
 
-  public DiskSpace(Storage files, Config config) {
+  public DiskSpace(Storage files, Config config, LongSupplier monotonicNanos) {
+    this.monotonicNanos = monotonicNanos;
+    this.readNanos = monotonicNanos.getAsLong() - RECENT_NANOS;
     this.files = files;
     this.reserveBytes = config.getBytes(RESERVE);
   }
@@ -44,14 +51,39 @@ public final class DiskSpace {
     return read().isLow();
   }
 
+  /** Returns a reading of the last second, for callers that ask on behalf of many groups. */
+  public synchronized Reading recent() {
+    return monotonicNanos.getAsLong() - readNanos < RECENT_NANOS ? last : read();
+  }
+
+  /** Returns a sentence for the operator if the disk is low, and an empty one otherwise. */
+  public String remark() {
+    Reading now = recent();
+    return now.isLow() ? describe(now) : "";
+  }
+
+  private String describe(Reading low) {
+    return "the disk of %s is low on space: %d MiB are free, and %d MiB should be. Enlarge it, or free some space"
+        .formatted(files.describe(), low.freeBytes() >> 20, low.neededBytes() >> 20);
+  }
+
   /** Returns the previous reading if the file system does not answer. */
   public synchronized Reading read() {
+    readNanos = monotonicNanos.getAsLong();
+    boolean wasLow = last.isLow();
     try {
       long margin = Math.min(LARGEST_MARGIN_BYTES, files.totalBytes() / 10);
-      long needed = reserveBytes + (last.isLow() ? margin + margin / 4 : margin);
-      last = new Reading(files.usableBytes(), needed);
+      long usable = files.usableBytes();
+      long higher = reserveBytes + margin + margin / 4;
+      boolean isLow = usable < (wasLow ? higher : reserveBytes + margin);
+      last = new Reading(usable, isLow ? higher : reserveBytes + margin);
     } catch (IOException failure) {
       LOG.debug("The free space of [{}] is unknown", files.describe(), failure);
+    }
+    if (last.isLow() && !wasLow) {
+      LOG.warn("{}", describe(last));
+    } else if (wasLow && !last.isLow()) {
+      LOG.info("The disk of {} has room again.", files.describe());
     }
     return last;
   }

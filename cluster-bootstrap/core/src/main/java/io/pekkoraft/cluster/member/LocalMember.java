@@ -12,6 +12,7 @@ import io.pekkoraft.client.Readiness;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.cluster.backup.BackupSchedule;
 import io.pekkoraft.cluster.directory.DataDirectory;
+import io.pekkoraft.cluster.directory.DiskSpace;
 import io.pekkoraft.cluster.formation.Formation;
 import io.pekkoraft.cluster.formation.Identity;
 import io.pekkoraft.cluster.formation.Proposal;
@@ -58,6 +59,7 @@ public final class LocalMember extends MemberRequests {
       "if most voters have lost their data, no leader can be elected: see raft recover --help";
 
   private final ProcessContext here;
+  private final DiskSpace diskSpace;
   private final StateMachine stateMachine;
   private final Listeners listeners;
   private final Formation formation = new Formation();
@@ -72,11 +74,13 @@ public final class LocalMember extends MemberRequests {
   private LocalMember(
       ProcessContext here,
       DataDirectory data,
+      DiskSpace diskSpace,
       String group,
       Participation participation,
       StateMachine stateMachine,
       Consumer<OperatorException> onFailure) {
     this.here = here;
+    this.diskSpace = diskSpace;
     this.stateMachine = stateMachine;
     this.membership =
         new LocalMembership(here, data, group, participation, GroupPolicy.of(stateMachine));
@@ -97,13 +101,20 @@ public final class LocalMember extends MemberRequests {
   public static LocalMember start(
       ProcessContext here,
       DataDirectory data,
+      DiskSpace diskSpace,
       String group,
       Participation participation,
       StateMachine stateMachine,
       Consumer<OperatorException> onFailure) {
     LocalMember member =
         new LocalMember(
-            here.with(participation), data, group, participation, stateMachine, onFailure);
+            here.with(participation),
+            data,
+            diskSpace,
+            group,
+            participation,
+            stateMachine,
+            onFailure);
     member.form();
     return member;
   }
@@ -277,14 +288,15 @@ public final class LocalMember extends MemberRequests {
   @Override
   public CompletionStage<Explanation> why() {
     RaftGroup running = running();
+    String remarks = diskSpace.remark();
     return running == null
-        ? CompletableFuture.completedFuture(new Explanation(notStarted()))
+        ? CompletableFuture.completedFuture(new Explanation(with(remarks, notStarted())))
         : running
             .why()
             .thenApply(
                 why ->
                     new Explanation(
-                        explained(why.status()),
+                        with(remarks, explained(why.status())),
                         why.members(),
                         why.requests(),
                         why.queues(),
@@ -292,6 +304,16 @@ public final class LocalMember extends MemberRequests {
                         why.changes()))
             .thenApply(DowningStatus.of(here.system())::addTo)
             .thenApply(why -> HostReport.addTo(why, here.system()));
+  }
+
+  /** Remarks stay out of {@link #status}, where they would make a learner unready. */
+  private static RaftStatus with(String remarks, RaftStatus status) {
+    return status.withReason(joined(Stream.of(status.reason(), remarks)));
+  }
+
+  /** The disk that all members of this process share. */
+  public DiskSpace diskSpace() {
+    return diskSpace;
   }
 
   /** {@link BackupSchedule.Listener#troubled}. */

@@ -16,7 +16,8 @@ class DiskSpaceTest {
   private final DiskSpace space =
       new DiskSpace(
           volume,
-          ConfigFactory.parseString("pekko-raft.persistence.journal.free-space-reserve = 256 MiB"));
+          ConfigFactory.parseString("pekko-raft.persistence.journal.free-space-reserve = 256 MiB"),
+          () -> 0);
 
   @Test
   void a_small_volume_is_low_with_less_than_a_tenth_above_the_reserve() {

@@ -226,7 +226,7 @@ public final class JournalGroup implements SystemService {
     return all;
   }
 
-  /** Purges one partition after the other, because each needs room for copies of its store. */
+  /** Purges one partition after the other, because each needs room for copies of some files. */
   public CompletionStage<Done> purge(Duration timeout) {
     TimeAndChance time = TimeAndChance.of(here.system());
     long beganNanos = time.monotonicNanos();

@@ -53,6 +53,9 @@ import org.jspecify.annotations.Nullable;
 public final class JournalPartition implements SystemGroup, LocalReplica {
   private static final Duration LONGEST_TIMER = Duration.ofDays(30);
 
+  /** A step of a purge waits so long for its commit, and for a backup that uses the old files. */
+  private static final Duration LONGEST_PURGE_PAUSE = Duration.ofHours(1);
+
   /** The copy of the partition in this process. A witness never opens its store. */
   private record Hosted(LocalMember member, MemberStore store) {}
 
@@ -161,15 +164,18 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
         new BatchingJournalClient(here.system(), EpochRoute.to(member), settings.client());
     TimeAndChance time = TimeAndChance.of(here.system());
     long beganNanos = time.monotonicNanos();
+    byte[] emptyBatch = new JournalBatch(1, 0, 0, 0, List.of()).encode();
+    // Old files take their room for as long as a commit or a snapshot has links to them.
+    OrderedStore.Committer committer =
+        () -> member.removeSnapshotFiles(emptyBatch, LONGEST_PURGE_PAUSE);
     CompletableFuture<Done> purged =
         ofMember
             .persistenceIds(0, 0, 1, ReadConsistency.linearizable()) // the member catches up
             .whenComplete((page, failure) -> ofMember.close())
-            .thenCompose(caughtUp -> member.snapshot(timeout))
-            .thenCompose(committed -> store.purge())
+            .thenCompose(caughtUp -> member.removeSnapshotFiles(emptyBatch, timeout))
+            .thenCompose(committed -> store.purge(committer))
             .thenApply(nothing -> Done.done())
             .toCompletableFuture();
-    byte[] emptyBatch = new JournalBatch(1, 0, 0, 0, List.of()).encode();
     return Deadlines.fail(here.system(), purged, timeout, "the purge has not finished yet")
         .thenCompose(
             rewritten ->

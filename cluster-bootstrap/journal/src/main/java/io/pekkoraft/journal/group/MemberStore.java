@@ -138,12 +138,12 @@ final class MemberStore implements OrderedStore {
   }
 
   @Override
-  public CompletionStage<Void> purge() {
+  public CompletionStage<Void> purge(Committer committer) {
     OrderedStore present = store;
     return present == null
         ? CompletableFuture.failedFuture(
             new IllegalStateException("the journal's store is not open"))
-        : present.purge();
+        : present.purge(committer);
   }
 
   @Override

@@ -7,27 +7,27 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a long task on request, one run at a time, on a thread that exists only meanwhile. All
- * requests that arrive during a run share the next one.
+ * requests that arrive during a run share the next one, which has the task of the first of them.
  */
 final class BackgroundRuns {
   interface Task {
     void run() throws IOException;
   }
 
+  private record Run(Task task, CompletableFuture<Void> outcome) {}
+
   private final String threadName;
-  private final Task task;
-  private @Nullable CompletableFuture<Void> next;
+  private @Nullable Run next;
   private boolean running;
 
-  BackgroundRuns(String threadName, Task task) {
+  BackgroundRuns(String threadName) {
     this.threadName = threadName;
-    this.task = task;
   }
 
   /** Returns the outcome of a run that begins after this call. */
-  synchronized CompletionStage<Void> request() {
+  synchronized CompletionStage<Void> request(Task task) {
     if (next == null) {
-      next = new CompletableFuture<>();
+      next = new Run(task, new CompletableFuture<>());
     }
     if (!running) {
       Thread thread = new Thread(this::runRequested, threadName);
@@ -35,22 +35,22 @@ final class BackgroundRuns {
       thread.start();
       running = true;
     }
-    return next.copy();
+    return next.outcome().copy();
   }
 
   private void runRequested() {
-    for (CompletableFuture<Void> outcome = take(); outcome != null; outcome = take()) {
+    for (Run run = take(); run != null; run = take()) {
       try {
-        task.run();
-        outcome.complete(null);
+        run.task().run();
+        run.outcome().complete(null);
       } catch (Throwable e) {
-        outcome.completeExceptionally(e);
+        run.outcome().completeExceptionally(e);
       }
     }
   }
 
-  private synchronized @Nullable CompletableFuture<Void> take() {
-    CompletableFuture<Void> taken = next;
+  private synchronized @Nullable Run take() {
+    Run taken = next;
     next = null;
     running = taken != null;
     return taken;

@@ -176,7 +176,7 @@ public final class MemoryStore implements OrderedStore {
 
   /** Has nothing to do, because each commit rewrites the file. */
   @Override
-  public synchronized CompletionStage<Void> purge() {
+  public synchronized CompletionStage<Void> purge(Committer committer) {
     return closed
         ? CompletableFuture.failedStage(StoreErrors.closed(storage.describe()))
         : CompletableFuture.completedStage(null);

@@ -26,6 +26,13 @@ public interface OrderedStore extends StoreView {
     Map.@Nullable Entry<byte[], byte[]> next() throws IOException;
   }
 
+  /** Commits on behalf of a {@link #purge}, which does not know the place of the latest writes. */
+  @FunctionalInterface
+  interface Committer {
+    /** Completes when a commit that began after this call is durable. Called by any thread. */
+    CompletionStage<?> commit();
+  }
+
   void put(byte[] key, byte[] value);
 
   void delete(byte[] key);
@@ -88,8 +95,11 @@ public interface OrderedStore extends StoreView {
    * Removes from the disk, in the background, the values that were deleted or overwritten before
    * the last commit. The stage may wait for captured views to be closed, and fails if the store is
    * closed first.
+   *
+   * @param committer called after each step if there are writes since the last commit, because that
+   *     commit keeps the old files
    */
-  CompletionStage<Void> purge();
+  CompletionStage<Void> purge(Committer committer);
 
   /** Returns the damage that a read, a write or a compaction has met, or null. For any thread. */
   default @Nullable IOException damage() {

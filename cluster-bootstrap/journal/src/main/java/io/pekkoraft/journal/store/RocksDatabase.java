@@ -156,34 +156,39 @@ final class RocksDatabase implements AutoCloseable {
     }
   }
 
-  /** Rewrites all files without the deleted and overwritten values, and removes the old files. */
-  void rewrite() throws IOException {
+  /**
+   * Rewrites a few files without the deleted and overwritten values, and removes the old files.
+   *
+   * @return the key from which to go on, or null at the end
+   */
+  byte @Nullable [] rewriteSome(byte[] from) throws IOException {
+    awaitReaders(); // a compaction keeps the values that a view can see
+    long free = Files.getFileStore(store).getUsableSpace();
+    RewriteStep step = RewriteStep.from(from, call(rocks::getLiveFilesMetaData), free);
+    if (free < Math.min(step.bytes(), RocksOptions.TABLE_BYTES)) {
+      throw new IOException(
+          ("The journal's store in %s cannot be purged, because only %d MiB of its disk are free."
+                  + " Free at least %d MiB, and try again.")
+              .formatted(store, free >> 20, RocksOptions.TABLE_BYTES >> 20));
+    }
     synchronized (checkpointLock) {
       rewriting = true;
     }
     try {
       run(this::pinCheckpoint);
-      compactAll();
+      compact(from.length == 0 ? null : from, step.last());
     } finally {
       rewriting = false;
     }
+    return step.next();
   }
 
-  private void compactAll() throws IOException {
-    awaitReaders(); // a compaction keeps the values that a view can see
-    long needed = sizeBytes();
-    long free = Files.getFileStore(store).getUsableSpace();
-    if (free < needed) { // filling the disk would stop the Raft log too
-      throw new IOException(
-          ("The journal's store in %s cannot be purged: rewriting it needs up to %d MiB, but only"
-                  + " %d MiB of its disk are free.")
-              .formatted(store, needed >> 20, free >> 20));
-    }
+  private void compact(byte @Nullable [] first, byte @Nullable [] last) {
     run(
         () -> {
           try (CompactRangeOptions all = new CompactRangeOptions()) {
             all.setBottommostLevelCompaction(BottommostLevelCompaction.kForce);
-            rocks.compactRange(rocks.getDefaultColumnFamily(), null, null, all);
+            rocks.compactRange(rocks.getDefaultColumnFamily(), first, last, all);
           }
         });
     awaitReaders(); // a scan keeps the files that it began with

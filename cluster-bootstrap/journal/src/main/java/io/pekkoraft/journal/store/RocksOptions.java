@@ -20,6 +20,9 @@ final class RocksOptions implements AutoCloseable {
   /** A memtable with so many range deletions is flushed. */
   static final int RANGE_DELETIONS = 500;
 
+  /** The size of the files that a compaction writes. */
+  static final long TABLE_BYTES = 64 << 20;
+
   /** Fixed, so that an upgrade of RocksDB does not write files that the older one cannot read. */
   private static final int TABLE_FORMAT = 6;
 
@@ -48,6 +51,10 @@ final class RocksOptions implements AutoCloseable {
             .setTableFormatConfig(tables)
             .setCompressionType(CompressionType.LZ4_COMPRESSION)
             .setWriteBufferSize(settings.writeBufferBytes() / settings.stores() / MEMTABLES)
+            .setTargetFileSizeBase(TABLE_BYTES)
+            // Limits how much of the next level a file spans, and so the room that compacting it
+            // takes.
+            .setMaxCompactionBytes(4 * TABLE_BYTES)
             .setMaxWriteBufferNumber(MEMTABLES)
             .setMemtableWholeKeyFiltering(true)
             .setMemtablePrefixBloomSizeRatio(0.02)

@@ -2,6 +2,7 @@ package io.pekkoraft.journal.store;
 
 import io.pekkoraft.api.CapturedFiles;
 import io.pekkoraft.api.PreparedCommit;
+import io.pekkoraft.machine.DiskFullException;
 import io.pekkoraft.persistence.file.DirectoryStorage;
 import io.pekkoraft.persistence.file.StateFile;
 import io.pekkoraft.persistence.file.Storage;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,6 +28,8 @@ import org.slf4j.LoggerFactory;
 public final class RocksStore implements OrderedStore {
   private static final Logger LOG = LoggerFactory.getLogger(RocksStore.class);
   private static final String WORK = "work";
+
+  /** A purge of version 0.3.0 may have left this directory. */
   private static final String PURGE = "purge";
 
   /**
@@ -65,14 +69,10 @@ public final class RocksStore implements OrderedStore {
   private final CommitDirectories commits;
   private final RocksOptions options;
   private final PendingWrites pending = new PendingWrites();
-  private final BackgroundRuns purges =
-      new BackgroundRuns("pekko-raft-journal-purge", this::purgeNow);
+  private final BackgroundRuns purges = new BackgroundRuns("pekko-raft-journal-purge");
 
   /** Stays closed after a failed rollback, until another one succeeds. */
   private volatile RocksDatabase working;
-
-  /** The copy of the last commit that a purge is rewriting. */
-  private @Nullable RocksDatabase purged;
 
   /** Whether the working database may differ from the last commit. */
   private boolean changed;
@@ -94,7 +94,7 @@ public final class RocksStore implements OrderedStore {
     this.lock = lock;
     this.commits = commits;
     this.options = options;
-    this.working = openLastCommit(WORK);
+    this.working = openLastCommit();
   }
 
   /**
@@ -219,8 +219,6 @@ public final class RocksStore implements OrderedStore {
     }
     if (!prepared.finish()) {
       changed = true;
-    } else if (purged != null) {
-      purged.close(); // this commit replaces the one that it is a copy of
     }
     prepared = null;
   }
@@ -234,7 +232,7 @@ public final class RocksStore implements OrderedStore {
   public synchronized byte @Nullable [] rollback() throws IOException {
     requireOpen();
     closeDatabases();
-    working = openLastCommit(WORK);
+    working = openLastCommit();
     changed = false;
     return commits.lastPlace();
   }
@@ -281,13 +279,12 @@ public final class RocksStore implements OrderedStore {
   /**
    * {@inheritDoc}
    *
-   * <p>This rewrites the whole store, and needs free disk space of its size. If there are writes
-   * since the last commit, it needs twice that, and the store keeps twice its size until the next
-   * commit.
+   * <p>This rewrites the whole store, a few files at a time. A commit follows each step, so the
+   * disk needs room only for the files of one step.
    */
   @Override
-  public CompletionStage<Void> purge() {
-    return purges.request();
+  public CompletionStage<Void> purge(Committer committer) {
+    return purges.request(() -> purgeNow(committer));
   }
 
   @Override
@@ -295,15 +292,18 @@ public final class RocksStore implements OrderedStore {
     return working.damage();
   }
 
-  private void purgeNow() throws IOException {
+  private void purgeNow(Committer committer) throws IOException {
     while (true) {
       RocksDatabase database = currentDatabase();
       try {
-        database.rewrite();
-        purgeLastCommit(database);
+        byte[] from = {};
+        while (from != null) {
+          from = database.rewriteSome(from);
+          releaseOldFiles(database, committer);
+        }
         return;
       } catch (StoreException e) {
-        if (currentDatabase() == database) {
+        if (currentDatabase() == database || DiskFullException.isCauseOf(e)) {
           throw e;
         }
         // A rollback or a restore has replaced the working database, so begin again.
@@ -311,14 +311,12 @@ public final class RocksStore implements OrderedStore {
     }
   }
 
-  /** The last commit still has links to the files from before the working database's rewrite. */
-  private void purgeLastCommit(RocksDatabase rewritten) throws IOException {
-    byte[] place;
-    RocksDatabase copy;
+  /** The last commit still has links to the files from before the rewrite. */
+  private void releaseOldFiles(RocksDatabase rewritten, Committer committer) throws IOException {
     synchronized (this) {
       requireOpen(rewritten);
       finishCommit();
-      place = commits.lastPlace();
+      byte[] place = commits.lastPlace();
       if (place == null) {
         return;
       }
@@ -326,40 +324,16 @@ public final class RocksStore implements OrderedStore {
         commit(place);
         return;
       }
-      copy = openLastCommit(PURGE);
-      purged = copy;
     }
     try {
-      copy.rewrite();
-      synchronized (this) {
-        finishCommit();
-        requireOpen(copy);
-        commits.add(
-            place,
-            target -> {
-              copy.checkpoint(target);
-              copy.verifyCheckpoint(target);
-            });
-      }
-    } catch (StoreException e) {
-      synchronized (this) {
-        requireOpen(rewritten);
-        if (!copy.isClosed()) {
-          throw e;
-        }
-        // A commit of the rewritten database has closed the copy, and has done the rest.
-      }
-    } finally {
-      discardPurged();
+      committer.commit().toCompletableFuture().join();
+    } catch (CompletionException e) {
+      throw new IOException(
+          "The purge of the journal's store in %s cannot go on without a commit: %s"
+              .formatted(directory, e.getCause()),
+          e);
     }
-  }
-
-  private synchronized void discardPurged() throws IOException {
-    if (purged != null) {
-      purged.close();
-      purged = null;
-      CommitDirectories.deleteTree(directory.resolve(PURGE));
-    }
+    requireOpen(rewritten);
   }
 
   @Override
@@ -371,26 +345,22 @@ public final class RocksStore implements OrderedStore {
     closeDatabases();
     options.close();
     try (lock) {
-      discardPurged();
       CommitDirectories.deleteTree(directory.resolve(WORK));
     } catch (IOException e) {
       LOG.warn("The journal's store in {} could not remove its working files", directory, e);
     }
   }
 
-  private RocksDatabase openLastCommit(String name) throws IOException {
+  private RocksDatabase openLastCommit() throws IOException {
     commits.settle();
-    commits.copyLastTo(directory.resolve(name));
-    return RocksDatabase.open(options, directory.resolve(name), directory);
+    commits.copyLastTo(directory.resolve(WORK));
+    return RocksDatabase.open(options, directory.resolve(WORK), directory);
   }
 
   private void closeDatabases() {
     finishCommit();
     pending.clear();
     working.close();
-    if (purged != null) {
-      purged.close();
-    }
   }
 
   private synchronized RocksDatabase currentDatabase() {

@@ -1,5 +1,6 @@
 package io.pekkoraft.journal.store;
 
+import io.pekkoraft.machine.DiskFullException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,7 @@ final class StoreErrors {
   }
 
   static IOException full(Path directory, Throwable cause) {
-    return new IOException(
+    return new DiskFullException(
         ("The journal's store in %s cannot write, because its disk is full. Free some space or"
                 + " enlarge the disk. The last commit is intact.")
             .formatted(directory),

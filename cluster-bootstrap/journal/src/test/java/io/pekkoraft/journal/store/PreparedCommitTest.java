@@ -41,7 +41,7 @@ class PreparedCommitTest {
             store.deleteRange(bytes("n"), bytes("o" + i));
           }
         }
-        case "purge" -> store.purge().toCompletableFuture().join();
+        case "purge" -> store.purge(Stores.NO_COMMIT).toCompletableFuture().join();
         case "rollback" -> store.rollback();
         case "commit" -> {
           expected = contents(store);

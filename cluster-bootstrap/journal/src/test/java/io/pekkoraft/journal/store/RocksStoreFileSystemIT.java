@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -46,8 +47,12 @@ class RocksStoreFileSystemIT {
   void createFileSystem() throws Exception {
     image = temp.resolve("image");
     mount = Files.createDirectory(temp.resolve("mount"));
+    format(128L << 20);
+  }
+
+  private void format(long bytes) throws Exception {
     try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
-      file.setLength(128L << 20);
+      file.setLength(bytes);
     }
     run("mkfs.ext4", "-q", "-F", "-m", "0", image.toString());
     mount();
@@ -93,7 +98,7 @@ class RocksStoreFileSystemIT {
       putAll(store, entries(100, 2));
       Path other = fill(mount.resolve("other"));
 
-      assertThatThrownBy(store.purge().toCompletableFuture()::join)
+      assertThatThrownBy(store.purge(Stores.NO_COMMIT).toCompletableFuture()::join)
           .hasMessageContaining("cannot be purged");
       assertThatThrownBy(() -> store.commit(bytes("second")))
           .isInstanceOf(IOException.class)
@@ -123,6 +128,28 @@ class RocksStoreFileSystemIT {
       assertThatThrownBy(() -> store.put(bytes("key"), bytes("next")))
           .isInstanceOf(StoreException.class)
           .hasMessageContaining("its disk is full");
+    }
+  }
+
+  @Test
+  void a_purge_needs_far_less_room_than_the_store_takes() throws Exception {
+    unmount();
+    format(2400L << 20);
+    var settings = new RocksStore.Settings(1 << 20, 24 << 20, Duration.ofDays(7));
+    try (RocksStore store = RocksStore.open(mount.resolve("store"), settings)) {
+      putAll(store, entries(1_400_000, 1));
+      for (int i = 0; i < 1_400_000; i += 10) {
+        store.delete(bytes("n" + (1_000_000 + i)));
+      }
+      store.commit(bytes("first"));
+      long size = store.sizeBytes();
+      assertThat(Files.getFileStore(mount).getUsableSpace()).isLessThan(size * 2 / 3);
+      store.put(bytes("later"), bytes("write"));
+
+      store.purge(Stores.committing(store, bytes("second"))).toCompletableFuture().join();
+
+      assertThat(store.rollback()).isEqualTo(bytes("second"));
+      assertThat(store.sizeBytes()).isBetween(size * 88 / 100, size * 91 / 100);
     }
   }
 

@@ -57,8 +57,9 @@ class RocksStorePowerLossTest {
       commit(store, "first");
       store.deleteRange(bytes("n1000005"), bytes("n1000010"));
       commit(store, "second");
+      store.purge(Stores.NO_COMMIT).toCompletableFuture().join();
       store.put(bytes("uncommitted"), bytes("value"));
-      store.purge().toCompletableFuture().join();
+      store.purge(Stores.NO_COMMIT).toCompletableFuture().join();
       recordImages();
 
       State empty = new State(null, List.of());

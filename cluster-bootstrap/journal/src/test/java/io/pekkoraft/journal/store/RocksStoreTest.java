@@ -162,21 +162,21 @@ class RocksStoreTest {
     store.deleteRange(bytes("b"), bytes("c"));
     store.put(bytes("c"), KEY);
     store.commit(PLACE);
-    List<String> committed = contents(store);
     if (laterWrites) {
       store.delete(bytes("d"));
     }
+    List<String> committed = contents(store);
     for (byte[] marker : markers) {
       assertThat(filesWith(marker)).isNotEmpty();
     }
 
-    store.purge().toCompletableFuture().join();
+    store.purge(Stores.committing(store, KEY)).toCompletableFuture().join();
 
     for (byte[] marker : markers) {
       assertThat(filesWith(marker)).isEmpty();
     }
     assertThat(store.get(bytes("d"))).isEqualTo(laterWrites ? null : kept);
-    assertThat(store.rollback()).isEqualTo(PLACE);
+    assertThat(store.rollback()).isEqualTo(laterWrites ? KEY : PLACE);
     assertThat(contents(store)).isEqualTo(committed);
   }
 
@@ -188,7 +188,7 @@ class RocksStoreTest {
     try (StoreView view = store.capture()) {
       store.delete(bytes("a"));
       store.commit(PLACE);
-      purged = store.purge().toCompletableFuture();
+      purged = store.purge(Stores.NO_COMMIT).toCompletableFuture();
       for (int i = 0; i < 5; i++) {
         store.commit(PLACE);
       }
@@ -206,13 +206,13 @@ class RocksStoreTest {
     StoreView unused = store.capture();
     store.delete(bytes("a"));
     store.commit(PLACE);
-    CompletableFuture<Void> purged = store.purge().toCompletableFuture();
+    CompletableFuture<Void> purged = store.purge(Stores.NO_COMMIT).toCompletableFuture();
     store.rollback();
     purged.join();
     assertThat(filesWith(marker)).isEmpty();
 
     unused = store.capture();
-    CompletableFuture<Void> interrupted = store.purge().toCompletableFuture();
+    CompletableFuture<Void> interrupted = store.purge(Stores.NO_COMMIT).toCompletableFuture();
     store.close();
     assertThatThrownBy(interrupted::join).hasCauseInstanceOf(StoreException.class);
   }
@@ -227,7 +227,7 @@ class RocksStoreTest {
             directory, new RocksStore.Settings(1 << 20, 1 << 20, Duration.ofSeconds(1)));
     byte[] marker = putMarker("a");
     store.commit(PLACE);
-    store.purge().toCompletableFuture().join(); // puts it into the last level
+    store.purge(Stores.NO_COMMIT).toCompletableFuture().join(); // puts it into the last level
     store.delete(bytes("a"));
     // Nothing more is written, so only the age of the files can cause a compaction.
     while (!filesWith(marker).isEmpty()) {

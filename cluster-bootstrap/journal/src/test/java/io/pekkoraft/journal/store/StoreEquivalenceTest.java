@@ -143,7 +143,7 @@ class StoreEquivalenceTest {
       return;
     }
     if (choice < 7) {
-      purges.add(real.purge().toCompletableFuture());
+      purges.add(real.purge(Stores.NO_COMMIT).toCompletableFuture());
       return;
     }
     if (choice < 10) {

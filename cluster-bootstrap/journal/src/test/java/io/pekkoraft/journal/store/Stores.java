@@ -14,6 +14,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,9 @@ final class Stores {
   static final RocksStore.Settings SMALL =
       new RocksStore.Settings(1 << 20, 1 << 20, Duration.ofDays(7));
 
+  /** For a purge after which the last commit may keep its old files. */
+  static final OrderedStore.Committer NO_COMMIT = () -> CompletableFuture.completedFuture(true);
+
   static final byte[] FIRST = {};
   static final byte[] BEYOND = {-1, -1, -1, -1, -1, -1};
 
@@ -31,6 +35,17 @@ final class Stores {
 
   static MemoryStore inMemory(SimulatedDirectory directory) throws IOException {
     return MemoryStore.open(directory.opened("/store", SimulatedDirectory.Guard.NONE));
+  }
+
+  static OrderedStore.Committer committing(OrderedStore store, byte[] place) {
+    return () -> {
+      try {
+        store.commit(place);
+        return CompletableFuture.completedFuture(true);
+      } catch (IOException e) {
+        return CompletableFuture.failedFuture(e);
+      }
+    };
   }
 
   static byte[] bytes(String text) {

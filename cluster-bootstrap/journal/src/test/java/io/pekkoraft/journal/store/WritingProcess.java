@@ -141,7 +141,7 @@ final class WritingProcess {
         System.out.println("committing " + round);
         store.commit(bytes("" + round));
         if (round % 2 == 0) {
-          store.purge();
+          store.purge(Stores.NO_COMMIT);
         }
       }
     }

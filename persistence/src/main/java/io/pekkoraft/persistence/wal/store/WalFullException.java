@@ -18,8 +18,8 @@ public final class WalFullException extends WalException {
             + "] cannot take further writes: "
             + (cause == null ? "the next file is not there yet" : cause.getMessage())
             + ". Free some space of that disk, or lower"
-            + " pekko-raft.persistence.journal.free-space-reserve if more than that is free; then"
-            + " start again what was refused",
+            + " pekko-raft.persistence.journal.free-space-reserve if more than that is free."
+            + " Members then go on by themselves",
         cause);
   }
 }

@@ -1,0 +1,50 @@
+package io.pekkoraft.journal.store;
+
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.LiveFileMetaData;
+
+/**
+ * The keys that a purge rewrites next. The step follows the files of the deepest level, which has
+ * most of the data, so that none of those is rewritten twice.
+ *
+ * @param last the last key of the step; null if the step reaches the end
+ * @param bytes the size of the step's files in that level
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+record RewriteStep(byte @Nullable [] last, long bytes) {
+
+  /** Each step costs a commit, so it is larger if there is room. */
+  private static final long MOST_BYTES = 1L << 30;
+
+  /** The files of the other levels need room too, and so does the application. */
+  private static final int SHARE_OF_FREE_SPACE = 8;
+
+  /** The step has at least one file, if any is left. */
+  static RewriteStep from(byte[] first, List<LiveFileMetaData> all, long freeBytes) {
+    int deepest = all.stream().mapToInt(LiveFileMetaData::level).max().orElse(0);
+    List<LiveFileMetaData> left =
+        all.stream()
+            .filter(file -> file.level() == deepest)
+            .filter(file -> Arrays.compareUnsigned(file.largestKey(), first) >= 0)
+            .sorted(Comparator.comparing(LiveFileMetaData::largestKey, Arrays::compareUnsigned))
+            .toList();
+    long most = Math.min(MOST_BYTES, freeBytes / SHARE_OF_FREE_SPACE);
+    long bytes = 0;
+    for (int i = 0; i < left.size(); i++) {
+      // The files of level 0 overlap, so RocksDB compacts them together anyway.
+      if (i > 0 && deepest > 0 && bytes + left.get(i).size() > most) {
+        return new RewriteStep(left.get(i - 1).largestKey(), bytes);
+      }
+      bytes += left.get(i).size();
+    }
+    return new RewriteStep(null, bytes);
+  }
+
+  /** Returns the first key of the next step, or null if there is none. */
+  byte @Nullable [] next() {
+    return last == null ? null : Arrays.copyOf(last, last.length + 1);
+  }
+}

@@ -1,0 +1,121 @@
+package io.pekkoraft.journal.entities;
+
+import static io.pekkoraft.journal.entities.EntitiesOnRocksDbTest.LIMIT;
+import static io.pekkoraft.journal.entities.EntitiesOnRocksDbTest.PATIENT;
+import static io.pekkoraft.journal.entities.EntitiesOnRocksDbTest.await;
+import static io.pekkoraft.journal.entities.EntitiesOnRocksDbTest.member;
+import static io.pekkoraft.journal.entities.EntitiesOnRocksDbTest.ready;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.pekkoraft.cluster.Systems;
+import io.pekkoraft.journal.RaftJournal;
+import io.pekkoraft.testing.Program;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A journal of one member, with RocksDB on a small file system that another program fills. It needs
+ * root: {@code mvn -pl cluster-bootstrap -am verify -Dtest=None -Dit.test=FullDiskIT}.
+ */
+@Tag("extended")
+@Tag("machine")
+class FullDiskIT {
+  private static final String SETTINGS =
+      PATIENT
+          + """
+          pekko-raft.election-timeout = 500 ms
+          pekko-raft.persistence.journal { segment-size = 2 MiB, free-space-reserve = 1 MiB }
+          """;
+
+  @TempDir Path mount;
+  private final SplittableRandom random = new SplittableRandom(1);
+
+  @BeforeEach
+  void mount() {
+    Program.of(List.of("mount", "-t", "tmpfs", "-o", "size=64m", "tmpfs", mount.toString()))
+        .output();
+  }
+
+  @AfterEach
+  void unmount() {
+    Program.of(List.of("umount", mount.toString())).output();
+  }
+
+  @Test
+  void the_member_goes_on_after_its_store_and_after_its_log_was_full() throws Exception {
+    try (Systems systems = new Systems(mount, "a")) {
+      ActorSystem<?> a = ready(systems.start("a", SETTINGS));
+      await(new Diary(a, "1").append("committed"));
+      await(member(a).snapshot(LIMIT));
+      await(new Diary(a, "1").append(" logged"));
+
+      Path other = fill();
+      assertThatThrownBy(() -> await(member(a).snapshot(LIMIT))).hasMessageContaining("is full");
+      await(new Diary(a, "2").append("waits in the heap"));
+      CompletableFuture<String> read = new Diary(a, "2").read().toCompletableFuture();
+      Systems.await("the member stops applying", () -> reason(a).contains("goes on by itself"));
+      assertThat(reason(a)).contains("low on space");
+      Files.delete(other);
+      assertThat(await(read)).isEqualTo("waits in the heap");
+      await(member(a).snapshot(LIMIT));
+
+      fill();
+      List<String> texts = List.of(noise(), noise(), noise(), noise(), noise(), noise(), noise());
+      var written = texts.stream().map(text -> new Diary(a, idOf(text)).append(text)).toList();
+      Systems.await("the log waits", () -> reason(a).contains("has not finished a write"));
+      Files.delete(other);
+      for (int i = 0; i < texts.size(); i++) {
+        assertThat(await(written.get(i))).isEqualTo(texts.get(i));
+      }
+      await(RaftJournal.get(a).purge(LIMIT));
+
+      systems.kill("a");
+      ActorSystem<?> again = ready(systems.start("a", SETTINGS));
+      assertThat(await(new Diary(again, "1").read())).isEqualTo("committed logged");
+      for (String text : texts) {
+        assertThat(await(new Diary(again, idOf(text)).read())).isEqualTo(text);
+      }
+    }
+  }
+
+  private String noise() {
+    byte[] bytes = new byte[400_000];
+    random.nextBytes(bytes);
+    return HexFormat.of().formatHex(bytes);
+  }
+
+  private static String idOf(String text) {
+    return text.substring(0, 16);
+  }
+
+  private static String reason(ActorSystem<?> system) {
+    return member(system).why().toCompletableFuture().join().status().reason();
+  }
+
+  private Path fill() {
+    Path file = mount.resolve("other");
+    assertThatThrownBy(
+            () -> {
+              try (OutputStream out = Files.newOutputStream(file)) {
+                while (true) {
+                  out.write(new byte[4096]);
+                }
+              }
+            })
+        .isInstanceOf(IOException.class);
+    return file;
+  }
+}

@@ -1,0 +1,127 @@
+package io.pekkoraft.journal.entities;
+
+import static io.pekkoraft.journal.entities.PlacedJournal.each;
+import static io.pekkoraft.journal.entities.SimulatedEntities.KIT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.Disk;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A member whose disk was full goes on without a restart. */
+class FullDiskTest {
+  private static final Duration A_WHILE = Duration.ofSeconds(8);
+
+  @Test
+  void entities_write_while_the_logs_are_full_one_after_the_other() {
+    try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
+      ApplicationCluster cluster = entities.cluster();
+      for (String name : cluster.names()) {
+        entities.awaitReady(name);
+        Disk disk = fill(cluster, name);
+        entities.await(entities.diary(cluster.others(name).get(0), "1").append(name));
+        cluster.elapse(A_WHILE);
+        assertThat(disk.refusedWrites()).isPositive();
+        assertThat(why(entities, name).reason()).contains("not finished a write", "low on space");
+
+        disk.heal();
+        cluster.elapse(Duration.ofSeconds(2));
+        assertThat(why(entities, name).reason()).isEmpty();
+      }
+      cluster.names().forEach(cluster::losePower);
+      cluster.names().forEach(cluster::start);
+      assertThat(entities.await(entities.diary("a", "1").read())).isEqualTo("abc");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"on", "off"})
+  void a_write_waits_until_the_only_log_has_room(String directReplies) {
+    String setting = "pekko-raft.persistence.journal.direct-replies = " + directReplies;
+    try (SimulatedEntities entities = SimulatedEntities.start(KIT.processes(1).config(setting))) {
+      Diary diary = entities.diary("a", "1");
+      entities.await(diary.append("1"));
+      Disk disk = fill(entities.cluster(), "a");
+      CompletionStage<String> written = diary.append("2");
+      entities.cluster().elapse(Duration.ofSeconds(3));
+      assertThat(written).isNotDone();
+
+      disk.heal();
+      assertThat(entities.await(written)).isEqualTo("12");
+    }
+  }
+
+  @Test
+  void a_member_fetches_the_history_when_it_has_room_for_it() {
+    try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
+      ApplicationCluster cluster = entities.cluster();
+      entities.await(entities.diary("c", "1").append("x"));
+      entities.awaitReady("c");
+      entities.commit("c");
+      cluster.elapse(Duration.ofSeconds(1));
+      cluster.crash("c");
+      Disk disk = cluster.machine("c").disk();
+      disk.lose("/data/group-journal/store", "state");
+      disk.setUsable(0);
+      cluster.start("c");
+      cluster.elapse(A_WHILE);
+      assertThat(why(entities, "c").reason()).contains("cannot take a snapshot", "by itself");
+
+      disk.heal();
+      entities.awaitReady("c");
+      assertThat(why(entities, "c").reason()).doesNotContain("cannot take a snapshot");
+    }
+  }
+
+  @Test
+  void a_store_that_could_not_be_created_is_created_later() {
+    try (PlacedJournal journal = new PlacedJournal(1)) {
+      journal.append("a", "1");
+      journal.add("d");
+      journal.retire("a");
+      journal.cluster.await(
+          "a second copy",
+          SimulatedEntities.LIMIT,
+          () -> PekkoRaft.get(journal.cluster.system("d")).group("journal").isPresent());
+      journal.cluster.await(
+          "it runs", SimulatedEntities.LIMIT, () -> journal.member("d", "journal").epoch() != 0);
+      journal.cluster.machine("d").disk().setUsable(0);
+      journal.cluster.elapse(A_WHILE);
+      assertThat(why(journal.entities, "d").reason()).contains("No space left", "by itself");
+
+      journal.cluster.machine("d").disk().heal();
+      assertThat(journal.settle().replicas()).containsValue(each("bcd"));
+    }
+  }
+
+  @Test
+  void a_low_disk_is_remarked_on_and_its_node_stays_ready() {
+    try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
+      entities.awaitReady("a");
+      entities.cluster().machine("a").disk().setUsable(3L << 30);
+
+      assertThat(why(entities, "a").reason()).contains("low on space", "5120 MiB should be");
+      var health = entities.cluster().on("a", system -> PekkoRaft.get(system).health());
+      assertThat(entities.await(health).ready()).isTrue();
+    }
+  }
+
+  private static Disk fill(ApplicationCluster cluster, String name) {
+    Disk disk = cluster.machine(name).disk();
+    disk.setCopiesOnWrite(true); // The log's segment has its space already.
+    disk.setUsable(0);
+    return disk;
+  }
+
+  private static RaftStatus why(SimulatedEntities entities, String name) {
+    return entities
+        .await(entities.cluster().on(name, system -> entities.member(name).why()))
+        .status();
+  }
+}
