@@ -147,13 +147,9 @@ public final class GroupRoute implements EpochRoute {
     memberEpoch = named;
   }
 
-  /** A member that may go is not waited for: it is enough that the leader is found. */
+  /** For a route without a member: completes when the leader is found. */
   public CompletionStage<Done> whenReady(Duration timeout) {
-    RaftGroup own;
-    synchronized (this) {
-      own = keepsRemote ? null : member;
-    }
-    return own == null ? connected().whenReady(timeout) : own.whenReady(timeout);
+    return connected().whenReady(timeout);
   }
 
   // --- requests

@@ -84,9 +84,9 @@ public final class RaftJournal implements Extension {
 
   /**
    * Waits until entities in this process can recover and persist. Entities may be started earlier,
-   * but they fail if they have to wait for longer than {@code pekko-raft.request-timeout}. In a
-   * member's process this waits for that member, although entities use the other members meanwhile.
-   * If {@code pekko-raft.journal.replicas} is a number, it waits for a leader of each partition.
+   * but they fail if they have to wait for longer than {@code pekko-raft.request-timeout}. This
+   * waits for the node's own replicas, as the health check does, although entities use the other
+   * members meanwhile. A journal that an unfinished import has locked is not ready.
    *
    * @return a stage that fails with the reason if the journal is not ready in time
    */

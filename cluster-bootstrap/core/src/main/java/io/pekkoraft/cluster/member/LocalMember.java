@@ -189,6 +189,11 @@ public final class LocalMember extends MemberRequests {
     return isFounder;
   }
 
+  /** Whether it is meant to vote, and has not got its vote yet. */
+  public boolean waitsToVote() {
+    return membership.waitsToVote();
+  }
+
   /** Whether it waits for {@code raft init}, and has found no sign that its group has existed. */
   public boolean waitsForInit() {
     return lifecycle.state() instanceof MemberState.Forming

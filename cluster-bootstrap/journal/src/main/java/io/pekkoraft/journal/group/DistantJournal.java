@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DistantJournal {
   /** Pekko Management gives a health check one second. */
-  private static final Duration TIMEOUT = Duration.ofMillis(800);
+  static final Duration TIMEOUT = Duration.ofMillis(800);
 
   private final ProcessContext here;
   private final String name;

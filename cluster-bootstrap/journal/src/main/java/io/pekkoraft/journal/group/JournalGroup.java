@@ -2,7 +2,10 @@ package io.pekkoraft.journal.group;
 
 import io.pekkoraft.api.Explanation;
 import io.pekkoraft.api.RaftHealth;
+import io.pekkoraft.client.ClientScheduler;
 import io.pekkoraft.client.GroupRoute;
+import io.pekkoraft.client.Readiness;
+import io.pekkoraft.client.RequestQueue;
 import io.pekkoraft.cluster.AwaitedGroups;
 import io.pekkoraft.cluster.MembershipReport;
 import io.pekkoraft.cluster.OperatorException;
@@ -41,7 +44,9 @@ public final class JournalGroup implements SystemService {
   /** Null in a process without a member. */
   private final @Nullable AwaitedGroups awaited;
 
+  private final JournalReadiness readiness;
   private volatile @Nullable JournalClients clients;
+  private volatile boolean migrates;
 
   /**
    * @throws OperatorException if the settings do not fit the data directory
@@ -71,6 +76,7 @@ public final class JournalGroup implements SystemService {
             ? null
             : new PlacementGroup(
                 here, context.groups(), journal, placing, partitions, heldGroups, backup);
+    this.readiness = new JournalReadiness(partitions, placement);
   }
 
   /**
@@ -142,18 +148,24 @@ public final class JournalGroup implements SystemService {
     return placement.table();
   }
 
-  /** Returns the health of the placed replicas here, and of the partitions that are elsewhere. */
+  /** Without placement, the process reports the members of the partitions like any others. */
   @Override
   public CompletionStage<RaftHealth> health() {
-    if (awaited == null) {
-      return healthFromOutside();
-    }
-    if (placement == null || placement.isBeingAdded(awaited)) {
+    if (awaited != null && placement != null && placement.isBeingAdded(awaited)) {
       return CompletableFuture.completedFuture(RaftHealth.GOOD);
     }
-    return placement
-        .healthOfReplicas()
-        .thenCombine(healthFromOutside(), (own, others) -> own.ready() ? others : own);
+    return readiness
+        .ofReplicas()
+        .thenCompose(
+            own ->
+                own.ready()
+                    ? readiness.ofPartitions(false)
+                    : CompletableFuture.completedFuture(placement == null ? RaftHealth.GOOD : own));
+  }
+
+  /** This process imports, exports or unlocks, so {@link #whenReady} must not wait for a lock. */
+  public void expectMigration() {
+    migrates = true;
   }
 
   /** Returns the partition whose group has this name. */
@@ -205,25 +217,37 @@ public final class JournalGroup implements SystemService {
     return partitions.stream().flatMap(it -> it.member().stream()).toList();
   }
 
-  /** Completes when all partitions are ready. */
+  /** Completes when the journal is ready, as {@link JournalReadiness} defines that. */
   public CompletionStage<Done> whenReady(Duration timeout) {
-    JournalPartition first = partitions.get(0);
-    CompletionStage<Done> all = first.whenReady(timeout);
-    for (JournalPartition partition : partitions.subList(1, partitions.size())) {
-      all = all.thenCombine(partition.whenReady(timeout), (others, own) -> own);
-    }
-    return PartitionCountCheck.explain(here.system(), settings.partitioning(), first, all, timeout);
-  }
-
-  /** Returns the health of the partitions of which this process has no member. */
-  private CompletionStage<RaftHealth> healthFromOutside() {
-    CompletionStage<RaftHealth> all = CompletableFuture.completedFuture(RaftHealth.GOOD);
+    ClientScheduler clock = ClientScheduler.of(here.system());
+    long endNanos = clock.monotonicNanos() + RequestQueue.bounded(timeout).toNanos();
+    CompletionStage<Done> found = CompletableFuture.completedFuture(Done.done());
     for (JournalPartition partition : partitions) {
-      if (partition.member().isEmpty()) {
-        all = all.thenCombine(partition.fromOutside().health(), RaftHealth::and);
+      GroupRoute route = partition.group();
+      if (awaited == null && !readiness.hasAnswered(partition)) {
+        // Only the remote client knows why it finds no leader.
+        found = found.thenCombine(route.whenReady(timeout), (others, own) -> own);
       }
     }
-    return all;
+    CompletionStage<Done> ready =
+        found.thenCompose(
+            done ->
+                Readiness.await(
+                    clock,
+                    Duration.ofNanos(Math.max(0, endNanos - clock.monotonicNanos())),
+                    this::checkReadiness));
+    return PartitionCountCheck.explain(
+        here.system(), settings.partitioning(), partitions.get(0), ready, timeout);
+  }
+
+  private CompletionStage<RaftHealth> checkReadiness() {
+    return readiness
+        .ofReplicas()
+        .thenCompose(
+            own ->
+                own.ready()
+                    ? readiness.ofPartitions(migrates)
+                    : CompletableFuture.completedFuture(own));
   }
 
   /** Purges one partition after the other, because each needs room for copies of some files. */

@@ -146,15 +146,15 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
     return Optional.ofNullable(hosted());
   }
 
-  /** Completes when this process's member is ready or, without one, the leader is found. */
-  CompletionStage<Done> whenReady(Duration timeout) {
-    return group().whenReady(timeout);
+  boolean isWitness() {
+    DataDirectory data = groups.data();
+    return data != null && data.owner().witness();
   }
 
   /** Removes from this process's store and snapshots all that was deleted before this call. */
   CompletionStage<Done> purge(Duration timeout) {
     Hosted present = hosted;
-    if (present == null || Objects.requireNonNull(groups.data()).owner().witness()) {
+    if (present == null || isWitness()) {
       return CompletableFuture.completedFuture(Done.done());
     }
     LocalMember member = present.member();

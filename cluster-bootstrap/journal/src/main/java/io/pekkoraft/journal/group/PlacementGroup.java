@@ -2,6 +2,7 @@ package io.pekkoraft.journal.group;
 
 import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.RaftHealth;
+import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.client.ClientScheduler;
 import io.pekkoraft.client.RequestQueue;
 import io.pekkoraft.cluster.AwaitedGroups;
@@ -56,7 +57,7 @@ final class PlacementGroup implements SystemGroup {
   private final List<JournalPartition> partitions;
   private final String earlierBackup;
   private final boolean hasData;
-  private final boolean isBeingTurnedOn;
+  private final boolean hadTable;
   private @Nullable TableClient table;
   private volatile @Nullable PlacementAgent agent;
 
@@ -79,7 +80,7 @@ final class PlacementGroup implements SystemGroup {
     this.settings = settings;
     this.partitions = partitions;
     this.hasData = held.stream().anyMatch(group -> EarlierJournal.isPart(journal, group));
-    this.isBeingTurnedOn = hasData && !held.contains(name());
+    this.hadTable = held.contains(name());
   }
 
   /** Without placement, the listed members would form the partitions that have left them again. */
@@ -113,11 +114,10 @@ final class PlacementGroup implements SystemGroup {
     return true;
   }
 
-  /** The group forms only at the end of the rolling restart that turns placement on. */
+  /** Entities do not need this group, so {@link #healthOfReplicas} asks less of its member. */
   @Override
   public boolean decidesReadiness() {
-    LocalMember member = groups.byName().get(name());
-    return !isBeingTurnedOn || member == null || member.epoch() != 0;
+    return false;
   }
 
   /** Whether a new version adds the whole journal to this process. */
@@ -241,6 +241,30 @@ final class PlacementGroup implements SystemGroup {
   /** Returns the health of the replicas that this process should have. */
   CompletionStage<RaftHealth> healthOfReplicas() {
     PlacementAgent present = agent;
-    return present == null ? CompletableFuture.completedFuture(RaftHealth.GOOD) : present.health();
+    LocalMember member = groups.byName().get(name());
+    if (present == null || member == null) {
+      return CompletableFuture.completedFuture(RaftHealth.GOOD);
+    }
+    return member
+        .status()
+        .thenCompose(
+            status -> JournalReadiness.ofMember(name(), hasPlace(member, status) ? null : member))
+        .thenCombine(present.health(hadTable), RaftHealth::and);
+  }
+
+  /**
+   * The member need not have a leader, since a lost zone can cost this group its majority while all
+   * partitions work. But after a lost disk it has to vote again before the next disk is replaced.
+   */
+  private boolean hasPlace(LocalMember member, RaftStatus status) {
+    if (hasData && !hadTable && member.epoch() == 0) {
+      return true; // the group forms only at the end of the rolling restart that turns placement on
+    }
+    return status.role() != RaftStatus.Role.RECOVERING
+        && status.role() != RaftStatus.Role.FAILED
+        && status.stopped() == null
+        && !status.removed()
+        && status.configuration().member(status.node()) != null
+        && !member.waitsToVote();
   }
 }

@@ -30,6 +30,9 @@ public final class PlacementAgent {
   private static final Duration BUSY_PAUSE = Duration.ofMillis(200);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
+  /** If no table can be read for so long after the start, its group probably has no majority. */
+  private static final Duration WITHOUT_TABLE = Duration.ofSeconds(10);
+
   private final ProcessContext here;
   private final LocalMember member;
   private final NodeId self;
@@ -39,6 +42,8 @@ public final class PlacementAgent {
   private final TableClient client;
   private final List<ReplicaKeeper> keepers;
   private final Set<String> partitions;
+  private final long startNanos;
+  private volatile boolean hasReadTable;
   private volatile String whyUnfit = "";
   private Planner planner = new Planner(0);
 
@@ -58,6 +63,7 @@ public final class PlacementAgent {
     this.settings = settings;
     this.founder = founder;
     this.scheduler = ClientScheduler.of(here.system());
+    this.startNanos = scheduler.monotonicNanos();
     this.client = new TableClient(member, scheduler);
     RemovalCheck removal = new RemovalCheck(RemoteAdmin.of(here.system()), here.book());
     CopyCheck copies = new CopyCheck(RemoteAdmin.of(here.system()), here.book());
@@ -120,6 +126,7 @@ public final class PlacementAgent {
           known.thenCombine(
               keeper.status(), (next, own) -> own.map(it -> keeper.report(next, it)).orElse(next));
     }
+    hasReadTable = true;
     return known
         .thenCombineAsync(member.status(), this::planned, here.mayBlock())
         .thenCompose(next -> write(table, next));
@@ -173,16 +180,22 @@ public final class PlacementAgent {
 
   /**
    * Returns the health of the replicas that this node should have, with the reason of the worst.
+   *
+   * @param hasKeptDisk whether the data directory can say which those are, if the table cannot
    */
-  public CompletionStage<RaftHealth> health() {
+  public CompletionStage<RaftHealth> health(boolean hasKeptDisk) {
     if (!whyUnfit.isEmpty()) {
       return CompletableFuture.completedFuture(new RaftHealth(true, false, whyUnfit));
     }
+    boolean trustsDisk =
+        hasKeptDisk
+            && !hasReadTable
+            && scheduler.monotonicNanos() - startNanos >= WITHOUT_TABLE.toNanos();
     CompletionStage<RaftHealth> all = CompletableFuture.completedFuture(RaftHealth.GOOD);
     for (ReplicaKeeper keeper : keepers) {
       all =
           all.thenCombine(
-              keeper.health(),
+              keeper.health(trustsDisk),
               (others, own) -> others.ready() || (others.alive() && !own.alive()) ? own : others);
     }
     return all;

@@ -215,10 +215,14 @@ final class ReplicaKeeper {
     return CompletableFuture.completedFuture(Done.done());
   }
 
-  /** A copy that arrives or leaves does not count. */
-  CompletionStage<RaftHealth> health() {
+  /**
+   * A copy that arrives or leaves does not count.
+   *
+   * @param trustsDisk whether a node without a copy is taken to need none
+   */
+  CompletionStage<RaftHealth> health(boolean trustsDisk) {
     return status()
-        .thenApply(this::health)
+        .thenApply(own -> trustsDisk && own.isEmpty() ? RaftHealth.GOOD : health(own))
         .thenApply(
             own ->
                 own.ready()

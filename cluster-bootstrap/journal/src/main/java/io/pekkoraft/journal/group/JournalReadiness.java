@@ -1,0 +1,155 @@
+package io.pekkoraft.journal.group;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.pekkoraft.api.RaftHealth;
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.api.ReadOutcome;
+import io.pekkoraft.client.EpochBinding;
+import io.pekkoraft.cluster.member.LocalMember;
+import io.pekkoraft.journal.protocol.JournalPage;
+import io.pekkoraft.journal.protocol.MigrationLock;
+import io.pekkoraft.journal.protocol.PageQuery;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Says whether the journal is ready in this process, for the health check and for {@code
+ * whenReady}. Safe to use from any thread. The journal is ready if all of this holds:
+ *
+ * <ul>
+ *   <li>Each replica that this node should have is ready.
+ *   <li>Each partition has answered once since the start, and at least one works now. The failure
+ *       of a partition that is stored elsewhere would otherwise make all nodes unready.
+ *   <li>No partition is locked by an import.
+ * </ul>
+ */
+final class JournalReadiness {
+  private static final byte[] LOCK = new PageQuery.LockState().encode();
+
+  private static final String LOCKED =
+      "the journal is locked by an import that has not finished. Let it finish, or run it again. A"
+          + " program that imports has to call JournalMigration.of before whenReady";
+
+  private final List<JournalPartition> partitions;
+  private final @Nullable PlacementGroup placement;
+
+  /** The last answer of each partition. A busy member may answer too late for one check. */
+  private final Map<String, MigrationLock.Mode> locks = new ConcurrentHashMap<>();
+
+  /**
+   * @param placement null if every member stores every partition
+   */
+  JournalReadiness(List<JournalPartition> partitions, @Nullable PlacementGroup placement) {
+    this.partitions = partitions;
+    this.placement = placement;
+  }
+
+  boolean hasAnswered(JournalPartition partition) {
+    return locks.containsKey(partition.name());
+  }
+
+  /** Returns the health of this node's replicas. */
+  CompletionStage<RaftHealth> ofReplicas() {
+    if (placement != null) {
+      return placement.healthOfReplicas();
+    }
+    return ofEach(partition -> ofMember(partition.name(), partition.hosted()))
+        .thenApply(JournalReadiness::worst);
+  }
+
+  /** Returns the rest of the health, which matters once the replicas are ready. */
+  CompletionStage<RaftHealth> ofPartitions(boolean ignoresImport) {
+    return ofEach(this::ask).thenApply(answers -> judge(answers, ignoresImport));
+  }
+
+  private RaftHealth judge(List<RaftHealth> answers, boolean ignoresImport) {
+    if (!ignoresImport && locks.containsValue(MigrationLock.Mode.IMPORT)) {
+      return new RaftHealth(true, false, LOCKED);
+    }
+    boolean isAnyWorking = answers.stream().anyMatch(RaftHealth::ready);
+    RaftHealth all = RaftHealth.GOOD;
+    for (int i = 0; i < partitions.size(); i++) {
+      JournalPartition partition = partitions.get(i);
+      if (!answers.get(i).ready() && !(isAnyWorking && hasAnswered(partition))) {
+        all = all.and(answers.get(i));
+      } else if (!hasAnswered(partition)) {
+        all = all.and(new RaftHealth(true, false, partition.name() + " has not answered yet"));
+      }
+    }
+    return all;
+  }
+
+  /** Reads the partition's lock, and completes with whether the partition works. */
+  private CompletionStage<RaftHealth> ask(JournalPartition partition) {
+    LocalMember own = partition.isWitness() ? null : partition.hosted();
+    if (own == null) {
+      return askOthers(partition);
+    }
+    return ofMember(partition.name(), own)
+        .thenCompose(
+            health ->
+                health.ready()
+                    ? own.read(LOCK, ReadConsistency.local(), DistantJournal.TIMEOUT)
+                        .thenApply(lock -> noted(partition, lock, health))
+                    : askOthers(partition));
+  }
+
+  private CompletionStage<RaftHealth> askOthers(JournalPartition partition) {
+    return partition
+        .group()
+        .readIn(EpochBinding.NONE, LOCK, ReadConsistency.linearizable(), DistantJournal.TIMEOUT)
+        .thenCombine(
+            partition.fromOutside().health(), (lock, health) -> noted(partition, lock, health));
+  }
+
+  private RaftHealth noted(JournalPartition partition, ReadOutcome lock, RaftHealth health) {
+    if (lock instanceof ReadOutcome.Answered answered) {
+      var page = JournalPage.decode(answered.answer(), MigrationLock::read, answered.index(), 0);
+      locks.put(partition.name(), page.items().get(0).mode());
+    }
+    return health;
+  }
+
+  /** Returns the health of a member, with the name of its group. */
+  static CompletionStage<RaftHealth> ofMember(String group, @Nullable LocalMember member) {
+    if (member == null) {
+      return completedFuture(RaftHealth.GOOD);
+    }
+    return member
+        .status()
+        .thenApply(RaftHealth::of)
+        .thenApply(
+            own ->
+                own.ready()
+                    ? own
+                    : new RaftHealth(own.alive(), false, group + ": " + own.reason()));
+  }
+
+  private static RaftHealth worst(List<RaftHealth> all) {
+    return all.stream()
+        .reduce(
+            RaftHealth.GOOD,
+            (others, own) -> others.ready() || (others.alive() && !own.alive()) ? own : others);
+  }
+
+  private CompletionStage<List<RaftHealth>> ofEach(
+      Function<JournalPartition, CompletionStage<RaftHealth>> check) {
+    CompletionStage<List<RaftHealth>> all = completedFuture(new ArrayList<>());
+    for (JournalPartition partition : partitions) {
+      all =
+          all.thenCombine(
+              check.apply(partition),
+              (others, own) -> {
+                others.add(own);
+                return others;
+              });
+    }
+    return all;
+  }
+}
