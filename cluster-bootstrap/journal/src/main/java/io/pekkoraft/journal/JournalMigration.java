@@ -1,5 +1,6 @@
 package io.pekkoraft.journal;
 
+import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.migration.ListedIds;
 import io.pekkoraft.journal.migration.MigrationPlan;
 import io.pekkoraft.journal.migration.MigrationRun;
@@ -59,11 +60,14 @@ public final class JournalMigration {
 
   /**
    * Takes the plug-in ids of the other journal, snapshot store and durable-state store, or {@link
-   * #NONE}.
+   * #NONE}. From now on, {@link RaftJournal#whenReady} in this process does not wait for an
+   * unfinished import.
    */
   public static JournalMigration of(
       ActorSystem<?> system, String journal, String snapshots, String states) {
-    return new JournalMigration(system, journal, snapshots, states);
+    JournalMigration migration = new JournalMigration(system, journal, snapshots, states);
+    JournalGroup.of(system).expectMigration();
+    return migration;
   }
 
   /**
