@@ -172,11 +172,29 @@ public final class GroupRoute implements EpochRoute {
     if (member == null) {
       return Objects.requireNonNull(remote).readIn(epoch, query, consistency, timeout);
     }
+    Function<EpochRoute, CompletionStage<ReadOutcome>> toOthers =
+        others -> others.readIn(epoch, query, consistency, timeout);
     return send(
         ResultType.READ,
         epoch,
-        own -> own.read(query, consistency, timeout),
-        others -> others.readIn(epoch, query, consistency, timeout));
+        own -> own.read(query, consistency, timeout).thenCompose(it -> orElse(it, toOthers)),
+        toOthers);
+  }
+
+  /** A member with a damaged store fails only some reads, and so passes its checks. */
+  private CompletionStage<ReadOutcome> orElse(
+      ReadOutcome own, Function<EpochRoute, CompletionStage<ReadOutcome>> toOthers) {
+    boolean hasFailed =
+        own instanceof ReadOutcome.Refused refused && refused.why() instanceof Outcome.MemberFailed;
+    if (!hasFailed || listsOnlyItself) {
+      return done(own);
+    }
+    Remote others;
+    synchronized (this) {
+      keepsRemote = true;
+      others = connected();
+    }
+    return toOthers.apply(others).thenApply(it -> it instanceof ReadOutcome.Answered ? it : own);
   }
 
   private <R> CompletionStage<R> send(

@@ -63,6 +63,7 @@ public final class Applier {
   private byte @Nullable [] first;
 
   private @Nullable String stopped;
+  private boolean hasReportedDamage;
 
   public Applier(MachineAdapter machine, SnapshotFileAccess files, GroupIdentity group) {
     this.machine = machine;
@@ -244,6 +245,7 @@ public final class Applier {
 
   private NodeCommand restore(OwnStore from, SnapshotDescriptor snapshot) {
     long index = snapshot.index();
+    hasReportedDamage = false;
     try {
       from.setAsideIfDamaged(snapshot, files);
       StatePosition found = goBack(from, index, snapshot.chainHash());
@@ -303,14 +305,18 @@ public final class Applier {
     return stopped != null;
   }
 
-  /** Stops applying if a query, a commit or an export has found the store unusable. */
+  /** Reports what a query, a commit, an export or a check has found wrong with the store. */
   public @Nullable NodeCommand checkStore() {
     Throwable diskFull = answers.takeDiskFull();
     if (diskFull != null && stopped == null) {
       return failed(appliedIndex, diskFull);
     }
     StateLostException lost = stopped == null && store != null ? store.damage() : null;
-    return lost == null || appliedIndex == 0 ? null : failed(appliedIndex, lost);
+    if (lost == null || appliedIndex == 0 || hasReportedDamage) {
+      return null;
+    }
+    hasReportedDamage = true;
+    return new NodeCommand.StateMachineFailed(appliedIndex, new DamageFoundException(lost));
   }
 
   /**

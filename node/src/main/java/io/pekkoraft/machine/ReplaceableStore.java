@@ -5,8 +5,9 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store that recognizes damage of its files. The member then stops applying, asks another member
- * for a snapshot, and has the store set aside once that snapshot is on its disk.
+ * A store that recognizes damage of its files. The member then asks another member for a snapshot,
+ * and has the store set aside once that snapshot is on its disk. It stops applying when a command
+ * meets the damage, or a snapshot is offered.
  */
 public interface ReplaceableStore extends DurableState {
 

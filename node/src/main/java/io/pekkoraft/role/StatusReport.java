@@ -52,6 +52,7 @@ record StatusReport(Role role, Subsystems subsystems) {
             subsystems.noMember(),
             subsystems.stalls.trouble(),
             subsystems.receiver.trouble(),
+            subsystems.applying.damage(),
             stopped == null ? "" : stopped.toString(),
             subsystems.results.hashes().trouble())
         .filter(why -> !why.isEmpty())

@@ -43,6 +43,8 @@ public interface SystemService {
   interface Meters {
     void bytes(String name, String description, Map<String, String> tags, DoubleSupplier value);
 
+    void seconds(String name, String description, Map<String, String> tags, DoubleSupplier value);
+
     void counter(String name, String description, Map<String, String> tags, LongSupplier count);
   }
 

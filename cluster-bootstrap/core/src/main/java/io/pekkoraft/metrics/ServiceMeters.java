@@ -16,9 +16,24 @@ record ServiceMeters(SystemService service, MeterRegistry registry, String clust
   @Override
   public void bytes(
       String name, String description, Map<String, String> tags, DoubleSupplier value) {
+    gauge(name, description, "bytes", tags, value);
+  }
+
+  @Override
+  public void seconds(
+      String name, String description, Map<String, String> tags, DoubleSupplier value) {
+    gauge(name, description, "seconds", tags, value);
+  }
+
+  private void gauge(
+      String name,
+      String description,
+      String unit,
+      Map<String, String> tags,
+      DoubleSupplier value) {
     Gauge.builder(name, value::getAsDouble)
         .description(description)
-        .baseUnit("bytes")
+        .baseUnit(unit)
         .tags(withCluster(tags))
         .register(registry);
   }

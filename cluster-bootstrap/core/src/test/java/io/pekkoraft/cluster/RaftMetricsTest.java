@@ -46,7 +46,7 @@ class RaftMetricsTest {
         .results()
         .map(MatchResult::group)
         .filter(name -> !name.equals("pekko_raft_certificate_expiry_seconds")) // only with TLS
-        .filter(name -> !name.startsWith("pekko_raft_journal_")) // see JournalMetersTest
+        .filter(name -> !name.startsWith("pekko_raft_journal_")) // only with the journal
         .distinct()
         .toList();
   }

@@ -6,6 +6,7 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.machine.Applier;
+import io.pekkoraft.machine.DamageFoundException;
 import io.pekkoraft.machine.StateLostException;
 import io.pekkoraft.machine.UnprovenStoreException;
 import io.pekkoraft.message.ClientRequest;
@@ -91,6 +92,11 @@ public final class Applying {
   /** Set while nothing is handed over because the log may yet prove the state machine's store. */
   private @Nullable UnprovenStoreException unproven;
 
+  /** Damage of the store that has not stopped this member; empty if there is none. */
+  private String damage = "";
+
+  private long damagedAt;
+
   public Applying(NodeContext node, NodePorts ports, PendingRequests requests) {
     this.node = node;
     this.ports = ports;
@@ -125,13 +131,33 @@ public final class Applying {
 
   /** A state of this entry or a later one, from another member, lets this one go on; 0 if none. */
   public long awaitsStateAt() {
-    return failure.awaitsStateAt(base, listener);
+    return isDamaged() ? damagedAt : failure.awaitsStateAt(base, listener);
+  }
+
+  /** Whether this member applies although its store is damaged. It has no state to give. */
+  public boolean isDamaged() {
+    return !damage.isEmpty() && !failure.exists();
+  }
+
+  /** Describes that damage; empty if there is none. */
+  public String damage() {
+    return isDamaged() ? damage + " This member goes on until another one offers the state" : "";
+  }
+
+  /**
+   * Another member has a verified state, so a damaged store can be given up. The member stops now,
+   * because its later commits would cut the log that has to follow that state.
+   */
+  public void stateIsOffered() {
+    if (isDamaged()) {
+      threw(handed, new StateLostException(damage));
+    }
   }
 
   /** True if the state of this snapshot is what is waited for. */
   public boolean wants(SnapshotDescriptor snapshot) {
     long awaited = awaitsStateAt();
-    return awaited > 0 && snapshot.index() >= awaited;
+    return awaited > 0 && snapshot.index() >= awaited && !isDamaged();
   }
 
   /** The last entry that the state machine was given: what it is given next comes behind. */
@@ -191,6 +217,7 @@ public final class Applying {
     aheadBytes = 0;
     refused = index;
     unproven = null;
+    damage = "";
     failure.restored(index);
   }
 
@@ -244,6 +271,12 @@ public final class Applying {
    */
   public void threw(long index, Throwable cause) {
     if (index < base) {
+      return;
+    }
+    if (cause instanceof DamageFoundException) {
+      damage = String.valueOf(cause.getMessage());
+      damagedAt = index;
+      node.observer().alarm(damage);
       return;
     }
     if (cause instanceof UnprovenStoreException store) {

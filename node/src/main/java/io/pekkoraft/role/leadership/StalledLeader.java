@@ -22,6 +22,9 @@ final class StalledLeader {
   private final LeadershipTransfer transfer;
   private @Nullable Long triedNanos;
 
+  /** A member that has applied this entry has not stopped before the damage was seen; or 0. */
+  private long damageSeenAt;
+
   StalledLeader(
       NodeContext node,
       Applying applying,
@@ -46,7 +49,12 @@ final class StalledLeader {
     boolean disk = stalls.diskHangs();
     StoppedApplying stopped = applying.stopped();
     if (!disk && stopped == null && !stalls.stateMachineHangs()) {
-      triedNanos = null;
+      if (applying.isDamaged()) {
+        makeWayForRepair();
+      } else {
+        triedNanos = null;
+        damageSeenAt = 0;
+      }
       return false;
     }
     if (transfer.isUnderWay() || !mayTry()) {
@@ -65,6 +73,18 @@ final class StalledLeader {
       transfer.handOverTo(target);
     }
     return disk && target == null;
+  }
+
+  /** Only a follower gets the state of a voter. */
+  private void makeWayForRepair() {
+    if (damageSeenAt == 0) {
+      damageSeenAt = node.state().log().lastIndex();
+    }
+    NodeId target = successors.bestUndamaged(damageSeenAt);
+    if (target != null && !transfer.isUnderWay() && mayTry()) {
+      triedNanos = node.monotonicNanos();
+      transfer.handOverTo(target);
+    }
   }
 
   private boolean mayTry() {

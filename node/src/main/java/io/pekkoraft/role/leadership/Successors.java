@@ -55,6 +55,16 @@ final class Successors {
         .orElse(null);
   }
 
+  /** Like {@link #bestPrepared(long)}, among those that do not wait for a state themselves. */
+  @Nullable NodeId bestUndamaged(long appliedIndex) {
+    return bestPrepared(
+        appliedIndex,
+        member -> {
+          Progress progress = replication.progress(member);
+          return progress != null && progress.delivery() == null;
+        });
+  }
+
   /** Why this member cannot lead soon; null if it can. */
   @Nullable String whyUnable(NodeId id) {
     Progress progress = replication.progress(id);

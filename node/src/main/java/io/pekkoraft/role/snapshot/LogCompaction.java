@@ -185,6 +185,8 @@ public final class LogCompaction implements Applying.Listener {
       asked.refused().accept("a witness has no state: ask another member");
     } else if (stopped != null) {
       asked.refused().accept("nothing more is applied here: " + stopped);
+    } else if (asked.withState() && applying.isDamaged()) {
+      asked.refused().accept(applying.damage());
     } else {
       if (asked.unreadable() != null) {
         unreadable(asked.unreadable());
@@ -319,6 +321,9 @@ public final class LogCompaction implements Applying.Listener {
    * and one will be taken, if it does not reach so far.
    */
   public @Nullable SnapshotDescriptor reaching(long index) {
+    if (applying.isDamaged()) {
+      return null; // even an earlier one may share the damaged file
+    }
     SnapshotDescriptor newest = node.state().snapshot();
     if (newest != null && (!newest.hasState() || !export.isReadable(newest))) {
       return exported(index);
@@ -350,6 +355,7 @@ public final class LogCompaction implements Applying.Listener {
     if (ready == null
         && export.writing() == null
         && mayTake()
+        && !applying.isDamaged()
         && applying.appliedIndex() >= Math.max(index, state.snapshotIndex())) {
       begunIndex = applying.handedIndex(); // the state machine works in order
       export.begins(descriptor(state, new SnapshotTaken(begunIndex, "", 0, "")));

@@ -96,7 +96,7 @@ public final class SnapshotFetch {
   /** The leader says that this member needs a snapshot, and who has one. */
   public void ordered(FetchSnapshot order) {
     sources = order.from();
-    index = order.last().index();
+    index = Math.max(order.last().index(), applying.awaitsStateAt());
     for (Source one : sources) {
       peers.vouchedFor(one.member(), one.incarnation());
     }
@@ -158,6 +158,10 @@ public final class SnapshotFetch {
     if (isUnreadable && (present == null || present.snapshot().equals(given))) {
       turnToNext(from);
       return;
+    }
+    if (present == null && applying.isDamaged()) {
+      applying.stateIsOffered();
+      index = Math.max(index, applying.awaitsStateAt());
     }
     if (present == null && part.offset() == 0 && given.index() >= index) {
       present = new PartRequests(node, arriving, from.member(), given, questionNanos);

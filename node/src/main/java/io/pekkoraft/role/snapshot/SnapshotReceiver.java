@@ -51,6 +51,7 @@ public final class SnapshotReceiver {
   /** The leader sends a part itself. */
   public void onInstallSnapshot(NodeId leader, InstallSnapshot install) {
     SnapshotDescriptor snapshot = install.snapshot();
+    applying.stateIsOffered();
     if (commitIfCovered(snapshot.position()) && !applying.wants(snapshot)) {
       answer(leader, install.sentNanos(), snapshot.index(), snapshot.length(), true);
     } else if (node.isWitness()) {

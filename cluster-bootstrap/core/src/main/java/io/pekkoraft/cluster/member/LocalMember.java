@@ -37,6 +37,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
@@ -70,6 +71,7 @@ public final class LocalMember extends MemberRequests {
   private volatile @Nullable RunObserver latestRun;
   private volatile String whyNoBackup = "";
   private volatile boolean isFounder;
+  private volatile Supplier<String> remark = () -> "";
 
   private LocalMember(
       ProcessContext here,
@@ -293,7 +295,7 @@ public final class LocalMember extends MemberRequests {
   @Override
   public CompletionStage<Explanation> why() {
     RaftGroup running = running();
-    String remarks = diskSpace.remark();
+    String remarks = joined(Stream.of(diskSpace.remark(), remark.get()));
     return running == null
         ? CompletableFuture.completedFuture(new Explanation(with(remarks, notStarted())))
         : running
@@ -314,6 +316,11 @@ public final class LocalMember extends MemberRequests {
   /** Remarks stay out of {@link #status}, where they would make a learner unready. */
   private static RaftStatus with(String remarks, RaftStatus status) {
     return status.withReason(joined(Stream.of(status.reason(), remarks)));
+  }
+
+  /** Adds a problem of the group's users to {@link #why}. Any thread may ask for it. */
+  public void remarkBy(Supplier<String> problemOrEmpty) {
+    remark = problemOrEmpty;
   }
 
   /** The disk that all members of this process share. */

@@ -17,6 +17,7 @@ import io.pekkoraft.cluster.SystemService.Meters;
 import io.pekkoraft.cluster.SystemServices;
 import io.pekkoraft.cluster.member.ProcessContext;
 import io.pekkoraft.journal.client.JournalClients;
+import io.pekkoraft.journal.placement.PlacementAgent;
 import io.pekkoraft.journal.placement.TableClient;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.time.TimeAndChance;
@@ -125,6 +126,11 @@ public final class JournalGroup implements SystemService {
     for (int i = 0; i < partitions.size(); i++) {
       JournalMeters.add(partitions.get(i), clients().all().get(i), meters);
     }
+    PlacementAgent agent = placement == null ? null : placement.agent();
+    if (placement != null && agent != null) {
+      JournalMeters.add(placement.name(), agent, meters);
+    }
+    ProjectionWatch.of(here.system()).addMeters(meters);
   }
 
   @Override
@@ -188,6 +194,9 @@ public final class JournalGroup implements SystemService {
   @Override
   public void start() {
     clients();
+    if (awaited != null) {
+      StoreChecks.start(here.system(), partitions);
+    }
   }
 
   public JournalClients clients() {

@@ -3,6 +3,7 @@ package io.pekkoraft.journal.group;
 import io.pekkoraft.cluster.SystemService.Meters;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.client.JournalRequestException;
+import io.pekkoraft.journal.placement.PlacementAgent;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -41,6 +42,20 @@ final class JournalMeters {
                     "Disk space of this member's store",
                     tags,
                     () -> size(directory)));
+  }
+
+  static void add(String placementGroup, PlacementAgent agent, Meters meters) {
+    Map<String, String> tags = Map.of("group", placementGroup);
+    meters.seconds(
+        "pekko.raft.journal.move.stalled",
+        "On the placement group's leader, for how long the present move has not advanced",
+        tags,
+        () -> (double) agent.stalled().toSeconds());
+    meters.counter(
+        "pekko.raft.journal.moves.abandoned",
+        "Moves that this node has given up because they did not advance",
+        tags,
+        agent::movesGivenUp);
   }
 
   /** The store's commits share files through hard links, and each of those counts once. */

@@ -183,6 +183,21 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
                     emptyBatch, timeout.minusNanos(time.monotonicNanos() - beganNanos)));
   }
 
+  /** Reads all files of this process's store. Its member reports and repairs any damage. */
+  CompletionStage<?> verifyStore() {
+    Hosted present = hosted;
+    if (present == null) {
+      return CompletableFuture.completedFuture(Done.done());
+    }
+    // A member looks for damage after each request, and a quiet one would not get any.
+    byte[] query = new PageQuery.LastStamp().encode();
+    return present
+        .store()
+        .verify()
+        .thenCompose(
+            done -> present.member().read(query, ReadConsistency.local(), DistantJournal.TIMEOUT));
+  }
+
   private synchronized GroupRoute startOnce() {
     GroupRoute present = route;
     if (present == null) {
@@ -239,6 +254,7 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
     JournalMachine machine = new JournalMachine(store, settings.partitioning().count(), policy);
     LocalMember member =
         groups.start(options.apply(RaftGroupSetup.of(name(), machine)), earlierBackup);
+    member.remarkBy(ProjectionWatch.of(here.system())::remark);
     hosted = new Hosted(member, store);
     return member;
   }

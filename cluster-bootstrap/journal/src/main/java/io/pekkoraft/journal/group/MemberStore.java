@@ -147,6 +147,12 @@ final class MemberStore implements OrderedStore {
   }
 
   @Override
+  public CompletionStage<Void> verify() {
+    OrderedStore present = store;
+    return present == null ? CompletableFuture.completedStage(null) : present.verify();
+  }
+
+  @Override
   public byte @Nullable [] get(byte[] key) {
     return opened().get(key);
   }

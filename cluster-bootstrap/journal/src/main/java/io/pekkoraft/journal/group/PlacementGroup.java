@@ -238,6 +238,11 @@ final class PlacementGroup implements SystemGroup {
     return refusals;
   }
 
+  /** Null in a process without a member. */
+  @Nullable PlacementAgent agent() {
+    return agent;
+  }
+
   /** Returns the health of the replicas that this process should have. */
   CompletionStage<RaftHealth> healthOfReplicas() {
     PlacementAgent present = agent;

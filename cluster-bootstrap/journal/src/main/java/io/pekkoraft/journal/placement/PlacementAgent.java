@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,6 +46,8 @@ public final class PlacementAgent {
   private final long startNanos;
   private volatile boolean hasReadTable;
   private volatile String whyUnfit = "";
+  private final AtomicLong movesGivenUp = new AtomicLong();
+  private volatile long stalledNanos;
   private Planner planner = new Planner(0);
 
   /**
@@ -150,7 +153,27 @@ public final class PlacementAgent {
     if (planner.term() != own.term()) {
       planner = new Planner(own.term());
     }
-    return planner.plan(table, own.progress(), scheduler.monotonicNanos());
+    long nowNanos = scheduler.monotonicNanos();
+    PlacementTable next = planner.plan(table, own.progress(), nowNanos);
+    stalledNanos = planner.stalledNanos(nowNanos);
+    int givenUp = planner.takeGivenUp();
+    if (givenUp > 0) {
+      movesGivenUp.addAndGet(givenUp);
+      LOG.warn(
+          "The move of {} does not advance, and is given up for now. Ask its target and the"
+              + " partition's leader with raft why.",
+          table.move());
+    }
+    return next;
+  }
+
+  /** Returns for how long the present move has not advanced; 0 unless this node plans the moves. */
+  public Duration stalled() {
+    return member.leadership() == null ? Duration.ZERO : Duration.ofNanos(stalledNanos);
+  }
+
+  public long movesGivenUp() {
+    return movesGivenUp.get();
   }
 
   private CompletionStage<Duration> write(PlacementTable table, PlacementTable next) {

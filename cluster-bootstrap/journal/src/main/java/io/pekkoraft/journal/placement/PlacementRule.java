@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -77,11 +78,29 @@ public final class PlacementRule {
 
   /** Returns the best move of any partition but the given ones. */
   Optional<Move> next(Set<String> skipped) {
+    return next(move -> !skipped.contains(move.partition()), Set.of());
+  }
+
+  /**
+   * Returns the best of the allowed moves. Repairs go first.
+   *
+   * @param avoided these nodes are targets only if no other move of the same urgency is left
+   */
+  Optional<Move> next(Predicate<Move> isAllowed, Set<NodeId> avoided) {
     return table.partitions().keySet().stream()
-        .filter(partition -> !skipped.contains(partition))
         .flatMap(this::candidates)
+        .filter(isAllowed)
         .filter(this::isUseful)
-        .min(Comparator.comparing(this::changeOfCost, Cost.ORDER));
+        .min(
+            Comparator.comparing((Move move) -> !isRepair(move))
+                .thenComparing(move -> move.to() != null && avoided.contains(move.to()))
+                .thenComparing(this::changeOfCost, Cost.ORDER));
+  }
+
+  /** Whether a useful move adds a missing replica, or replaces that of a retired node. */
+  boolean isRepair(Move move) {
+    Cost change = changeOfCost(move);
+    return change.missing() < 0 || change.retired() < 0;
   }
 
   private Stream<Move> candidates(String partition) {

@@ -1,6 +1,7 @@
 package io.pekkoraft.journal.placement;
 
 import io.pekkoraft.api.MemberProgress;
+import io.pekkoraft.journal.placement.PlacementTable.Progress;
 import io.pekkoraft.log.NodeId;
 import java.time.Duration;
 import java.util.HashMap;
@@ -10,12 +11,19 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Begins, ends and gives up moves during one term of the placement group's leader. */
+/**
+ * Begins, ends and gives up moves during one term of the placement group's leader. There is one
+ * move at a time, so it makes way if it does not advance, and if it only balances while a repair is
+ * due.
+ */
 final class Planner {
   /** A move is given up if its target is silent, or has not joined the partition, for this long. */
   private static final long PATIENCE_NANOS = Duration.ofSeconds(30).toNanos();
+
+  private static final long LONGEST_STALL_NANOS = Duration.ofDays(1).toNanos();
 
   private final long term;
   private final Map<NodeId, Long> answeredNanos = new HashMap<>();
@@ -23,8 +31,23 @@ final class Planner {
   /** Partitions whose moves did not begin. The others go first. */
   private final Set<String> postponed = new HashSet<>();
 
+  /** Moves that did not advance, without their sources. The others go first too. */
+  private final Set<Move> stuck = new HashSet<>();
+
+  /** The targets of moves that were given up, until a move to them ends otherwise. */
+  private final Set<NodeId> avoided = new HashSet<>();
+
+  /**
+   * How long a move that has begun may stand still. It doubles each time that one was given up,
+   * because a source shows no progress while it prepares a large snapshot.
+   */
+  private long stallNanos = 2 * PATIENCE_NANOS;
+
   private @Nullable Move watched;
+  private @Nullable Progress best;
   private long waitsSinceNanos;
+  private long answersSinceNanos;
+  private int givenUp;
 
   /** The last input for which there was nothing to do; the search is not repeated for it. */
   private @Nullable Input idle;
@@ -61,28 +84,124 @@ final class Planner {
         table = table.withNode(id, null);
       }
     }
+    watch(table, nowNanos);
     Move move = table.move();
-    if (!Objects.equals(move, watched) || table.progress() != null) {
-      watched = move;
+    PlacementRule rule = new PlacementRule(table, recent);
+    if (move == null || !rule.isUseful(move)) {
+      if (move != null
+          && move.to() != null
+          && table.holders(move.partition()).contains(move.to())) {
+        avoided.remove(move.to());
+      }
+      return table.withMove(next(new Input(table, answering)));
+    }
+    if (nowNanos - answersSinceNanos >= PATIENCE_NANOS) {
+      postponed.add(move.partition());
+      giveUp(move);
+      return table.withMove(next(new Input(table, answering)));
+    }
+    boolean isStuck = nowNanos - waitsSinceNanos >= stallNanos;
+    if (!isStuck && rule.isRepair(move)) {
+      return table;
+    }
+    return replaced(table, move, isStuck, new PlacementRule(table, answering));
+  }
+
+  /** A move goes on if there is no other, since it would lose what it has fetched. */
+  private PlacementTable replaced(
+      PlacementTable table, Move move, boolean isStuck, PlacementRule rule) {
+    Move other =
+        rule.next(
+                one ->
+                    isUntried(one)
+                        && !withoutSource(one).equals(withoutSource(move))
+                        && (isStuck || mayRepair(table, one)),
+                isStuck ? with(avoided, move.to()) : avoided)
+            .filter(one -> isStuck || rule.isRepair(one))
+            .orElse(null);
+    if (other == null) {
+      return table;
+    }
+    if (isStuck) {
+      stuck.add(withoutSource(move));
+      stallNanos = Math.min(LONGEST_STALL_NANOS, 2 * stallNanos);
+      giveUp(move);
+    }
+    return table.withMove(other);
+  }
+
+  /** Saves the search through all moves in each round. */
+  private static boolean mayRepair(PlacementTable table, Move move) {
+    return move.from() == null || table.isRetired(move.from());
+  }
+
+  private static Set<NodeId> with(Set<NodeId> nodes, @Nullable NodeId one) {
+    return Stream.concat(nodes.stream(), Stream.ofNullable(one)).collect(Collectors.toSet());
+  }
+
+  private static Move withoutSource(Move move) {
+    return new Move(move.partition(), null, move.to());
+  }
+
+  private boolean isUntried(Move move) {
+    return !postponed.contains(move.partition()) && !stuck.contains(withoutSource(move));
+  }
+
+  private void giveUp(Move move) {
+    givenUp++;
+    if (move.to() != null) {
+      avoided.add(move.to());
+    }
+  }
+
+  /** The lag of a target that applies nothing goes up and down, so only a new low is progress. */
+  private void watch(PlacementTable table, long nowNanos) {
+    Progress now = table.progress();
+    if (!Objects.equals(table.move(), watched)) {
+      watched = table.move();
+      best = null;
+      waitsSinceNanos = nowNanos;
+      answersSinceNanos = nowNanos;
+    }
+    if (now == null) {
+      return;
+    }
+    answersSinceNanos = nowNanos;
+    if (best == null || now.snapshotBytes() > best.snapshotBytes()) {
+      best = now; // a transfer begins
+    } else if (now.snapshotBytes() < best.snapshotBytes() || now.entries() < best.entries()) {
+      best = now;
       waitsSinceNanos = nowNanos;
     }
-    if (move != null && new PlacementRule(table, recent).isUseful(move)) {
-      if (nowNanos - waitsSinceNanos < PATIENCE_NANOS) {
-        return table;
-      }
-      postponed.add(move.partition());
-    }
-    return table.withMove(next(new Input(table, answering)));
+  }
+
+  /** Returns for how long the present move has not advanced, or 0 if there is none. */
+  long stalledNanos(long nowNanos) {
+    return watched == null ? 0 : nowNanos - waitsSinceNanos;
+  }
+
+  /** Returns how many moves were given up since the last call. */
+  int takeGivenUp() {
+    int count = givenUp;
+    givenUp = 0;
+    return count;
   }
 
   private @Nullable Move next(Input input) {
     if (input.equals(idle)) {
       return null;
     }
-    Move next = new PlacementRule(input.table(), input.answering()).next(postponed).orElse(null);
+    Move next =
+        new PlacementRule(input.table(), input.answering())
+            .next(this::isUntried, avoided)
+            .orElse(null);
     if (next == null) {
-      idle = postponed.isEmpty() ? input : null;
+      idle = postponed.isEmpty() && stuck.isEmpty() ? input : null;
+      if (idle != null) {
+        stallNanos = 2 * PATIENCE_NANOS;
+      }
       postponed.clear();
+      stuck.clear();
     }
     return next;
   }

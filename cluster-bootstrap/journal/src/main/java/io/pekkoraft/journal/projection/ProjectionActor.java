@@ -2,6 +2,8 @@ package io.pekkoraft.journal.projection;
 
 import com.typesafe.config.Config;
 import io.pekkoraft.callback.UserCode;
+import io.pekkoraft.journal.group.ProjectionProgress;
+import io.pekkoraft.journal.group.ProjectionWatch;
 import io.pekkoraft.journal.projection.ProjectionPlan.Backoff;
 import io.pekkoraft.journal.projection.ProjectionPlan.Saving;
 import io.pekkoraft.time.TimeAndChance;
@@ -29,12 +31,13 @@ import org.jspecify.annotations.Nullable;
 public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
   private record Restart() {}
 
-  private record Ended(ProjectionRun<?, ?> run, Optional<Throwable> failure) {}
+  private record Ended(ProjectionRun<?, ?> run, Optional<Throwable> failure, String place) {}
 
   private final TimerScheduler<Object> timers;
   private final ProjectionPlan<O, E> plan;
   private final Saving saving;
   private final Backoff backoff;
+  private final ProjectionProgress progress;
   private @Nullable ProjectionRun<O, E> running;
   private int failures;
   private boolean isStopping;
@@ -45,6 +48,7 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
     Config config = context.getSystem().settings().config();
     this.timers = timers;
     this.plan = plan;
+    this.progress = ProjectionWatch.of(context.getSystem()).progressOf(plan.id().id());
     this.saving = plan.saving().orElseGet(() -> Saving.of(config));
     this.backoff = plan.backoff().orElseGet(() -> Backoff.of(config));
   }
@@ -63,8 +67,8 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
         .onMessage(Restart.class, restart -> start())
         .onMessage(Ended.class, ended -> ended.run().equals(running), this::onEnded)
         .onMessageEquals(ProjectionBehavior.stopMessage(), this::onStop)
-        .onSignal(PostStop.class, signal -> stopRun())
-        .onSignal(PreRestart.class, signal -> stopRun())
+        .onSignal(PostStop.class, signal -> onEnd())
+        .onSignal(PreRestart.class, signal -> onEnd())
         .build();
   }
 
@@ -74,13 +78,17 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
       if (handler instanceof ActorHandler<E, ?> actorHandler) {
         handler = withActor(actorHandler);
       }
-      var run = new ProjectionRun<>(getContext().getSystem(), plan, handler, saving);
-      getContext().pipeToSelf(run.start(), (failure, never) -> new Ended(run, failure));
+      var watched = new WatchedHandler<>(handler, progress, getContext().getExecutionContext());
+      var run = new ProjectionRun<>(getContext().getSystem(), plan, watched, saving);
+      getContext()
+          .pipeToSelf(
+              run.start(),
+              (failure, never) -> new Ended(run, failure, watched.place(plan.source())));
       running = run;
     } catch (Throwable thrown) {
       UserCode.rethrowIfFatal(thrown);
       stopChildren();
-      restartLater(thrown);
+      restartLater(thrown, "");
     }
     return this;
   }
@@ -124,7 +132,7 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
     if (ended.run().hasSaved()) {
       failures = 0;
     }
-    ended.failure().ifPresent(this::restartLater);
+    ended.failure().ifPresent(failure -> restartLater(failure, ended.place()));
     return this;
   }
 
@@ -132,14 +140,16 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
     getContext().getChildren().forEach(getContext()::stop);
   }
 
-  private void restartLater(Throwable failure) {
+  private void restartLater(Throwable failure, String place) {
+    progress.failed("it has failed" + place + " with " + failure.getClass().getName());
     double random = TimeAndChance.of(getContext().getSystem()).random().nextDouble();
     Duration delay = backoff.delay(failures++, random);
     getContext()
         .getLog()
         .warn(
-            "The projection {} has failed, and starts again from its stored offset in {} ms",
+            "The projection {} has failed{}, and starts again from its stored offset in {} ms",
             plan.id().id(),
+            place,
             delay.toMillis(),
             failure);
     timers.startSingleTimer(new Restart(), delay);
@@ -148,6 +158,11 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
   private Behavior<Object> onStop() {
     isStopping = true;
     return running == null ? Behaviors.stopped() : stopRun();
+  }
+
+  private Behavior<Object> onEnd() {
+    progress.clear();
+    return stopRun();
   }
 
   private Behavior<Object> stopRun() {

@@ -16,7 +16,6 @@ import java.util.stream.Stream;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.SstFileReader;
 import org.rocksdb.Status;
 
 /** The files of a snapshot of a {@link RocksStore}: a checkpoint, which closing deletes. */
@@ -107,11 +106,9 @@ record CheckpointFiles(Path directory, @Override List<StateFile> files) implemen
 
     @Override
     public void verify() throws IOException {
-      try (Options options = new Options();
-          SstFileReader reader = new SstFileReader(options)) {
+      try {
         if (name().endsWith(TABLE)) {
-          reader.open(path.toString());
-          reader.verifyChecksum();
+          TableCheck.verify(path);
         } else if (name().startsWith("MANIFEST-")) {
           verifyManifest(Objects.requireNonNull(path.getParent()));
         }

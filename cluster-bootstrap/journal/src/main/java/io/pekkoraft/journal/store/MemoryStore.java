@@ -42,6 +42,7 @@ public final class MemoryStore implements OrderedStore {
   private long preparedNumber;
 
   private boolean closed;
+  private volatile @Nullable IOException damage;
 
   private MemoryStore(Storage storage) {
     this.storage = storage;
@@ -138,19 +139,42 @@ public final class MemoryStore implements OrderedStore {
     storage.delete(NEW_FILE);
     // A commit that was interrupted after its rename must be durable before anybody relies on it.
     storage.syncDirectory();
-    if (!storage.list().contains(FILE)) {
-      return null;
-    }
-    byte[] bytes;
-    try (StorageFile file = storage.openForReading(FILE)) {
-      bytes = new byte[Math.toIntExact(file.size())];
-      file.read(0, bytes, 0, bytes.length);
-    }
-    List<byte[]> fields = ChecksummedFile.decode(bytes, storage.describe(), FILE);
+    List<byte[]> fields = readLastCommit();
     for (int i = 1; i < fields.size(); i += 2) {
       entries.put(fields.get(i), fields.get(i + 1));
     }
-    return fields.get(0);
+    return fields.isEmpty() ? null : fields.get(0);
+  }
+
+  /** Returns the place, followed by the keys and values; nothing if there is no commit. */
+  private List<byte[]> readLastCommit() throws IOException {
+    if (!storage.list().contains(FILE)) {
+      return List.of();
+    }
+    try (StorageFile file = storage.openForReading(FILE)) {
+      byte[] bytes = new byte[Math.toIntExact(file.size())];
+      file.read(0, bytes, 0, bytes.length);
+      return ChecksummedFile.decode(bytes, storage.describe(), FILE);
+    }
+  }
+
+  @Override
+  public synchronized CompletionStage<Void> verify() {
+    try {
+      if (!closed) {
+        readLastCommit();
+      }
+    } catch (StoreDamagedException e) {
+      damage = e;
+    } catch (IOException e) {
+      return CompletableFuture.failedStage(e);
+    }
+    return CompletableFuture.completedStage(null);
+  }
+
+  @Override
+  public @Nullable IOException damage() {
+    return damage;
   }
 
   @Override

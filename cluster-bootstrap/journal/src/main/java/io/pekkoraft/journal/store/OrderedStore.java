@@ -101,7 +101,13 @@ public interface OrderedStore extends StoreView {
    */
   CompletionStage<Void> purge(Committer committer);
 
-  /** Returns the damage that a read, a write or a compaction has met, or null. For any thread. */
+  /**
+   * Checks the checksums of all files, slowly and in the background, and notes what it finds as
+   * {@link #damage}. The check ends early if the store is rolled back or closed. For any thread.
+   */
+  CompletionStage<Void> verify();
+
+  /** Returns the damage that has been met so far, or null. For any thread. */
   default @Nullable IOException damage() {
     return null;
   }

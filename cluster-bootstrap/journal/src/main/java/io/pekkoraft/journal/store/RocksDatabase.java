@@ -18,6 +18,7 @@ import org.rocksdb.Checkpoint;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -164,7 +165,7 @@ final class RocksDatabase implements AutoCloseable {
   byte @Nullable [] rewriteSome(byte[] from) throws IOException {
     awaitReaders(); // a compaction keeps the values that a view can see
     long free = Files.getFileStore(store).getUsableSpace();
-    RewriteStep step = RewriteStep.from(from, call(rocks::getLiveFilesMetaData), free);
+    RewriteStep step = RewriteStep.from(from, tables(), free);
     if (free < Math.min(step.bytes(), RocksOptions.TABLE_BYTES)) {
       throw new IOException(
           ("The journal's store in %s cannot be purged, because only %d MiB of its disk are free."
@@ -197,6 +198,11 @@ final class RocksDatabase implements AutoCloseable {
           rocks.disableFileDeletions();
           rocks.enableFileDeletions(); // this removes the obsolete files now
         });
+  }
+
+  /** Leaves out the files that are still being written. */
+  List<LiveFileMetaData> tables() {
+    return call(rocks::getLiveFilesMetaData);
   }
 
   long sizeBytes() {

@@ -70,6 +70,7 @@ public final class RocksStore implements OrderedStore {
   private final RocksOptions options;
   private final PendingWrites pending = new PendingWrites();
   private final BackgroundRuns purges = new BackgroundRuns("pekko-raft-journal-purge");
+  private final BackgroundRuns checks = new BackgroundRuns("pekko-raft-journal-check");
 
   /** Stays closed after a failed rollback, until another one succeeds. */
   private volatile RocksDatabase working;
@@ -285,6 +286,11 @@ public final class RocksStore implements OrderedStore {
   @Override
   public CompletionStage<Void> purge(Committer committer) {
     return purges.request(() -> purgeNow(committer));
+  }
+
+  @Override
+  public CompletionStage<Void> verify() {
+    return checks.request(() -> TableCheck.run(working, directory.resolve(WORK)));
   }
 
   @Override

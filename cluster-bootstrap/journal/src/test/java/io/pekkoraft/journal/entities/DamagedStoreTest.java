@@ -3,14 +3,77 @@ package io.pekkoraft.journal.entities;
 import static io.pekkoraft.journal.entities.SimulatedEntities.KIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A simulated member starts with a store that fails its checksum. */
+/** The store of a simulated member fails its checksum. */
 class DamagedStoreTest {
+  private static final String FOR_AN_HOUR =
+      """
+      pekko-raft { heartbeat-interval = 2 s, election-timeout = 6 s }
+      pekko-raft.lease.heartbeat-timeout = 20 s
+      pekko-raft.request-timeout = 60 s
+      pekko-raft.journal.store.commit-every = 10 h
+      """;
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void damage_that_nobody_reads_is_found_and_repaired(boolean leads) throws IOException {
+    try (SimulatedEntities entities = SimulatedEntities.start(KIT.config(FOR_AN_HOUR))) {
+      entities.await(entities.diary("a", "1").append("x"));
+      String name = leads ? entities.leader() : entities.cluster().others(entities.leader()).get(0);
+      damageWhileRunning(entities, name);
+
+      entities.cluster().elapse(Duration.ofMinutes(62));
+
+      assertThat(files(entities, name)).contains("state", "damaged-1-state");
+      assertThat(reason(entities, name)).isEmpty();
+      assertThat(entities.await(entities.diary(name, "1").read())).isEqualTo("x");
+    }
+  }
+
+  @Test
+  void members_that_are_all_damaged_say_so_and_go_on() throws IOException {
+    try (SimulatedEntities entities = SimulatedEntities.start(KIT.config(FOR_AN_HOUR))) {
+      ApplicationCluster cluster = entities.cluster();
+      entities.await(entities.diary("a", "1").append("x"));
+      for (String name : cluster.names()) {
+        damageWhileRunning(entities, name);
+      }
+      cluster.elapse(Duration.ofMinutes(61));
+      long term = status(entities, "a").term();
+
+      cluster.elapse(Duration.ofMinutes(2));
+
+      assertThat(status(entities, "a").term()).isEqualTo(term);
+      for (String name : cluster.names()) {
+        assertThat(reason(entities, name)).contains("is damaged", "goes on until");
+        entities.await(entities.diary(name, "1").append(name));
+      }
+      assertThat(entities.await(entities.diary("a", "1").read())).isEqualTo("xabc");
+    }
+  }
+
+  private static void damageWhileRunning(SimulatedEntities entities, String name)
+      throws IOException {
+    entities.cluster().elapse(Duration.ofSeconds(5));
+    entities.commit(name);
+    entities.cluster().machine(name).disk().flip(store(entities, name), "state", 20);
+  }
+
+  private static String reason(SimulatedEntities entities, String name) {
+    return status(entities, name).reason();
+  }
+
+  private static RaftStatus status(SimulatedEntities entities, String name) {
+    return entities.await(entities.cluster().on(name, system -> entities.member(name).status()));
+  }
 
   @Test
   void the_store_is_replaced_three_times_and_then_needs_an_operator() throws IOException {
@@ -19,6 +82,7 @@ class DamagedStoreTest {
         entities.await(entities.diary("c", "1").append("x"));
         restartDamaged(entities, "c");
         assertThat(entities.await(entities.diary("c", "1").read())).isEqualTo("x".repeat(round));
+        entities.awaitReady("c");
         assertThat(files(entities, "c")).contains("state", "damaged-" + round + "-state");
       }
       restartDamaged(entities, "c");

@@ -219,18 +219,68 @@ class EntitiesOnRocksDbTest {
     }
   }
 
+  @Test
+  void entities_go_on_when_each_member_has_another_damaged_table(@TempDir Path directory)
+      throws Exception {
+    List<String> names = List.of("a", "b", "c");
+    try (Systems systems = new Systems(directory, "a", "b", "c")) {
+      List<ActorSystem<?>> nodes = new ArrayList<>();
+      names.forEach(name -> nodes.add(systems.start(name, PATIENT)));
+      byte[] noise = new byte[20_000];
+      new Random(1).nextBytes(noise);
+      String text = HexFormat.of().formatHex(noise);
+      for (String id : List.of("a", "b", "c", "newest")) {
+        // The neighbours keep the searches for other ids away from the block in the middle.
+        for (String part : List.of("0", "1", "2")) {
+          await(new Diary(ready(nodes.get(0)), id + part).append(text));
+        }
+        for (ActorSystem<?> node : nodes) {
+          readFromOwnMember(node);
+          await(member(node).snapshot(LIMIT));
+        }
+      }
+      for (int i = 0; i < names.size(); i++) {
+        Path work = systems.data(names.get(i)).resolve("group-journal/store/work");
+        try (Stream<Path> all = Files.list(work)) {
+          flipInTheMiddle(
+              all.filter(file -> file.toFile().length() > noise.length).sorted().toList().get(i));
+        }
+        systems.kill(names.get(i)); // empties its cache
+      }
+      nodes.clear();
+      names.forEach(name -> nodes.add(systems.start(name, PATIENT)));
+      for (ActorSystem<?> node : nodes) {
+        ready(node);
+      }
+
+      assertThat(await(new Diary(nodes.get(2), "c1").read())).isEqualTo(text);
+      for (ActorSystem<?> node : nodes) {
+        Systems.await(
+            "the member has found its damage, and goes on",
+            () -> member(node).status().toCompletableFuture().join().reason().contains("goes on"));
+      }
+      for (ActorSystem<?> node : nodes) {
+        await(new Diary(node, "new").append("x"));
+      }
+    }
+  }
+
   /** Flips a bit in the middle of each such file of the last commit. */
   private static void damage(Path store, String suffix) throws Exception {
     try (var commits = Files.newDirectoryStream(store, "commit-*");
         var files = Files.newDirectoryStream(commits.iterator().next(), "*" + suffix)) {
       for (Path path : files) {
-        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
-          file.seek(file.length() / 2);
-          int old = file.read();
-          file.seek(file.length() / 2);
-          file.write(old ^ 1);
-        }
+        flipInTheMiddle(path);
       }
+    }
+  }
+
+  private static void flipInTheMiddle(Path path) throws IOException {
+    try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
+      file.seek(file.length() / 2);
+      int old = file.read();
+      file.seek(file.length() / 2);
+      file.write(old ^ 1);
     }
   }
 

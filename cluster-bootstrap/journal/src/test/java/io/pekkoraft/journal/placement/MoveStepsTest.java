@@ -184,6 +184,42 @@ class MoveStepsTest {
   }
 
   @Test
+  void a_move_that_stands_still_makes_way_for_another_target_with_growing_patience() {
+    Planner planner = new Planner(1);
+    List<MemberProgress> all = answering("abcde");
+    PlacementTable five = TABLE.withNode(NodeId.of("e"), new StorageNode("", 3, false));
+    PlacementTable table = planner.plan(five, all, 0);
+    assertThat(table.move()).hasToString("p from a to d");
+
+    // The lag of a target that applies nothing goes up and down.
+    planner.plan(table.withProgress(new Progress(0, 0)), all, 0);
+    planner.plan(table.withProgress(new Progress(5, 0)), all, HALF_A_MINUTE);
+    table = planner.plan(table.withProgress(new Progress(0, 0)), all, 2 * HALF_A_MINUTE);
+    assertThat(table.move()).hasToString("p from a to e");
+    assertThat(planner.takeGivenUp()).isOne();
+
+    table = table.withProgress(new Progress(0, 0));
+    assertThat(planner.plan(table, all, 2 * HALF_A_MINUTE)).isEqualTo(table);
+    assertThat(planner.plan(table, all, 5 * HALF_A_MINUTE)).isEqualTo(table);
+    assertThat(planner.plan(table, all, 6 * HALF_A_MINUTE).move()).hasToString("q from a to d");
+  }
+
+  @Test
+  void a_slow_move_goes_on_until_a_repair_is_due() {
+    Planner planner = new Planner(1);
+    List<MemberProgress> all = answering("abcd");
+    PlacementTable table = planner.plan(TABLE, all, 0);
+    for (int i = 0; i < 10; i++) {
+      table = table.withProgress(new Progress(i, 100 - i));
+      assertThat(planner.plan(table, all, i * HALF_A_MINUTE)).isEqualTo(table);
+    }
+
+    table = planner.plan(table.withRetired(NodeId.of("b"), true), all, 10 * HALF_A_MINUTE);
+    assertThat(table.move()).hasToString("q from b to d");
+    assertThat(planner.takeGivenUp()).isZero();
+  }
+
+  @Test
   void a_node_is_forgotten_when_it_has_left_and_has_no_replica() {
     Planner planner = new Planner(1);
     assertThat(planner.plan(TABLE, answering("ab"), 0)).isEqualTo(TABLE);

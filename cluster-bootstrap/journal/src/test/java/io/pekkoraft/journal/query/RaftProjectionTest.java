@@ -5,8 +5,12 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.pekkoraft.journal.RaftJournal;
 import io.pekkoraft.journal.RaftProjection;
 import io.pekkoraft.journal.RaftReadJournal;
+import io.pekkoraft.metrics.RaftMetrics;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.io.IOException;
@@ -139,6 +143,39 @@ class RaftProjectionTest {
     Spawned running = spawn(at, projection);
     cluster.elapse(Duration.ofSeconds(1));
     stop(at, running);
+  }
+
+  @Test
+  void a_projection_that_fails_or_hangs_is_shown_with_its_event_until_it_goes_on() {
+    MeterRegistry registry = new SimpleMeterRegistry();
+    cluster.machine("b").run(() -> RaftMetrics.bind(cluster.system("b"), registry));
+    Recorder handler = new Recorder();
+    CompletableFuture<Done> slow = new CompletableFuture<>();
+    handler.reactions.add(() -> CompletableFuture.failedFuture(new IOException("refused")));
+    handler.reactions.add(() -> slow);
+    world.store("stuck", "stuck", "1", "odd", "3");
+    Spawned running = spawn("b", projection("b", "stuck", () -> handler));
+    cluster.elapse(Duration.ofSeconds(35));
+
+    assertThat(why("b"))
+        .contains("test-stuck has not advanced", "id stuck, the sequence number 2,", "IOException");
+    var stalled = registry.get("pekko.raft.journal.projection.stalled").gauge();
+    assertThat(stalled.value()).isBetween(30.0, 35.0);
+    assertThat(registry.get("pekko.raft.journal.projection.failures").functionCounter().count())
+        .isOne();
+
+    cluster.on("b", system -> slow.complete(Done.getInstance()));
+    cluster.elapse(Duration.ofSeconds(2));
+    assertThat(why("b")).isEmpty();
+    assertThat(stalled.value()).isZero();
+    stop("b", running);
+  }
+
+  private String why(String at) {
+    return world
+        .ask(at, system -> RaftJournal.get(system).members().get(0).why())
+        .status()
+        .reason();
   }
 
   @Test

@@ -311,6 +311,18 @@ class RocksStoreTest {
   }
 
   @Test
+  void a_check_finds_damage_that_nothing_has_read() throws IOException {
+    putAll(store, entries(2000, 2));
+    store.verify().toCompletableFuture().join();
+    assertThat(store.damage()).isNull();
+    store.rollback();
+
+    openWithDamagedTable();
+    store.verify().toCompletableFuture().join();
+    assertThat(store.damage()).isInstanceOf(StoreDamagedException.class);
+  }
+
+  @Test
   void damage_that_a_view_meets_is_remembered() throws IOException {
     openWithDamagedTable();
     try (StoreView view = store.capture()) {

@@ -1,0 +1,58 @@
+package io.pekkoraft.journal.store;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.rocksdb.LiveFileMetaData;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileReader;
+
+/**
+ * Verifies the checksums of table files. RocksDB's own check of a database could be neither slowed
+ * down nor stopped.
+ */
+final class TableCheck {
+  private static final long BYTES_PER_SECOND = 32 << 20;
+
+  private TableCheck() {}
+
+  /** Checks the tables of a database in use until it is closed, or has found damage. */
+  static void run(RocksDatabase database, Path directory) throws IOException {
+    List<LiveFileMetaData> tables;
+    try {
+      tables = database.tables();
+    } catch (StoreException closed) {
+      return;
+    }
+    for (LiveFileMetaData table : tables) {
+      if (database.isClosed() || database.damage() != null) {
+        return;
+      }
+      Path file = Path.of(directory.toString(), table.fileName());
+      try {
+        verify(file);
+      } catch (RocksDBException e) {
+        // A compaction or a rollback may have removed the file.
+        if (Files.exists(file) && !database.isClosed()) {
+          IOException failure = database.noteFailure(e);
+          if (database.damage() == null) {
+            throw failure;
+          }
+        }
+      }
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1000 * table.size() / BYTES_PER_SECOND));
+    }
+  }
+
+  static void verify(Path table) throws RocksDBException {
+    try (Options options = new Options();
+        SstFileReader reader = new SstFileReader(options)) {
+      reader.open(table.toString());
+      reader.verifyChecksum();
+    }
+  }
+}
