@@ -75,6 +75,38 @@ groups:
         annotations:
           summary: "{{ $labels.cluster }}/{{ $labels.group }}: member {{ $labels.node }} has reached its limit for {{ $labels.queue }}, and refuses requests"
           description: "See \"A node is full\" in docs/operations/troubleshoot.md"
+      - alert: RaftDiskFilling
+        expr: |
+          pekko_raft_disk_free_bytes < 2 * pekko_raft_disk_needed_bytes
+          or predict_linear(pekko_raft_disk_free_bytes[6h], 86400) < pekko_raft_disk_needed_bytes
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.cluster }}: the disk of {{ $labels.node }} will soon be low on space"
+          description: "Enlarge the disk, or free some space: see docs/storage.md"
+      - alert: RaftDiskLow
+        expr: pekko_raft_disk_free_bytes < pekko_raft_disk_needed_bytes
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.cluster }}: the disk of {{ $labels.node }} is low on space"
+          description: "Enlarge the disk, or free some space: see docs/storage.md"
+      - alert: RaftMoveStuck
+        expr: |
+          group by (job, cluster, group) (
+            pekko_raft_journal_move_stalled_seconds > 600
+            or increase(pekko_raft_journal_moves_abandoned_total[30m]) > 2
+          )
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.cluster }}/{{ $labels.group }}: a replica of the journal does not reach its new node"
+          description: "Ask the target of the move with `raft why`: see docs/journal-placement.md"
+      - alert: RaftProjectionStuck
+        expr: pekko_raft_journal_projection_stalled_seconds > 300
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.cluster }}: the projection {{ $labels.projection }} does not advance"
+          description: The log of that process names the event at which it fails
       - alert: RaftCertificateExpiring
         expr: pekko_raft_certificate_expiry_seconds < 14 * 86400 > 0
         for: 5m

@@ -193,3 +193,55 @@ tests:
             exp_annotations:
               summary: "b:8080: the certificate for members has expired, so new connections fail"
               description: "Renew it: see docs/operations/secure.md"
+  - name: a disk that fills steadily is announced long before it is low
+    interval: 1m
+    input_series:
+      - { series: 'pekko_raft_disk_free_bytes{cluster="shop", node="a"}', values: "1000-5x190" }
+      - { series: 'pekko_raft_disk_needed_bytes{cluster="shop", node="a"}', values: "100x190" }
+      - { series: 'pekko_raft_disk_free_bytes{cluster="shop", node="b"}', values: "1000x190" }
+      - { series: 'pekko_raft_disk_needed_bytes{cluster="shop", node="b"}', values: "100x190" }
+    alert_rule_test:
+      - { eval_time: 1h, alertname: RaftDiskLow }
+      - eval_time: 1h
+        alertname: RaftDiskFilling
+        exp_alerts:
+          - exp_labels: { severity: warning, cluster: shop, node: a }
+            exp_annotations:
+              summary: "shop: the disk of a will soon be low on space"
+              description: "Enlarge the disk, or free some space: see docs/storage.md"
+      - eval_time: 185m
+        alertname: RaftDiskLow
+        exp_alerts:
+          - exp_labels: { severity: critical, cluster: shop, node: a }
+            exp_annotations:
+              summary: "shop: the disk of a is low on space"
+              description: "Enlarge the disk, or free some space: see docs/storage.md"
+  - name: a move stands still, and later several are given up
+    interval: 1m
+    input_series:
+      - { series: 'pekko_raft_journal_move_stalled_seconds{cluster="shop", group="journal-placement"}', values: "0+60x15 0x30" }
+      - { series: 'pekko_raft_journal_moves_abandoned_total{cluster="shop", group="journal-placement"}', values: "0x15 1x10 2 3 4x15" }
+    alert_rule_test:
+      - { eval_time: 5m, alertname: RaftMoveStuck }
+      - eval_time: 12m
+        alertname: RaftMoveStuck
+        exp_alerts: &moveStuck
+          - exp_labels: { severity: warning, cluster: shop, group: journal-placement }
+            exp_annotations:
+              summary: "shop/journal-placement: a replica of the journal does not reach its new node"
+              description: "Ask the target of the move with `raft why`: see docs/journal-placement.md"
+      - { eval_time: 20m, alertname: RaftMoveStuck }
+      - { eval_time: 35m, alertname: RaftMoveStuck, exp_alerts: *moveStuck }
+  - name: a projection fails at one event
+    interval: 1m
+    input_series:
+      - { series: 'pekko_raft_journal_projection_stalled_seconds{cluster="shop", projection="totals-all"}', values: "0+60x10" }
+    alert_rule_test:
+      - { eval_time: 2m, alertname: RaftProjectionStuck }
+      - eval_time: 7m
+        alertname: RaftProjectionStuck
+        exp_alerts:
+          - exp_labels: { severity: warning, cluster: shop, projection: totals-all }
+            exp_annotations:
+              summary: "shop: the projection totals-all does not advance"
+              description: The log of that process names the event at which it fails
