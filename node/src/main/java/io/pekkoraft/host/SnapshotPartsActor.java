@@ -13,6 +13,7 @@ import io.pekkoraft.persistence.snapshot.SnapshotFile;
 import io.pekkoraft.persistence.snapshot.SnapshotFiles;
 import io.pekkoraft.persistence.snapshot.SnapshotPartReader;
 import io.pekkoraft.persistence.snapshot.SnapshotWriter;
+import io.pekkoraft.role.snapshot.NoRoomException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -67,7 +68,7 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
   }
 
   /** The pause after a part for which the disk had no room is over. */
-  private record Resume(String refusal) implements Command {}
+  private record Resume() implements Command {}
 
   private record Waiting(NodeCommand.SnapshotPartRead part, long untilNanos) {}
 
@@ -131,7 +132,7 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
         .onMessage(Read.class, this::onRead)
         .onMessage(Go.class, go -> onGo())
         .onMessage(Store.class, this::onStore)
-        .onMessage(Resume.class, this::onResume)
+        .onMessage(Resume.class, resume -> onResume())
         .onMessage(Keep.class, this::onKeep)
         .onMessage(DeleteBefore.class, this::onDelete)
         .onSignal(PostStop.class, this::onStop)
@@ -227,13 +228,14 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
       hasWarnedOfRoom = true;
       LOG.warn("{}", refusal);
     }
+    node.tell(new NodeCommand.StorageFailed(new NoRoomException(snapshot.index(), refusal, cause)));
     refused.add(snapshot);
-    getContext().scheduleOnce(PAUSE_WITHOUT_ROOM, getContext().getSelf(), new Resume(refusal));
+    getContext().scheduleOnce(PAUSE_WITHOUT_ROOM, getContext().getSelf(), new Resume());
   }
 
-  private Behavior<Command> onResume(Resume resume) {
+  private Behavior<Command> onResume() {
     for (SnapshotDescriptor snapshot : refused) {
-      node.tell(new NodeCommand.SnapshotPartStored(snapshot, 0, false, resume.refusal()));
+      node.tell(new NodeCommand.SnapshotPartStored(snapshot, 0, false));
     }
     refused.clear();
     return this;

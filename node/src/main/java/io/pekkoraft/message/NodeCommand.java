@@ -390,15 +390,9 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
    *     the name of the local file
    * @param nextOffset the number of bytes that are stored so far
    * @param complete true if all bytes are stored, verified and durable
-   * @param refusal says that the disk has no room for the snapshot; empty otherwise
    */
-  record SnapshotPartStored(
-      SnapshotDescriptor snapshot, long nextOffset, boolean complete, String refusal)
+  record SnapshotPartStored(SnapshotDescriptor snapshot, long nextOffset, boolean complete)
       implements NodeCommand {
-    public SnapshotPartStored(SnapshotDescriptor snapshot, long nextOffset, boolean complete) {
-      this(snapshot, nextOffset, complete, "");
-    }
-
     @Override
     public <R> R accept(Visitor<R> visitor) {
       return visitor.onSnapshotPartStored(this);

@@ -5,6 +5,7 @@ import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.NodeCommand.Timeout;
+import io.pekkoraft.role.snapshot.NoRoomException;
 
 /**
  * Hands each message of the node's actor to its handler: those of timers, journal, state machine
@@ -69,6 +70,10 @@ record CommandDispatch(Role role, Subsystems subsystems) implements NodeCommand.
   @Override
   public Role onStorageFailed(NodeCommand.StorageFailed failed) {
     if (hasFailed()) {
+      return role;
+    }
+    if (failed.cause() instanceof NoRoomException noRoom) {
+      subsystems.receiver.onNoRoom(noRoom);
       return role;
     }
     return role.fail("storage failed: " + failed.cause().getMessage(), failed.cause());

@@ -13,6 +13,7 @@ import io.pekkoraft.persistence.file.DirectoryStorage;
 import io.pekkoraft.persistence.file.StateFile;
 import io.pekkoraft.persistence.snapshot.SnapshotFile;
 import io.pekkoraft.persistence.snapshot.SnapshotFiles;
+import io.pekkoraft.role.snapshot.NoRoomException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -122,16 +123,16 @@ class SnapshotPartsActorTest {
         new SnapshotDescriptor(
             small.position(), 5, small.configuration(), "theirs", 1L << 62, small.contentHash());
     parts.run(new SnapshotPartsActor.Store(huge, 0, new Bytes(new byte[PART])));
+    assertThat(((NodeCommand.StorageFailed) node.receiveMessage()).cause())
+        .isInstanceOf(NoRoomException.class)
+        .hasMessageContainingAll(directory.toString(), (1L << 62) + " are to come", "Free some");
     parts.run(new SnapshotPartsActor.Store(huge, PART, new Bytes(new byte[PART])));
     assertThat(node.hasMessages()).as("an answer before the pause is over").isFalse();
 
     parts.run((SnapshotPartsActor.Command) ((Effect.Scheduled<?>) parts.getEffect()).message());
     assertThat(node.getAllReceived())
         .hasSize(2)
-        .allSatisfy(
-            answer ->
-                assertThat(((NodeCommand.SnapshotPartStored) answer).refusal())
-                    .contains(directory.toString(), (1L << 62) + " are to come", "Free some"));
+        .containsOnly(new NodeCommand.SnapshotPartStored(huge, 0, false));
     assertThat(store(small, 0).nextOffset()).isEqualTo(PART);
   }
 

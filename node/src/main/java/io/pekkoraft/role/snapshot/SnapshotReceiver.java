@@ -28,8 +28,7 @@ public final class SnapshotReceiver {
   private final LogCompaction compaction;
   private final SnapshotFetch fetch;
   private final ArrivingParts arriving;
-  private String refusal = "";
-  private long refusedIndex;
+  private @Nullable NoRoomException noRoom;
 
   public SnapshotReceiver(
       NodeContext node,
@@ -89,8 +88,9 @@ public final class SnapshotReceiver {
   public void onPartStored(SnapshotPartStored stored, @Nullable NodeId leader) {
     ArrivingParts.Sent part = arriving.stored();
     fetch.stored(stored);
-    refusal = stored.refusal();
-    refusedIndex = stored.snapshot().index();
+    if (stored.complete() || stored.nextOffset() > 0) {
+      noRoom = null;
+    }
     if (leader == null) {
       return;
     }
@@ -105,9 +105,15 @@ public final class SnapshotReceiver {
     }
   }
 
+  public void onNoRoom(NoRoomException refusal) {
+    noRoom = refusal;
+  }
+
   /** Says that the disk has no room for a snapshot that is still needed; empty otherwise. */
   public String trouble() {
-    return applying.appliedIndex() < refusedIndex ? refusal : "";
+    return noRoom != null && applying.appliedIndex() < noRoom.index
+        ? String.valueOf(noRoom.getMessage())
+        : "";
   }
 
   /** Puts a snapshot, whose file is durable, in the place of the log and of the state. */

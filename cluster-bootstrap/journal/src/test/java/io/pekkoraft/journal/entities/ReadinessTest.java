@@ -19,6 +19,7 @@ import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.junit.jupiter.api.Test;
@@ -68,12 +69,12 @@ class ReadinessTest {
       journal.add("def");
       Map<String, List<String>> replicas = journal.settle().replicas();
       journal.entities.awaitReady(CLIENT);
-      List<String> lost = replicas.get("journal-0-of-2");
+      List<String> lost = replicas.getOrDefault("journal-0-of-2", List.of());
       lost.subList(0, 2).forEach(journal.cluster::crash);
       journal.cluster.elapse(Duration.ofSeconds(5));
 
       assertThat(journal.health(lost.get(2)).reason()).contains("journal-0-of-2");
-      for (String other : replicas.get("journal-1-of-2")) {
+      for (String other : Objects.requireNonNull(replicas.get("journal-1-of-2"))) {
         assertThat(journal.health(other)).isEqualTo(RaftHealth.GOOD);
       }
       assertThat(journal.health(CLIENT)).isEqualTo(RaftHealth.GOOD);

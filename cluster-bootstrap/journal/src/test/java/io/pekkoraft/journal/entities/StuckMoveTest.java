@@ -34,8 +34,7 @@ class StuckMoveTest {
           .filteredOn(seconds -> seconds > 30)
           .hasSize(1);
 
-      JournalPlacement repaired =
-          journal.await(now -> !now.replicas().get("journal").contains("a"));
+      JournalPlacement repaired = journal.await(now -> !now.replicas().containsValue(each("abc")));
       assertThat(repaired.replicas()).containsValue(each("bce"));
       assertThat(registries)
           .map(it -> it.get("pekko.raft.journal.moves.abandoned").functionCounter())
