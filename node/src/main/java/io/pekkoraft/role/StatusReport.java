@@ -51,6 +51,8 @@ record StatusReport(Role role, Subsystems subsystems) {
             subsystems.staleDisk.reason(),
             subsystems.noMember(),
             subsystems.stalls.trouble(),
+            subsystems.receiver.trouble(),
+            subsystems.applying.damage(),
             stopped == null ? "" : stopped.toString(),
             subsystems.results.hashes().trouble())
         .filter(why -> !why.isEmpty())

@@ -13,6 +13,7 @@ import io.pekkoraft.persistence.file.DirectoryStorage;
 import io.pekkoraft.persistence.file.StateFile;
 import io.pekkoraft.persistence.snapshot.SnapshotFile;
 import io.pekkoraft.persistence.snapshot.SnapshotFiles;
+import io.pekkoraft.role.snapshot.NoRoomException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -23,6 +24,7 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import org.apache.pekko.actor.testkit.typed.Effect;
 import org.apache.pekko.actor.testkit.typed.javadsl.BehaviorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.junit.jupiter.api.AfterEach;
@@ -121,13 +123,17 @@ class SnapshotPartsActorTest {
         new SnapshotDescriptor(
             small.position(), 5, small.configuration(), "theirs", 1L << 62, small.contentHash());
     parts.run(new SnapshotPartsActor.Store(huge, 0, new Bytes(new byte[PART])));
-    assertThat(node.receiveMessage())
-        .isInstanceOfSatisfying(
-            NodeCommand.StorageFailed.class,
-            failed ->
-                assertThat(failed.cause())
-                    .hasMessageContainingAll(
-                        directory.toString(), (1L << 62) + " are to come", "free some space"));
+    assertThat(((NodeCommand.StorageFailed) node.receiveMessage()).cause())
+        .isInstanceOf(NoRoomException.class)
+        .hasMessageContainingAll(directory.toString(), (1L << 62) + " are to come", "Free some");
+    parts.run(new SnapshotPartsActor.Store(huge, PART, new Bytes(new byte[PART])));
+    assertThat(node.hasMessages()).as("an answer before the pause is over").isFalse();
+
+    parts.run((SnapshotPartsActor.Command) ((Effect.Scheduled<?>) parts.getEffect()).message());
+    assertThat(node.getAllReceived())
+        .hasSize(2)
+        .containsOnly(new NodeCommand.SnapshotPartStored(huge, 0, false));
+    assertThat(store(small, 0).nextOffset()).isEqualTo(PART);
   }
 
   /** A member that resumes a transfer begins with the first part, to learn how much is there. */

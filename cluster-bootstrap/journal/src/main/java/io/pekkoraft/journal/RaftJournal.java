@@ -84,9 +84,9 @@ public final class RaftJournal implements Extension {
 
   /**
    * Waits until entities in this process can recover and persist. Entities may be started earlier,
-   * but they fail if they have to wait for longer than {@code pekko-raft.request-timeout}. In a
-   * member's process this waits for that member, although entities use the other members meanwhile.
-   * If {@code pekko-raft.journal.replicas} is a number, it waits for a leader of each partition.
+   * but they fail if they have to wait for longer than {@code pekko-raft.request-timeout}. This
+   * waits for the node's own replicas, as the health check does, although entities use the other
+   * members meanwhile. A journal that an unfinished import has locked is not ready.
    *
    * @return a stage that fails with the reason if the journal is not ready in time
    */
@@ -167,8 +167,8 @@ public final class RaftJournal implements Extension {
    *
    * @return a stage that completes when those files no longer contain that data. It waits for a
    *     backup or transfer that still uses older files. It fails with a {@link TimeoutException}
-   *     after {@code timeout}, and the rewrite then goes on. Partitions are purged one after the
-   *     other, and each call begins with the first, so allow enough time for all
+   *     after {@code timeout}, and a rewrite that has begun then goes on. Partitions are purged one
+   *     after the other, and each call begins with the first, so allow enough time for all
    */
   public CompletionStage<Done> purge(Duration timeout) {
     return Completions.of(system).handOver(group.purge(Objects.requireNonNull(timeout, "timeout")));

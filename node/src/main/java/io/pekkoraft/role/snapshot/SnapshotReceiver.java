@@ -28,6 +28,7 @@ public final class SnapshotReceiver {
   private final LogCompaction compaction;
   private final SnapshotFetch fetch;
   private final ArrivingParts arriving;
+  private @Nullable NoRoomException noRoom;
 
   public SnapshotReceiver(
       NodeContext node,
@@ -49,6 +50,7 @@ public final class SnapshotReceiver {
   /** The leader sends a part itself. */
   public void onInstallSnapshot(NodeId leader, InstallSnapshot install) {
     SnapshotDescriptor snapshot = install.snapshot();
+    applying.stateIsOffered();
     if (commitIfCovered(snapshot.position()) && !applying.wants(snapshot)) {
       answer(leader, install.sentNanos(), snapshot.index(), snapshot.length(), true);
     } else if (node.isWitness()) {
@@ -86,6 +88,9 @@ public final class SnapshotReceiver {
   public void onPartStored(SnapshotPartStored stored, @Nullable NodeId leader) {
     ArrivingParts.Sent part = arriving.stored();
     fetch.stored(stored);
+    if (stored.complete() || stored.nextOffset() > 0) {
+      noRoom = null;
+    }
     if (leader == null) {
       return;
     }
@@ -98,6 +103,17 @@ public final class SnapshotReceiver {
     if (part != null && part.term() == state().term()) { // an earlier leader had another clock
       answer(leader, part.sentNanos(), snapshot.index(), stored.nextOffset(), stored.complete());
     }
+  }
+
+  public void onNoRoom(NoRoomException refusal) {
+    noRoom = refusal;
+  }
+
+  /** Says that the disk has no room for a snapshot that is still needed; empty otherwise. */
+  public String trouble() {
+    return noRoom != null && applying.appliedIndex() < noRoom.index
+        ? String.valueOf(noRoom.getMessage())
+        : "";
   }
 
   /** Puts a snapshot, whose file is durable, in the place of the log and of the state. */

@@ -12,6 +12,7 @@ import io.pekkoraft.client.Readiness;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.cluster.backup.BackupSchedule;
 import io.pekkoraft.cluster.directory.DataDirectory;
+import io.pekkoraft.cluster.directory.DiskSpace;
 import io.pekkoraft.cluster.formation.Formation;
 import io.pekkoraft.cluster.formation.Identity;
 import io.pekkoraft.cluster.formation.Proposal;
@@ -36,6 +37,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
@@ -58,6 +60,7 @@ public final class LocalMember extends MemberRequests {
       "if most voters have lost their data, no leader can be elected: see raft recover --help";
 
   private final ProcessContext here;
+  private final DiskSpace diskSpace;
   private final StateMachine stateMachine;
   private final Listeners listeners;
   private final Formation formation = new Formation();
@@ -68,15 +71,18 @@ public final class LocalMember extends MemberRequests {
   private volatile @Nullable RunObserver latestRun;
   private volatile String whyNoBackup = "";
   private volatile boolean isFounder;
+  private volatile Supplier<String> remark = () -> "";
 
   private LocalMember(
       ProcessContext here,
       DataDirectory data,
+      DiskSpace diskSpace,
       String group,
       Participation participation,
       StateMachine stateMachine,
       Consumer<OperatorException> onFailure) {
     this.here = here;
+    this.diskSpace = diskSpace;
     this.stateMachine = stateMachine;
     this.membership =
         new LocalMembership(here, data, group, participation, GroupPolicy.of(stateMachine));
@@ -97,13 +103,20 @@ public final class LocalMember extends MemberRequests {
   public static LocalMember start(
       ProcessContext here,
       DataDirectory data,
+      DiskSpace diskSpace,
       String group,
       Participation participation,
       StateMachine stateMachine,
       Consumer<OperatorException> onFailure) {
     LocalMember member =
         new LocalMember(
-            here.with(participation), data, group, participation, stateMachine, onFailure);
+            here.with(participation),
+            data,
+            diskSpace,
+            group,
+            participation,
+            stateMachine,
+            onFailure);
     member.form();
     return member;
   }
@@ -176,6 +189,11 @@ public final class LocalMember extends MemberRequests {
   /** Whether this member has run, and its node formed the group, with this or an earlier disk. */
   public boolean isFounder() {
     return isFounder;
+  }
+
+  /** Whether it is meant to vote, and has not got its vote yet. */
+  public boolean waitsToVote() {
+    return membership.waitsToVote();
   }
 
   /** Whether it waits for {@code raft init}, and has found no sign that its group has existed. */
@@ -277,14 +295,15 @@ public final class LocalMember extends MemberRequests {
   @Override
   public CompletionStage<Explanation> why() {
     RaftGroup running = running();
+    String remarks = joined(Stream.of(diskSpace.remark(), remark.get()));
     return running == null
-        ? CompletableFuture.completedFuture(new Explanation(notStarted()))
+        ? CompletableFuture.completedFuture(new Explanation(with(remarks, notStarted())))
         : running
             .why()
             .thenApply(
                 why ->
                     new Explanation(
-                        explained(why.status()),
+                        with(remarks, explained(why.status())),
                         why.members(),
                         why.requests(),
                         why.queues(),
@@ -292,6 +311,21 @@ public final class LocalMember extends MemberRequests {
                         why.changes()))
             .thenApply(DowningStatus.of(here.system())::addTo)
             .thenApply(why -> HostReport.addTo(why, here.system()));
+  }
+
+  /** Remarks stay out of {@link #status}, where they would make a learner unready. */
+  private static RaftStatus with(String remarks, RaftStatus status) {
+    return status.withReason(joined(Stream.of(status.reason(), remarks)));
+  }
+
+  /** Adds a problem of the group's users to {@link #why}. Any thread may ask for it. */
+  public void remarkBy(Supplier<String> problemOrEmpty) {
+    remark = problemOrEmpty;
+  }
+
+  /** The disk that all members of this process share. */
+  public DiskSpace diskSpace() {
+    return diskSpace;
   }
 
   /** {@link BackupSchedule.Listener#troubled}. */

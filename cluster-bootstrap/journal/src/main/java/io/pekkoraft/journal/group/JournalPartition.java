@@ -52,6 +52,9 @@ import org.jspecify.annotations.Nullable;
 public final class JournalPartition implements SystemGroup, LocalReplica {
   private static final Duration LONGEST_TIMER = Duration.ofDays(30);
 
+  /** A step of a purge waits so long for its commit, and for a backup that uses the old files. */
+  private static final Duration LONGEST_PURGE_PAUSE = Duration.ofHours(1);
+
   /** The copy of the partition in this process. A witness never opens its store. */
   private record Hosted(LocalMember member, MemberStore store) {}
 
@@ -142,15 +145,15 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
     return Optional.ofNullable(hosted());
   }
 
-  /** Completes when this process's member is ready or, without one, the leader is found. */
-  CompletionStage<Done> whenReady(Duration timeout) {
-    return group().whenReady(timeout);
+  boolean isWitness() {
+    DataDirectory data = groups.data();
+    return data != null && data.owner().witness();
   }
 
   /** Removes from this process's store and snapshots all that was deleted before this call. */
   CompletionStage<Done> purge(Duration timeout) {
     Hosted present = hosted;
-    if (present == null || Objects.requireNonNull(groups.data()).owner().witness()) {
+    if (present == null || isWitness()) {
       return CompletableFuture.completedFuture(Done.done());
     }
     LocalMember member = present.member();
@@ -160,19 +163,37 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
         new BatchingJournalClient(here.system(), EpochRoute.to(member), settings.client());
     TimeAndChance time = TimeAndChance.of(here.system());
     long beganNanos = time.monotonicNanos();
+    byte[] emptyBatch = new JournalBatch(1, 0, 0, 0, List.of()).encode();
+    // Old files take their room for as long as a commit or a snapshot has links to them.
+    OrderedStore.Committer committer =
+        () -> member.removeSnapshotFiles(emptyBatch, LONGEST_PURGE_PAUSE);
     CompletableFuture<Done> purged =
         PendingRemovals.awaitNone(here.system(), ofMember, timeout) // the member also catches up
             .whenComplete((page, failure) -> ofMember.close())
-            .thenCompose(caughtUp -> member.snapshot(timeout))
-            .thenCompose(committed -> store.purge())
+            .thenCompose(caughtUp -> member.removeSnapshotFiles(emptyBatch, timeout))
+            .thenCompose(committed -> store.purge(committer))
             .thenApply(nothing -> Done.done())
             .toCompletableFuture();
-    byte[] emptyBatch = new JournalBatch(1, 0, 0, 0, List.of()).encode();
     return Deadlines.fail(here.system(), purged, timeout, "the purge has not finished yet")
         .thenCompose(
             rewritten ->
                 member.removeSnapshotFiles(
                     emptyBatch, timeout.minusNanos(time.monotonicNanos() - beganNanos)));
+  }
+
+  /** Reads all files of this process's store. Its member reports and repairs any damage. */
+  CompletionStage<?> verifyStore() {
+    Hosted present = hosted;
+    if (present == null) {
+      return CompletableFuture.completedFuture(Done.done());
+    }
+    // A member looks for damage after each request, and a quiet one would not get any.
+    byte[] query = new PageQuery.LastStamp().encode();
+    return present
+        .store()
+        .verify()
+        .thenCompose(
+            done -> present.member().read(query, ReadConsistency.local(), DistantJournal.TIMEOUT));
   }
 
   private synchronized GroupRoute startOnce() {
@@ -236,6 +257,7 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
     JournalMachine machine = new JournalMachine(store, settings.partitioning().count(), policy);
     LocalMember member =
         groups.start(options.apply(RaftGroupSetup.of(name(), machine)), earlierBackup);
+    member.remarkBy(ProjectionWatch.of(here.system())::remark);
     hosted = new Hosted(member, store);
     return member;
   }

@@ -138,12 +138,18 @@ final class MemberStore implements OrderedStore {
   }
 
   @Override
-  public CompletionStage<Void> purge() {
+  public CompletionStage<Void> purge(Committer committer) {
     OrderedStore present = store;
     return present == null
         ? CompletableFuture.failedFuture(
             new IllegalStateException("the journal's store is not open"))
-        : present.purge();
+        : present.purge(committer);
+  }
+
+  @Override
+  public CompletionStage<Void> verify() {
+    OrderedStore present = store;
+    return present == null ? CompletableFuture.completedStage(null) : present.verify();
   }
 
   @Override
