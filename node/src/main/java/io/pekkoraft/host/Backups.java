@@ -63,16 +63,24 @@ final class Backups {
    * @param barrier a linearizable read that has just begun
    */
   CompletionStage<InputStream> open(CompletionStage<ReadOutcome> barrier, Snapshots snapshots) {
-    Instant now =
-        Instant.EPOCH
-            .plus(TimeAndChance.of(system).timeOfDayMicros(), ChronoUnit.MICROS)
-            .truncatedTo(ChronoUnit.SECONDS);
+    Instant now = now();
     return barrier.thenCompose(
         read ->
             read instanceof ReadOutcome.Answered done
                 ? open(snapshots, done.index(), now, null, ATTEMPTS)
                 : CompletableFuture.failedFuture(
                     new IOException(whyNotCurrent(((ReadOutcome.Refused) read).why()))));
+  }
+
+  /** Opens a backup that holds a given entry. */
+  CompletionStage<InputStream> openThrough(long leastIndex, Snapshots snapshots) {
+    return open(snapshots, leastIndex, now(), null, ATTEMPTS);
+  }
+
+  private Instant now() {
+    return Instant.EPOCH
+        .plus(TimeAndChance.of(system).timeOfDayMicros(), ChronoUnit.MICROS)
+        .truncatedTo(ChronoUnit.SECONDS);
   }
 
   private static String whyNotCurrent(Outcome read) {

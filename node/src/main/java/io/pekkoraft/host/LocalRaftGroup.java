@@ -23,6 +23,7 @@ import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.message.HoldWrites;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.message.Refusal;
@@ -43,6 +44,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
@@ -64,6 +66,8 @@ final class LocalRaftGroup implements HostedMember {
 
   /** A snapshot that was asked for gives way to requests for this share of its timeout. */
   private static final int PATIENT_SHARE = 4;
+
+  private static final LongConsumer NOBODY = index -> {};
 
   /** Why a snapshot is asked for. */
   private enum Purpose {
@@ -192,7 +196,7 @@ final class LocalRaftGroup implements HostedMember {
   @Override
   public CompletionStage<Long> snapshot(Duration timeout) {
     return completions.handOver(
-        take(Purpose.SNAPSHOT, 0, null, timeout).thenApply(SnapshotDescriptor::index));
+        take(Purpose.SNAPSHOT, 0, null, NOBODY, timeout).thenApply(SnapshotDescriptor::index));
   }
 
   @Override
@@ -200,12 +204,12 @@ final class LocalRaftGroup implements HostedMember {
     return completions.handOver(
         backups.open(
             retries.retryIdempotent(ResultType.READ, timeout, requestQueue::submitReadBarrier),
-            within(timeout)));
+            within(timeout, NOBODY)));
   }
 
   @Override
   public CompletionStage<InputStream> staleBackup(Duration timeout) {
-    return completions.handOver(backups.openStale(within(timeout)));
+    return completions.handOver(backups.openStale(within(timeout, NOBODY)));
   }
 
   @Override
@@ -213,14 +217,62 @@ final class LocalRaftGroup implements HostedMember {
     return completions.handOver(backups.save(staleBackup(timeout), file, BackupFile::save));
   }
 
+  @Override
+  public CompletionStage<Long> holdWrites(long id, Duration longest) {
+    CompletableFuture<Long> answer = new CompletableFuture<>();
+    LongConsumer held =
+        lastIndex -> {
+          if (lastIndex == 0) {
+            answer.completeExceptionally(new IOException("this member does not lead"));
+          } else {
+            answer.complete(lastIndex);
+          }
+        };
+    node.tell(NodeCommand.Proposals.of(new HoldWrites(id, true, held)));
+    var unused =
+        Deadlines.complete(system, new CompletableFuture<>(), longest, Done::done)
+            .thenRun(() -> releaseWrites(id));
+    return completions.handOver(Deadlines.fail(system, answer, longest, "this member is busy"));
+  }
+
+  @Override
+  public void releaseWrites(long id) {
+    node.tell(NodeCommand.Proposals.of(new HoldWrites(id, false, NOBODY)));
+  }
+
+  @Override
+  public CompletionStage<Long> currentIndex(Duration timeout) {
+    return completions.handOver(
+        retries
+            .retryIdempotent(ResultType.READ, timeout, requestQueue::submitReadBarrier)
+            .thenCompose(
+                read ->
+                    read instanceof ReadOutcome.Answered done
+                        ? CompletableFuture.completedFuture(done.index())
+                        : CompletableFuture.failedFuture(
+                            new IOException(
+                                "no majority answers: " + ((ReadOutcome.Refused) read).why()))));
+  }
+
+  @Override
+  public CompletionStage<InputStream> backupThrough(
+      long leastIndex, LongConsumer begun, Duration timeout) {
+    Backups.Snapshots snapshots = within(timeout, begun);
+    return completions.handOver(
+        leastIndex == 0
+            ? backups.openStale(snapshots)
+            : backups.openThrough(leastIndex, snapshots));
+  }
+
   /** All snapshots of one backup share its timeout, which begins now. */
-  private Backups.Snapshots within(Duration timeout) {
+  private Backups.Snapshots within(Duration timeout, LongConsumer begun) {
     long deadline = time.monotonicNanos() + RequestQueue.bounded(timeout).toNanos();
     return (leastIndex, unreadable) ->
         take(
             Purpose.BACKUP,
             leastIndex,
             unreadable,
+            begun,
             Duration.ofNanos(Math.max(0, deadline - time.monotonicNanos())));
   }
 
@@ -240,12 +292,16 @@ final class LocalRaftGroup implements HostedMember {
             system,
             backups.files(),
             () -> requestQueue.submit(idleCommand, timeout),
-            index -> take(Purpose.RELEASE, index, null, timeout))
+            index -> take(Purpose.RELEASE, index, null, NOBODY, timeout))
         .start(timeout);
   }
 
   private CompletionStage<SnapshotDescriptor> take(
-      Purpose purpose, long leastIndex, @Nullable SnapshotDescriptor unreadable, Duration timeout) {
+      Purpose purpose,
+      long leastIndex,
+      @Nullable SnapshotDescriptor unreadable,
+      LongConsumer begun,
+      Duration timeout) {
     CompletableFuture<SnapshotDescriptor> answer = new CompletableFuture<>();
     Duration atMost = timeout.compareTo(LONGEST) < 0 ? RequestQueue.bounded(timeout) : LONGEST;
     Consumer<String> refused =
@@ -257,7 +313,9 @@ final class LocalRaftGroup implements HostedMember {
             atMost.toNanos() / PATIENT_SHARE,
             answer::complete,
             refused);
-    node.tell(new NodeCommand.TakeSnapshotThrough(request, leastIndex, purpose == Purpose.RELEASE));
+    node.tell(
+        new NodeCommand.TakeSnapshotThrough(
+            request, leastIndex, purpose == Purpose.RELEASE, begun));
     stop.ifEndedBefore(answer, () -> refused.accept(STOPPED));
     return Deadlines.fail(
         system,

@@ -10,6 +10,7 @@ import io.pekkoraft.persistence.RecoveredLog;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.DeadLetterSuppression;
 import org.apache.pekko.annotation.DoNotInherit;
@@ -69,6 +70,11 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
     @InternalApi
     default R onTakeSnapshotThrough(TakeSnapshotThrough take) {
       throw new UnsupportedOperationException(getClass().getName() + " cannot handle " + take);
+    }
+
+    @InternalApi
+    default R onHoldWrites(HoldWrites hold) {
+      throw new UnsupportedOperationException(getClass().getName() + " cannot handle " + hold);
     }
 
     R onGetStatus(GetStatus get);
@@ -206,6 +212,7 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
   final class Proposals implements NodeCommand {
     private final Supplier<List<ClientRequest>> source;
     private @Nullable List<ClientRequest> drawn;
+    private @Nullable HoldWrites hold;
 
     public Proposals(List<ClientRequest> requests) {
       this(() -> requests);
@@ -218,6 +225,17 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
      */
     public Proposals(Supplier<List<ClientRequest>> source) {
       this.source = source;
+    }
+
+    /**
+     * Creates a message without requests that begins or ends a hold of those that follow. It is no
+     * command of its own, because this sealed type is released and must not grow.
+     */
+    @InternalApi
+    public static Proposals of(HoldWrites hold) {
+      Proposals none = new Proposals(List.of());
+      none.hold = hold;
+      return none;
     }
 
     public List<ClientRequest> requests() {
@@ -234,7 +252,7 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
 
     @Override
     public <R> R accept(Visitor<R> visitor) {
-      return visitor.onProposals(this);
+      return hold == null ? visitor.onProposals(this) : visitor.onHoldWrites(hold);
     }
 
     /** Returns a text with the number of requests, if they have been fetched. */
@@ -429,9 +447,12 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
    * @param leastIndex the entry, which may not be applied yet
    * @param releasesOlder whether older snapshots are no longer kept for backups and transfers that
    *     have ended. The answer then waits for an older one that is still being written
+   * @param begun receives the snapshot's last index as soon as later entries cannot get into it. It
+   *     may be called again, and must not block
    */
   @InternalApi
-  record TakeSnapshotThrough(TakeSnapshot request, long leastIndex, boolean releasesOlder)
+  record TakeSnapshotThrough(
+      TakeSnapshot request, long leastIndex, boolean releasesOlder, LongConsumer begun)
       implements NodeCommand {
     @Override
     public <R> R accept(Visitor<R> visitor) {

@@ -2,6 +2,7 @@ package io.pekkoraft.role;
 
 import io.pekkoraft.api.TransferOutcome;
 import io.pekkoraft.callback.UserCode;
+import io.pekkoraft.message.HoldWrites;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.NodeCommand.Timeout;
@@ -118,7 +119,7 @@ record CommandDispatch(Role role, Subsystems subsystems) implements NodeCommand.
 
   @Override
   public Role onTakeSnapshot(NodeCommand.TakeSnapshot take) {
-    return onTakeSnapshotThrough(new NodeCommand.TakeSnapshotThrough(take, 0, false));
+    return onTakeSnapshotThrough(new NodeCommand.TakeSnapshotThrough(take, 0, false, index -> {}));
   }
 
   @Override
@@ -180,6 +181,12 @@ record CommandDispatch(Role role, Subsystems subsystems) implements NodeCommand.
     } else {
       transfer.replyTo().accept(new TransferOutcome.NotLeader(role.leader()));
     }
+    return role;
+  }
+
+  @Override
+  public Role onHoldWrites(HoldWrites hold) {
+    hold.lastIndex().accept(role instanceof Leader leader ? leader.onHoldWrites(hold) : 0);
     return role;
   }
 

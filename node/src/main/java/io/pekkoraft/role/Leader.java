@@ -6,6 +6,7 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.Header;
+import io.pekkoraft.message.HoldWrites;
 import io.pekkoraft.message.MembershipRequest;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Timeout;
@@ -110,7 +111,7 @@ public final class Leader extends Role {
   /** Requests of this node's clients, of other members' clients, and of the leader itself. */
   @Override
   void onCommands(List<ClientRequest> requests) {
-    if (requests.isEmpty() || parts.transfer.holds(requests)) {
+    if (requests.isEmpty() || parts.holds.holds(requests) || parts.transfer.holds(requests)) {
       return;
     }
     if (!quorum.isHeard()) {
@@ -138,6 +139,16 @@ public final class Leader extends Role {
     if (changesMembers) {
       parts.membership.proceed();
     }
+  }
+
+  /** Returns the index of the last entry. */
+  long onHoldWrites(HoldWrites hold) {
+    if (hold.begins()) {
+      parts.holds.begin(hold.id());
+    } else {
+      onCommands(parts.holds.end(hold.id()));
+    }
+    return state().log().lastIndex();
   }
 
   private void appendOwn(LogEntry.Kind kind, byte[] payload) {
@@ -338,6 +349,7 @@ public final class Leader extends Role {
             node.settings().electionTimeoutNanos());
     String reason = "this node stopped leading in term " + state().term();
     subsystems.requests.leadershipLost(reason);
+    awaitLeader(parts.holds.endAll(), reason);
     awaitLeader(parts.reads.leave(), reason);
   }
 

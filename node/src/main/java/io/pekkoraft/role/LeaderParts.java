@@ -22,6 +22,7 @@ import io.pekkoraft.role.replication.LogClock;
 import io.pekkoraft.role.replication.Replication;
 import io.pekkoraft.role.replication.TimedCommand;
 import io.pekkoraft.role.replication.TracedCommands;
+import io.pekkoraft.role.request.WriteHolds;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -43,6 +44,7 @@ final class LeaderParts {
 
   final PublishedLeadership leadership;
   final LeadershipTransfer transfer;
+  final WriteHolds holds;
   final StateFromLearners fromLearners;
   final LeaderReads reads;
 
@@ -98,6 +100,7 @@ final class LeaderParts {
             replication,
             leadership,
             resume);
+    holds = new WriteHolds(node.settings());
     fromLearners = new StateFromLearners(node, applying, subsystems.fetch, replication, leadership);
     reads = new LeaderReads(node, subsystems.reads, replication, leadership);
 

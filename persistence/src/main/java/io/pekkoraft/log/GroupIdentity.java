@@ -67,6 +67,15 @@ public record GroupIdentity(String cluster, String group, long incarnation) {
   }
 
   /**
+   * Returns a number that is the same for groups which one restore or recovery has begun. It means
+   * nothing for a group that was never replaced.
+   */
+  @InternalApi
+  public long beginning() {
+    return (incarnation >>> UPPER) % PERIOD;
+  }
+
+  /**
    * Returns the incarnation that a copy of a group has in a cluster of another name. The two
    * descend from different formations, so no client takes the copy for a successor. The result is
    * not random, because the copy has to recognize the epochs that its state names.

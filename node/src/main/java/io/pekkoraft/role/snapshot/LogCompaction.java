@@ -21,6 +21,7 @@ import io.pekkoraft.state.RaftEvent;
 import io.pekkoraft.state.RaftLog;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,7 +69,8 @@ public final class LogCompaction implements Applying.Listener {
   /**
    * @param index the last entry that the snapshot has to have
    */
-  private record Wanted(long index, TakeSnapshot asked, boolean releasesOlder, long sinceNanos) {}
+  private record Wanted(
+      long index, TakeSnapshot asked, boolean releasesOlder, LongConsumer begun, long sinceNanos) {}
 
   public LogCompaction(NodeContext node, NodePorts ports, Applying applying) {
     this.node = node;
@@ -194,7 +196,12 @@ public final class LogCompaction implements Applying.Listener {
       }
       long index = Math.max(take.leastIndex(), applying.appliedIndex());
       unanswered.add(
-          new Wanted(Math.max(1, index), asked, take.releasesOlder(), node.monotonicNanos()));
+          new Wanted(
+              Math.max(1, index),
+              asked,
+              take.releasesOlder(),
+              take.begun(),
+              node.monotonicNanos()));
       answerWanted();
     }
   }
@@ -210,6 +217,10 @@ public final class LogCompaction implements Applying.Listener {
     unanswered.removeIf(
         one -> {
           SnapshotDescriptor newest = answer(one);
+          SnapshotDescriptor begun = newest == null ? export.writing() : newest;
+          if (begun != null && begun.index() >= one.index()) {
+            one.begun().accept(begun.index());
+          }
           if (newest != null) {
             one.asked().taken().accept(newest);
           }

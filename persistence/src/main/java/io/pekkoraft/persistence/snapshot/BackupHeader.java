@@ -50,7 +50,7 @@ public record BackupHeader(
   private static final String HEAD = "pekko-raft backup, format ";
   private static final String FORMAT = "1";
   private static final String FORMAT_WITH_LIST = "2";
-  private static final int MAX_BYTES = 4096;
+  static final int MAX_BYTES = 4096;
   private static final List<String> KEYS =
       List.of(
           "cluster",

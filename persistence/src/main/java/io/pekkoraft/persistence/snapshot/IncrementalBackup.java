@@ -57,7 +57,7 @@ final class IncrementalBackup {
     }
   }
 
-  private static boolean link(ListedFile file, List<Path> earlier, DirectoryStorage into)
+  static boolean link(ListedFile file, List<Path> earlier, DirectoryStorage into)
       throws IOException {
     String name = file.storedName();
     for (Path directory : earlier) {
