@@ -1,13 +1,18 @@
 package io.pekkoraft.cluster;
 
+import io.pekkoraft.cluster.backup.BackupSet;
+import io.pekkoraft.cluster.backup.SetChoice;
 import io.pekkoraft.cluster.backup.StoredBackup;
 import io.pekkoraft.cluster.directory.DataDirectory;
 import io.pekkoraft.cluster.directory.DirectoryRewrite;
 import io.pekkoraft.cluster.directory.GroupDirectory;
 import io.pekkoraft.cluster.directory.LocalDirectory;
+import io.pekkoraft.cluster.directory.LocalNode;
 import io.pekkoraft.cluster.directory.PartitionNames;
 import io.pekkoraft.cluster.recovery.FormedGroups;
+import io.pekkoraft.cluster.recovery.KeptGroups;
 import io.pekkoraft.cluster.recovery.RecoveredGroup;
+import io.pekkoraft.cluster.recovery.Survivor;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.Member;
@@ -27,8 +32,12 @@ import io.pekkoraft.state.NodeState;
 import io.pekkoraft.state.RaftEvent;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -36,17 +45,21 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.annotation.ApiMayChange;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Restores groups from the backups that {@link io.pekkoraft.api.RaftGroup#backup} wrote. Each
- * restored group has one process as its only member, and gets a new identity. The earlier members
- * therefore do not belong to it and can never count towards its majority.
+ * Restores groups from a set of backups, or from files of {@link
+ * io.pekkoraft.api.RaftGroup#backup}. Each restored group has one process as its only member, and
+ * gets a new identity. The earlier members therefore do not belong to it and can never count
+ * towards its majority.
  *
  * <pre>{@code
  * BackedUpGroups backups = BackedUpGroups.of(List.of(Path.of("backups")), System.err::println);
@@ -60,25 +73,52 @@ public final class BackedUpGroups {
   /** By name. */
   private final Map<String, StoredBackup> groups;
 
-  private BackedUpGroups(Map<String, StoredBackup> groups) {
+  /** The sets that the backups were taken from. */
+  private final List<BackupSet> sets;
+
+  /** Whether other groups were left out on purpose. */
+  private final boolean isSelection;
+
+  private BackedUpGroups(
+      Map<String, StoredBackup> groups, List<BackupSet> sets, boolean isSelection) {
     this.groups = groups;
+    this.sets = sets;
+    this.isSelection = isSelection;
   }
 
   /**
    * Reads and verifies backups.
    *
-   * @param paths backup files, one for each group, or directories. From a directory, the intact
-   *     backup with the most entries is chosen for each group
-   * @param unusable receives the reason for each file in a directory that is skipped
-   * @throws OperatorException if a named file cannot be used, if there is no backup, if a directory
-   *     lacks a partition of the journal, or if a directory has backups of different groups with
-   *     the same name
+   * @param paths a set of backups, a directory, or one backup file for each group. From a
+   *     directory, the newest complete and intact set is chosen. If it has no sets, the intact file
+   *     with the most entries is chosen for each group
+   * @param unusable receives the reason for each set or file in a directory that is skipped
+   * @throws OperatorException if a named file or set cannot be used, if there is no backup, if a
+   *     directory lacks a partition of the journal, or if a directory has backups of different
+   *     histories
    */
   public static BackedUpGroups of(List<Path> paths, Consumer<String> unusable) throws IOException {
+    return of(paths, Set.of(), unusable);
+  }
+
+  /**
+   * Reads only the backups of some groups.
+   *
+   * @param wanted their names; empty for all
+   */
+  @InternalApi
+  public static BackedUpGroups of(List<Path> paths, Set<String> wanted, Consumer<String> unusable)
+      throws IOException {
     Map<String, StoredBackup> groups = new TreeMap<>();
+    List<BackupSet> sets = new ArrayList<>();
     for (Path path : paths) {
+      Optional<SetChoice.Chosen> chosen =
+          Files.isDirectory(path) ? SetChoice.in(path, wanted, unusable) : Optional.empty();
+      chosen.ifPresent(one -> sets.add(one.set()));
       for (StoredBackup backup :
-          Files.isDirectory(path) ? newest(path, unusable) : List.of(read(path))) {
+          chosen.isPresent()
+              ? chosen.get().backups()
+              : Files.isDirectory(path) ? newest(path, wanted, unusable) : List.of(read(path))) {
         StoredBackup other = groups.put(backup.header().group().group(), backup);
         if (other != null) {
           throw OperatorException.refused(
@@ -87,6 +127,13 @@ public final class BackedUpGroups {
         }
       }
     }
+    for (String group : wanted) {
+      if (!groups.containsKey(group)) {
+        throw OperatorException.refused(
+            "there is no whole backup of '%s' in %s".formatted(group, paths));
+      }
+    }
+    groups.keySet().removeIf(group -> !wanted.isEmpty() && !wanted.contains(group));
     List<String> clusters =
         groups.values().stream().map(one -> one.header().group().cluster()).distinct().toList();
     if (clusters.size() != 1) {
@@ -96,12 +143,75 @@ public final class BackedUpGroups {
               : "these are backups of several clusters: " + clusters);
     }
     List<String> missing = missingPartitions(groups);
-    if (!missing.isEmpty() && paths.stream().anyMatch(Files::isDirectory)) {
+    if (!missing.isEmpty() && wanted.isEmpty() && paths.stream().anyMatch(Files::isDirectory)) {
       throw OperatorException.refused(
           "there is no whole backup of the partitions %s, whose entities would have no history. To restore without them, name the files of the others"
               .formatted(missing));
     }
-    return new BackedUpGroups(groups);
+    BackedUpGroups found = new BackedUpGroups(groups, sets, !wanted.isEmpty());
+    if (sets.isEmpty() && paths.stream().anyMatch(Files::isDirectory) && found.mixesHistories()) {
+      throw OperatorException.refused(
+          "the newest backups of the journal's partitions are from before and after a restore or a recovery: %s. Name files of one history"
+              .formatted(found.partitions()));
+    }
+    return found;
+  }
+
+  /** Returns the backups of a journal that has several partitions. */
+  private List<StoredBackup> partitions() {
+    return groups.values().stream()
+        .filter(backup -> FileList.isList(backup.header().contentHash()))
+        .filter(
+            backup -> {
+              PartitionNames names = PartitionNames.ofGroup(backup.group().group());
+              return names.count() > 1 && !groups.containsKey(names.group(names.count()));
+            })
+        .toList();
+  }
+
+  private boolean mixesHistories() {
+    return partitions().stream()
+            .map(
+                backup ->
+                    backup.header().last().term() < GroupIdentity.TERMS
+                        ? -1
+                        : backup.group().beginning())
+            .distinct()
+            .count()
+        > 1;
+  }
+
+  /** Says why the partitions may not fit together. */
+  private Optional<String> mismatch() {
+    List<StoredBackup> partitions = partitions();
+    if (partitions.size() < 2 || areOfOneSet(partitions)) {
+      return Optional.empty();
+    }
+    List<Instant> times = times(partitions);
+    String apart =
+        times.contains(BackupHeader.STALE)
+            ? "some of them are possibly stale"
+            : "their backups began up to %d s apart"
+                .formatted(
+                    Duration.between(Collections.min(times), Collections.max(times)).toSeconds());
+    return Optional.of(
+        "warning: the partitions are not of one moment: %s%s. A projection that writes to other entities can miss events or handle them twice"
+            .formatted(
+                apart,
+                mixesHistories()
+                    ? ", and they are from before and after a restore or a recovery"
+                    : ""));
+  }
+
+  private static boolean areOfOneSet(List<StoredBackup> backups) {
+    try {
+      BackupSet set =
+          BackupSet.read(
+              Objects.requireNonNull(backups.get(0).file().toAbsolutePath().getParent()));
+      return set.isComplete() && backups.stream().allMatch(backup -> set.lists(backup.header()));
+    } catch (IOException noSet) {
+      return false;
+    }
   }
 
   /**
@@ -127,10 +237,11 @@ public final class BackedUpGroups {
   }
 
   /** Returns the fullest whole backup of each group. */
-  private static List<StoredBackup> newest(Path directory, Consumer<String> unusable)
-      throws IOException {
+  private static List<StoredBackup> newest(
+      Path directory, Set<String> wanted, Consumer<String> unusable) throws IOException {
     Map<String, List<StoredBackup>> groups =
         StoredBackup.in(directory, name -> true, unusable).stream()
+            .filter(one -> wanted.isEmpty() || wanted.contains(one.group().group()))
             .collect(
                 Collectors.groupingBy(
                     one -> one.group().group(), TreeMap::new, Collectors.toList()));
@@ -207,7 +318,7 @@ public final class BackedUpGroups {
     return backups.stream().map(one -> one.header().time()).toList();
   }
 
-  /** Returns one line for each group that describes its backup. */
+  /** Returns one line for each group that describes its backup, and lines for what is amiss. */
   public List<String> describe() throws IOException {
     List<String> lines = new ArrayList<>();
     for (StoredBackup backup : groups.values()) {
@@ -226,10 +337,18 @@ public final class BackedUpGroups {
                   version == 1 ? "" : ", version " + version + " of its state machine",
                   backup.file()));
     }
-    missingPartitions(groups)
-        .forEach(
-            group ->
-                lines.add("lost: all of the partition '" + group + "', which has no backup here"));
+    if (!isSelection) {
+      missingPartitions(groups)
+          .forEach(
+              group ->
+                  lines.add(
+                      "lost: all of the partition '"
+                          + group
+                          + "', which has no backup here. To go on without it, use raft recover"
+                          + " --empty afterwards"));
+    }
+    sets.forEach(set -> set.notes().forEach(note -> lines.add("warning: " + note)));
+    mismatch().ifPresent(lines::add);
     return lines;
   }
 
@@ -289,6 +408,10 @@ public final class BackedUpGroups {
               + " as "
               + directory.kept());
     }
+    if (isSelection) {
+      replaceSome(node, cluster, path, time);
+      return;
+    }
     DirectoryStorage present;
     try {
       present = DirectoryStorage.openExisting(path);
@@ -304,6 +427,40 @@ public final class BackedUpGroups {
     }
   }
 
+  /** The node's other groups keep their data. */
+  private void replaceSome(NodeId node, String cluster, Path path, Instant time)
+      throws IOException {
+    DirectoryRewrite directory = new DirectoryRewrite(path);
+    try (Survivor present =
+        Survivor.open(
+            path,
+            new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8))) {
+      LocalNode owner = present.owner();
+      String name = cluster.isEmpty() ? clusterOfBackups() : cluster;
+      if (!owner.id().equals(node) || !owner.cluster().equals(name)) {
+        throw OperatorException.refused(
+            "%s belongs to '%s' of the cluster '%s', not to '%s' of '%s'"
+                .formatted(path, owner.id(), owner.cluster(), node, name));
+      }
+      directory.requireMovable();
+      DirectoryRewrite.requireRoom(path, length());
+      KeptGroups kept = new KeptGroups(present, groups.keySet());
+      List<GroupIdentity> replaced = FormedGroups.in(path);
+      directory.replace(
+          fresh ->
+              kept.write(
+                  fresh, (data, log) -> writeGroups(data, log, replaced, time, kept.otherNodes())));
+    }
+  }
+
+  private String clusterOfBackups() {
+    return groups.values().iterator().next().group().cluster();
+  }
+
+  private long length() {
+    return groups.values().stream().mapToLong(backup -> backup.header().length()).sum();
+  }
+
   private void write(
       NodeId node,
       String cluster,
@@ -312,16 +469,18 @@ public final class BackedUpGroups {
       LongSupplier random,
       Instant time)
       throws IOException {
-    String ofBackups = groups.values().iterator().next().header().group().cluster();
-    String name = cluster.isEmpty() ? ofBackups : NameRules.check("cluster name", cluster);
-    DirectoryRewrite.requireRoom(
-        into, groups.values().stream().mapToLong(backup -> backup.header().length()).sum());
+    String name = cluster.isEmpty() ? clusterOfBackups() : NameRules.check("cluster name", cluster);
+    DirectoryRewrite.requireRoom(into, length());
     DirectoryRewrite.write(
-        into, name, node, random, (data, log) -> writeGroups(data, log, replaced, time));
+        into, name, node, random, (data, log) -> writeGroups(data, log, replaced, time, List.of()));
   }
 
   private void writeGroups(
-      DataDirectory data, OfflineLog log, List<GroupIdentity> replaced, Instant time)
+      DataDirectory data,
+      OfflineLog log,
+      List<GroupIdentity> replaced,
+      Instant time,
+      List<NodeId> invited)
       throws IOException {
     for (StoredBackup backup : groups.values()) {
       GroupIdentity before = backup.header().group();
@@ -336,7 +495,7 @@ public final class BackedUpGroups {
       GroupIdentity restored =
           RecoveredGroup.identity(
               new GroupIdentity(cluster, before.group(), incarnation), term, time);
-      RecoveredGroup.write(directory, log, above(restored, replaced, time), state, term);
+      RecoveredGroup.write(directory, log, above(restored, replaced, time), state, term, invited);
     }
   }
 

@@ -8,6 +8,7 @@ import io.pekkoraft.client.Clients;
 import io.pekkoraft.cluster.address.AddressActor;
 import io.pekkoraft.cluster.address.Introduction;
 import io.pekkoraft.cluster.backup.BackupSchedule;
+import io.pekkoraft.cluster.backup.BackupSource;
 import io.pekkoraft.cluster.config.AddressSettings;
 import io.pekkoraft.cluster.config.AddressSettings.From;
 import io.pekkoraft.cluster.config.ConfigurationReader;
@@ -156,10 +157,22 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
     List<String> withheld =
         raft.systemGroups.stream().filter(SystemGroup::isWithheld).map(SystemGroup::name).toList();
     withheld.forEach(Clients.of(system)::withhold);
+    if (data != null) { // first, because a process with groups but no source counts as an older one
+      var local =
+          new LocalBackups(raft.groups, Objects.requireNonNull(raft.awaited), raft.systemGroups);
+      RemoteAdmin.of(system)
+          .answerFor(new BackupSource(system, data.owner().id(), raft.here.book(), local));
+    }
     RemoteAdmin.of(system).answerFor(raft.groups::byName, withheld);
     Clients.of(system).referTo(raft.groups::otherPlacesFor);
     ShutdownOrder.register(system, raft);
-    BackupSchedule.start(system, backups, raft.groups::byName, raft.groups::backupTroubled);
+    BackupSchedule.start(
+        system,
+        address.text(),
+        raft.systemGroups.stream().anyMatch(SystemGroup::isPartition),
+        backups,
+        raft.groups::byName,
+        raft.groups::backupTroubled);
     raft.groups.resumeDeletions();
     raft.systemGroups.stream().filter(SystemGroup::startsAtOnce).forEach(SystemGroup::start);
     raft.services.forEach(SystemService::start);

@@ -4,14 +4,15 @@ import io.pekkoraft.cluster.directory.DirectoryRewrite;
 import io.pekkoraft.cluster.directory.LocalDirectory;
 import io.pekkoraft.cluster.directory.LocalNode;
 import io.pekkoraft.cluster.directory.PartitionNames;
+import io.pekkoraft.cluster.recovery.EmptiedGroup;
+import io.pekkoraft.cluster.recovery.KeptGroups;
 import io.pekkoraft.cluster.recovery.LostGroup;
 import io.pekkoraft.cluster.recovery.RecoveredGroup;
 import io.pekkoraft.cluster.recovery.Survivor;
 import io.pekkoraft.cluster.recovery.Survivor.Part;
+import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.JournalSettings;
-import io.pekkoraft.persistence.file.DirectoryStorage;
 import io.pekkoraft.persistence.file.StoreDirectories;
-import io.pekkoraft.persistence.snapshot.SnapshotInspection;
 import io.pekkoraft.persistence.wal.format.WalDamagedException;
 import io.pekkoraft.persistence.wal.inspection.OfflineLog;
 import java.io.IOException;
@@ -22,9 +23,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.apache.pekko.annotation.InternalApi;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Recovers the groups of a process after they have lost their majority: from the newest log that is
@@ -37,12 +41,31 @@ import org.apache.pekko.annotation.InternalApi;
 public final class LostMajority implements AutoCloseable {
   private final List<Survivor> survivors;
   private final List<LostGroup> groups;
+  private final List<EmptiedGroup> emptied = new ArrayList<>();
   private final PrintStream err;
 
-  private LostMajority(List<Survivor> survivors, List<LostGroup> groups, PrintStream err) {
+  /** Null if all groups are recovered. */
+  private final @Nullable KeptGroups kept;
+
+  private LostMajority(
+      List<Survivor> survivors, Set<String> wanted, boolean empties, PrintStream err)
+      throws IOException {
     this.survivors = survivors;
-    this.groups = groups;
     this.err = err;
+    Map<String, List<Part>> parts = parts(survivors, err);
+    this.kept = wanted.isEmpty() ? null : new KeptGroups(survivors.get(0), wanted);
+    for (String name : wanted) {
+      if (empties) {
+        requireLost(name, parts, survivors);
+        emptied.add(new EmptiedGroup(survivors.get(0).owner().cluster(), name, parts));
+      } else if (!parts.containsKey(name)) {
+        throw OperatorException.refused(
+            "nothing is left of '%s' in these directories, which have %s. Name one that has it, restore it from a backup, or accept its loss with --empty"
+                .formatted(name, parts.keySet()));
+      }
+    }
+    parts.keySet().removeIf(name -> !wanted.isEmpty() && !wanted.contains(name));
+    this.groups = empties ? List.of() : groups(parts, survivors, !wanted.isEmpty());
   }
 
   /**
@@ -54,13 +77,25 @@ public final class LostMajority implements AutoCloseable {
    * @throws OperatorException if the groups cannot or need not be recovered; it says why
    */
   public static LostMajority of(List<Path> directories, PrintStream err) throws IOException {
+    return of(directories, Set.of(), false, err);
+  }
+
+  /**
+   * The same for some groups, while the others keep their data and their members.
+   *
+   * @param groups their names; empty for all
+   * @param empties whether the named groups begin again without any data
+   */
+  public static LostMajority of(
+      List<Path> directories, Set<String> groups, boolean empties, PrintStream err)
+      throws IOException {
     List<Survivor> survivors = new ArrayList<>();
     try {
       for (Path directory : directories) {
         requireAnother(directory, survivors);
         survivors.add(Survivor.open(directory, err));
       }
-      return new LostMajority(survivors, groups(survivors, err), err);
+      return new LostMajority(survivors, groups, empties, err);
     } catch (IOException | RuntimeException refused) {
       closeAll(survivors);
       throw refused;
@@ -76,7 +111,8 @@ public final class LostMajority implements AutoCloseable {
     }
   }
 
-  private static List<LostGroup> groups(List<Survivor> survivors, PrintStream err)
+  /** Returns what the survivors have, by the name of the group. */
+  private static Map<String, List<Part>> parts(List<Survivor> survivors, PrintStream err)
       throws IOException {
     LocalNode first = survivors.get(0).owner();
     if (first.witness()) {
@@ -103,6 +139,36 @@ public final class LostMajority implements AutoCloseable {
         }
       }
     }
+    return parts;
+  }
+
+  /** A wrong name must not empty a group that only needs a start. */
+  private static void requireLost(
+      String name, Map<String, List<Part>> parts, List<Survivor> survivors) {
+    boolean canElect;
+    try {
+      canElect =
+          parts.containsKey(name)
+              && LostGroup.withBestStore(Objects.requireNonNull(parts.get(name)), survivors)
+                  .canElect();
+    } catch (OperatorException unusable) {
+      canElect = false;
+    }
+    if (canElect) {
+      throw OperatorException.refused(
+          "'%s' has not lost its majority: start the processes of these directories"
+              .formatted(name));
+    }
+  }
+
+  /**
+   * @param areNamed whether the operator has chosen the groups, so that each has to be lost
+   */
+  private static List<LostGroup> groups(
+      Map<String, List<Part>> parts, List<Survivor> survivors, boolean areNamed) {
+    if (areNamed) {
+      parts.keySet().forEach(name -> requireLost(name, parts, survivors));
+    }
     List<LostGroup> groups =
         parts.values().stream()
             .map(ofGroup -> LostGroup.withBestStore(ofGroup, survivors))
@@ -123,9 +189,17 @@ public final class LostMajority implements AutoCloseable {
   public List<String> describe() {
     List<String> lines = new ArrayList<>();
     groups.forEach(group -> lines.addAll(group.describe()));
+    emptied.forEach(group -> lines.addAll(group.describe()));
+    if (kept != null) {
+      return lines;
+    }
     for (String group :
         PartitionNames.missingBeside(groups.stream().map(LostGroup::name).toList())) {
-      lines.add("lost: all of the partition '" + group + "'. Name a directory that has it too");
+      lines.add(
+          "lost: all of the partition '"
+              + group
+              + "'. Name a directory that has it too. Otherwise restore it afterwards with --group,"
+              + " or give it up with --empty");
     }
     return lines;
   }
@@ -188,6 +262,21 @@ public final class LostMajority implements AutoCloseable {
 
   /** The same at a given time of day: of two new beginnings of a group, the later one wins. */
   public void recoverInto(Path into, LongSupplier random, Instant time) throws IOException {
+    List<NodeId> invited = kept == null ? List.of() : kept.otherNodes();
+    DirectoryRewrite.Content recovered =
+        (data, log) -> {
+          for (LostGroup group : groups) {
+            group.recover(data.group(group.name()), log, time, invited);
+            group.keepStore(survivors, data.group(group.name()));
+          }
+          for (EmptiedGroup group : emptied) {
+            group.write(data, log, random, time, invited);
+          }
+        };
+    if (kept != null) {
+      kept.write(into, recovered);
+      return;
+    }
     LocalNode self = survivors.get(0).owner();
     DirectoryRewrite.write(
         into,
@@ -195,10 +284,7 @@ public final class LostMajority implements AutoCloseable {
         self.id(),
         random,
         (data, log) -> {
-          for (LostGroup group : groups) {
-            group.recover(data.group(group.name()), log, time);
-            group.keepStore(survivors, data.group(group.name()));
-          }
+          recovered.write(data, log);
           keepOthers(data.path(), log);
         });
   }
@@ -217,18 +303,7 @@ public final class LostMajority implements AutoCloseable {
                 + nothingLeft.getMessage());
       }
     }
-    Path from = directory().resolve(StoreDirectories.DESCRIPTORS);
-    if (Files.exists(from)) {
-      Path to = into.resolve(StoreDirectories.DESCRIPTORS);
-      DirectoryStorage.createDirectory(to);
-      try (DirectoryStorage files = DirectoryStorage.openExisting(from)) {
-        for (SnapshotInspection.Snapshot snapshot : SnapshotInspection.inspect(files)) {
-          if (snapshot.isUsable() && !JournalSettings.isOfGroup(snapshot.persistenceId())) {
-            LostGroup.keep(from, to, snapshot.file());
-          }
-        }
-      }
-    }
+    KeptGroups.keepDescriptors(directory(), into, id -> !JournalSettings.isOfGroup(id));
   }
 
   private static void closeAll(List<Survivor> survivors) throws IOException {

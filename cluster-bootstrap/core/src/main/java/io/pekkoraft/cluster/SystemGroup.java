@@ -1,6 +1,7 @@
 package io.pekkoraft.cluster;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.annotation.InternalApi;
@@ -29,6 +30,19 @@ public interface SystemGroup {
   /** Whether the process is ready only while its member of this group is. */
   default boolean decidesReadiness() {
     return true;
+  }
+
+  /** Whether it is one of the groups that are backed up in the state of one moment. */
+  default boolean isPartition() {
+    return false;
+  }
+
+  /**
+   * Says why the state of this process's member is unfit for a backup, or gives an empty string. It
+   * fails if the member cannot tell.
+   */
+  default CompletionStage<String> obstacleToBackup() {
+    return CompletableFuture.completedFuture("");
   }
 
   /**

@@ -3,12 +3,15 @@ package io.pekkoraft.metrics;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.pekkoraft.cluster.backup.BackupAge;
+import io.pekkoraft.cluster.backup.BackupSchedule;
 import io.pekkoraft.cluster.config.ProductVersion;
 import io.pekkoraft.downing.Expulsion;
 import io.pekkoraft.downing.NodeAgent;
 import io.pekkoraft.downing.actor.DowningSettings;
 import io.pekkoraft.downing.actor.DowningStatus;
 import io.pekkoraft.transport.Transport;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -26,6 +29,17 @@ public final class ProcessMeters {
         .register(registry);
     if (system.settings().config().getString("pekko.remote.artery.transport").equals("tls-tcp")) {
       certificate(registry, "members", Transport.of(system)::certificateSecondsLeft);
+    }
+    Duration every = BackupSchedule.Settings.of(system.settings().config()).every();
+    if (!every.isZero()) {
+      Gauge.builder("pekko.raft.backup.age", BackupAge.of(system)::seconds)
+          .description("Age of the last scheduled backup; NaN where another process writes them")
+          .baseUnit("seconds")
+          .register(registry);
+      Gauge.builder("pekko.raft.backup.interval", every::toSeconds)
+          .description("The configured time between two scheduled backups")
+          .baseUnit("seconds")
+          .register(registry);
     }
     if (DowningSettings.holdsLease(system.settings().config())) {
       downing(DowningStatus.of(system), registry);

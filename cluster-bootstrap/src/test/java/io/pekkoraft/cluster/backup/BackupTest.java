@@ -344,7 +344,8 @@ class BackupTest {
       restore(0, before.get(0), "--into", systems.data("a"), "--id", "a", "--replace");
 
       assertThat(schedule(start(systems, "a", ""), backups, 3, 6))
-          .contains("backups from before a restore or recovery", "never deleted");
+          .as("they are no trouble")
+          .isEmpty();
       List<Path> all = files(backups);
       assertThat(all).hasSize(4).containsAll(before);
       assertThat(restore(0, backups, "--into", directory.resolve("b"), "--id", "b"))

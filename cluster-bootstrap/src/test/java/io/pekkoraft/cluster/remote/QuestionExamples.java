@@ -28,6 +28,12 @@ public final class QuestionExamples {
     for (RemoteAnswer answer : AdminCodecTest.FORMING_ANSWERS) {
       examples.put("answer " + examples.size(), AdminCodec.of(answer).array());
     }
+    for (RemoteQuestion question : AdminCodecTest.BACKUP_QUESTIONS) {
+      examples.put("question " + examples.size(), AdminCodec.of(question).array());
+    }
+    for (RemoteAnswer answer : AdminCodecTest.BACKUP_ANSWERS) {
+      examples.put("answer " + examples.size(), AdminCodec.of(answer).array());
+    }
     return examples;
   }
 

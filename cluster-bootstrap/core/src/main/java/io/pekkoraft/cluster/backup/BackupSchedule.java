@@ -8,16 +8,16 @@ import io.pekkoraft.host.OptionalSetting;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.observe.GroupLogs;
 import io.pekkoraft.persistence.snapshot.BackupFile;
+import io.pekkoraft.persistence.snapshot.BackupHeader;
 import io.pekkoraft.time.TimeAndChance;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,14 +42,15 @@ import org.slf4j.event.Level;
  * Backs up the groups that this process leads, as {@code pekko-raft.backup} says. When the last
  * backup was made is what the names in the directory say: so a leader goes on from there, no matter
  * who led before. Only backups of the same incarnation of a group are ever deleted.
+ *
+ * <p>An application with the journal gets sets instead: see {@link SetSchedule}.
  */
 public final class BackupSchedule {
   private static final Logger LOG = LoggerFactory.getLogger(BackupSchedule.class);
   private static final String ROOT = "pekko-raft.backup.";
   private static final Duration LEAST = Duration.ofSeconds(1);
   private static final Duration MOST_BETWEEN_LOOKS = Duration.ofMinutes(1);
-  private static final DateTimeFormatter TIME =
-      DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
+  static final String NO_DIRECTORY = "there is no such directory: create or mount it";
   private static final String ENDING = "-\\d{8}T\\d{6}Z" + Pattern.quote(StoredBackup.SUFFIX);
   private static final Pattern SCHEDULED = Pattern.compile(".+" + ENDING);
 
@@ -60,6 +61,7 @@ public final class BackupSchedule {
   private final Supplier<? extends Map<String, ? extends RaftGroup>> groups;
   private final Listener listener;
   private final LongSupplier timeOfDayMicros;
+  private final BackupAge age;
   private final Set<String> underWay = ConcurrentHashMap.newKeySet();
   private final Map<String, Pause> pauses = new ConcurrentHashMap<>();
 
@@ -69,8 +71,8 @@ public final class BackupSchedule {
   public interface Listener {
 
     /**
-     * @param reason why the backup that is due here was not written, or what is wrong with the
-     *     directory; empty if all is well
+     * @param reason why the backup that is due here was not written, or what is wrong with it;
+     *     empty if all is well
      */
     void troubled(String group, String reason);
   }
@@ -117,6 +119,25 @@ public final class BackupSchedule {
       Listener listener,
       LongSupplier timeOfDayMicros,
       Executor mayBlock) {
+    this(
+        logs,
+        settings,
+        groups,
+        listener,
+        timeOfDayMicros,
+        mayBlock,
+        new BackupAge(timeOfDayMicros));
+  }
+
+  private BackupSchedule(
+      GroupLogs logs,
+      Settings settings,
+      Supplier<? extends Map<String, ? extends RaftGroup>> groups,
+      Listener listener,
+      LongSupplier timeOfDayMicros,
+      Executor mayBlock,
+      BackupAge age) {
+    this.age = age;
     this.mayBlock = mayBlock;
     this.logs = logs;
     this.settings = settings;
@@ -125,9 +146,15 @@ public final class BackupSchedule {
     this.timeOfDayMicros = timeOfDayMicros;
   }
 
-  /** Goes on until the actor system ends. */
+  /**
+   * Goes on until the actor system ends.
+   *
+   * @param self the Artery address of this process
+   */
   public static void start(
       ActorSystem<?> system,
+      String self,
+      boolean hasJournal,
       Settings settings,
       Supplier<? extends Map<String, ? extends RaftGroup>> groups,
       Listener listener) {
@@ -142,9 +169,14 @@ public final class BackupSchedule {
             groups,
             listener,
             TimeAndChance.of(system)::timeOfDayMicros,
-            mayBlock);
+            mayBlock,
+            BackupAge.of(system));
+    Runnable look =
+        hasJournal
+            ? new SetSchedule(system, self, settings, groups, listener, schedule)::look
+            : schedule::look;
     Duration between = betweenLooks(settings);
-    system.scheduler().scheduleWithFixedDelay(between, between, schedule::look, mayBlock);
+    system.scheduler().scheduleWithFixedDelay(between, between, look, mayBlock);
   }
 
   /**
@@ -153,12 +185,29 @@ public final class BackupSchedule {
    * @return completed when they are done, or have failed
    */
   CompletionStage<?> look() {
+    return look(group -> true);
+  }
+
+  /** Takes back what was reported, because others write the backups now. */
+  void rest() {
+    told.keySet().forEach(group -> listener.troubled(group, ""));
+    told.clear();
+    age.retain(String::isEmpty);
+  }
+
+  /** The same for some of the groups. */
+  CompletionStage<?> look(Predicate<String> wanted) {
+    age.retain(
+        name -> {
+          RaftGroup group = groups.get().get(name);
+          return group != null && group.leadership() != null;
+        });
     List<CompletableFuture<?>> begun = new ArrayList<>();
     groups
         .get()
         .forEach(
             (name, group) -> {
-              if (group.leadership() == null) {
+              if (group.leadership() == null || !wanted.test(name)) {
                 listener.troubled(name, "");
               } else if (!isPaused(name) && underWay.add(name)) {
                 begun.add(
@@ -199,7 +248,7 @@ public final class BackupSchedule {
     return TimeUnit.MICROSECONDS.convert(time);
   }
 
-  private static Duration betweenLooks(Settings settings) {
+  static Duration betweenLooks(Settings settings) {
     Duration tenth = settings.every().dividedBy(10);
     return tenth.compareTo(MOST_BETWEEN_LOOKS) < 0 ? tenth : MOST_BETWEEN_LOOKS;
   }
@@ -213,7 +262,7 @@ public final class BackupSchedule {
     if (reason != null && (failure != null || !reason.equals(before))) {
       logs.log(LOG, Level.WARN, group, group + ": " + reason);
     }
-    listener.troubled(group, reason == null ? "" : reason);
+    listener.troubled(group, reason == null || failure == null ? "" : reason);
     return underWay.remove(group);
   }
 
@@ -229,7 +278,15 @@ public final class BackupSchedule {
       Instant now = Instant.EPOCH.plus(timeOfDayMicros.getAsLong(), ChronoUnit.MICROS);
       Path file = file(name, now);
       Path before = file(name, now.minus(settings.every()));
+      age.due(name, now);
       List<StoredBackup> present = backups(name);
+      present.stream()
+          .map(StoredBackup::header)
+          .filter(header -> header.group().equals(identity))
+          .map(BackupHeader::time)
+          .filter(time -> !time.equals(BackupHeader.STALE))
+          .max(Comparator.naturalOrder())
+          .ifPresent(time -> age.written(name, time));
       Optional<String> warning = checkOthers(identity, present);
       boolean isThere =
           own(identity, present).stream()
@@ -245,6 +302,7 @@ public final class BackupSchedule {
               index -> {
                 logs.log(
                     LOG, Level.INFO, name, name + ": " + file + " has all up to entry " + index);
+                age.written(name, now);
                 deleteOld(identity);
                 return warning;
               },
@@ -287,7 +345,9 @@ public final class BackupSchedule {
 
   /** Their order is that of the times. */
   private Path file(String group, Instant time) {
-    return settings.directory().resolve(group + "-" + TIME.format(time) + StoredBackup.SUFFIX);
+    return settings
+        .directory()
+        .resolve(group + "-" + StoredBackup.TIME.format(time) + StoredBackup.SUFFIX);
   }
 
   /** Of the files of a group, as a regular expression. */
@@ -307,7 +367,7 @@ public final class BackupSchedule {
           .filter(backup -> backup.group().group().equals(group))
           .toList();
     } catch (NoSuchFileException missing) {
-      throw new IOException("there is no such directory: create or mount it");
+      throw new IOException(NO_DIRECTORY);
     }
   }
 

@@ -6,6 +6,8 @@ import io.pekkoraft.persistence.snapshot.BackupHeader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -17,6 +19,10 @@ import java.util.stream.Stream;
 public record StoredBackup(Path file, BackupHeader header) {
   /** The ending of the files that are read from a directory. */
   public static final String SUFFIX = ".backup";
+
+  /** The form of a time in the name of a backup or a set. */
+  static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
 
   /**
    * Orders the backups of one incarnation by how much they hold. The time only breaks ties, since

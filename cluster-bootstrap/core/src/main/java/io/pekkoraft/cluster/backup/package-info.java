@@ -1,6 +1,7 @@
 /**
- * Backup files, and the schedule that writes them. Start at {@link
- * io.pekkoraft.cluster.backup.BackupSchedule}.
+ * Backups, sets of them, and the schedules that write them. Start at {@link
+ * io.pekkoraft.cluster.backup.BackupDriver}, which fetches a set from the {@link
+ * io.pekkoraft.cluster.backup.BackupSource}s of the members' processes.
  */
 @InternalApi
 @NullMarked

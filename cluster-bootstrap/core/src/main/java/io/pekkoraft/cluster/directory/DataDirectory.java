@@ -286,6 +286,14 @@ public final class DataDirectory implements AutoCloseable {
     releases.put(group, release);
   }
 
+  /** Whether a file or directory in a data directory belongs to this group alone. */
+  public static boolean isOfGroup(String file, String group) {
+    return file.equals(GROUP + group)
+        || file.matches(Pattern.quote(SET_ASIDE + group) + "-[0-9a-f]{16}")
+        || file.equals(DeletionFile.name(group))
+        || file.equals(GrowthMark.name(group));
+  }
+
   /** The name of the directory in which the files of a replaced member are set aside. */
   public static String setAsideName(String group, long incarnation) {
     return SET_ASIDE + group + String.format("-%016x", incarnation);

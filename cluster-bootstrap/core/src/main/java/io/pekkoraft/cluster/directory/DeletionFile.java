@@ -94,6 +94,10 @@ public record DeletionFile(long successor, boolean filesLeft, List<Long> logsLef
       lines.add(FILES_LEFT);
     }
     logsLeft.forEach(incarnation -> lines.add(Line.ofHex("log", incarnation)));
-    LAYOUT.write(directory, PREFIX + group + SUFFIX, lines);
+    LAYOUT.write(directory, name(group), lines);
+  }
+
+  static String name(String group) {
+    return PREFIX + group + SUFFIX;
   }
 }

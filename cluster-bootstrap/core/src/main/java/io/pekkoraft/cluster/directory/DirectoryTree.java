@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Deletes a directory with all that is in it. */
-final class DirectoryTree {
+public final class DirectoryTree {
   private DirectoryTree() {}
 
   /**
@@ -27,7 +27,7 @@ final class DirectoryTree {
   }
 
   /** A symbolic link is deleted, and what it points to is left alone. */
-  private static void deleteLocal(Path path) throws IOException {
+  public static void deleteLocal(Path path) throws IOException {
     if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
       List<Path> children;
       try (Stream<Path> listed = Files.list(path)) {

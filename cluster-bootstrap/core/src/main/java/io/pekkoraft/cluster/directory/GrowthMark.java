@@ -22,7 +22,11 @@ public final class GrowthMark {
    */
   public GrowthMark(Storage directory, String group) {
     this.directory = directory;
-    this.name = "GROWN-" + group;
+    this.name = name(group);
+  }
+
+  static String name(String group) {
+    return "GROWN-" + group;
   }
 
   /** Blocks. */

@@ -45,7 +45,7 @@ public final class IncarnationsFile {
   }
 
   /** Durable when this returns. */
-  static void write(Storage directory, Map<String, Long> incarnations) throws IOException {
+  public static void write(Storage directory, Map<String, Long> incarnations) throws IOException {
     List<Line> lines = new ArrayList<>();
     incarnations.forEach((group, incarnation) -> lines.add(Line.ofHex(group, incarnation)));
     LAYOUT.write(directory, NAME, lines);

@@ -197,7 +197,7 @@ public final class LocalDirectory {
   }
 
   /** Whether a directory with this file in it still counts as empty. */
-  static boolean mayPrecedeIdentity(Path file) {
+  public static boolean mayPrecedeIdentity(Path file) {
     return MAY_PRECEDE_IDENTITY.contains(String.valueOf(file.getFileName()));
   }
 

@@ -89,7 +89,9 @@ public final class BootstrapDecider {
     Member known = reply.members().member(self.node());
     boolean mayJoin =
         (known == null || !known.hasJoined())
-            ? newcomer || (returns && (known != null || reply.awaited()))
+            ? newcomer
+                || (returns
+                    && (known != null || reply.awaited() || reply.proposal().invites(self.node())))
             : returns && known.incarnation() != self.incarnation();
     if (!mayJoin && known == null && reply.awaited()) {
       return new Refuse(

@@ -47,6 +47,13 @@ final class GroupConflicts {
     if (!phase.isRefused()) {
       phase.leaveBehind();
       discovery.stopAsking();
+      if (told.invites(settings.identity().node())) {
+        listener.lost(
+            settings.identity(),
+            "the group was repaired at '%s': it is %s now, and this member's data is of %s."
+                .formatted(teller.node(), told.group(), own.group()));
+        return true;
+      }
       listener.replaced(
           "the group '%s' was recovered without this member, from survivors or a backup, says"
                   .formatted(own.group().group())

@@ -12,6 +12,7 @@ import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.observe.GroupLogs;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -118,7 +119,10 @@ final class MemberDiscovery {
   }
 
   private boolean hasQuestions(FormationState state) {
-    return mustAsk(state) || addresses.hasDoubts() || mayLackLeader() || !mayBeReplaced().isEmpty();
+    return mustAsk(state)
+        || addresses.hasDoubts()
+        || mayLackLeader()
+        || !mayBeReplaced(state).isEmpty();
   }
 
   private void keepRounds(FormationState state) {
@@ -138,7 +142,7 @@ final class MemberDiscovery {
       sender.askForMembers(state, addressesOfMembers());
     }
     sender.askForMembers(state, addresses.nextRound());
-    mayBeReplaced().forEach((id, address) -> tellMembers(state, id, address));
+    mayBeReplaced(state).forEach((id, address) -> tellMembers(state, id, address));
   }
 
   /**
@@ -147,16 +151,19 @@ final class MemberDiscovery {
    * node's address. No other address is told, so that a trial restore with a list of its own stops
    * nothing.
    */
-  private Map<NodeId, String> mayBeReplaced() {
+  private Map<NodeId, String> mayBeReplaced(FormationState state) {
     Configuration present = members;
     Map<NodeId, String> lacking = new LinkedHashMap<>();
     if (present != null && leadsRecoveredGroup) {
-      for (MemberList.Entry listed : settings.list().entries()) {
-        String address = settings.book().address(listed.id());
-        if (address != null
-            && present.member(listed.id()) == null
-            && !sleep.watchSleepWith(listed.id())) {
-          lacking.put(listed.id(), address);
+      List<NodeId> nodes = new ArrayList<>(settings.list().ids());
+      Proposal proposal = state.proposal();
+      if (proposal != null) {
+        proposal.configuration().learners().forEach(invited -> nodes.add(invited.id()));
+      }
+      for (NodeId node : nodes) {
+        String address = settings.book().address(node);
+        if (address != null && present.member(node) == null && !sleep.watchSleepWith(node)) {
+          lacking.put(node, address);
         }
       }
     }
@@ -222,7 +229,7 @@ final class MemberDiscovery {
     if (addresses.hasDoubts()
         || mayLackLeader()
         || founderToTell(state) != null
-        || !mayBeReplaced().isEmpty()) {
+        || !mayBeReplaced(state).isEmpty()) {
       keepRounds(state);
     }
     askers.membersAre(now);

@@ -10,7 +10,6 @@ import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.client.ClientScheduler;
 import io.pekkoraft.client.Readiness;
 import io.pekkoraft.cluster.OperatorException;
-import io.pekkoraft.cluster.backup.BackupSchedule;
 import io.pekkoraft.cluster.directory.DataDirectory;
 import io.pekkoraft.cluster.formation.Formation;
 import io.pekkoraft.cluster.formation.Identity;
@@ -142,6 +141,11 @@ public final class LocalMember extends MemberRequests {
 
   @Override
   @Nullable RaftGroup running() {
+    return lifecycle.state().run();
+  }
+
+  /** Returns the member's present run, or null if it has none. */
+  public @Nullable HostedMember run() {
     return lifecycle.state().run();
   }
 
@@ -294,7 +298,7 @@ public final class LocalMember extends MemberRequests {
             .thenApply(why -> HostReport.addTo(why, here.system()));
   }
 
-  /** {@link BackupSchedule.Listener#troubled}. */
+  /** Adds a failure of the scheduled backups to the status. An empty reason removes it. */
   public void backupTroubled(String reason) {
     whyNoBackup = reason;
   }

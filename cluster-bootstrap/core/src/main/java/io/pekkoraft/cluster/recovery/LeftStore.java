@@ -20,6 +20,9 @@ final class LeftStore {
   /** RocksDB never changes a table file, so two directories can share it. */
   private static final String TABLE = ".sst";
 
+  /** The file by which a directory is locked. */
+  static final String LOCK = "lock";
+
   private LeftStore() {}
 
   /**
@@ -46,7 +49,9 @@ final class LeftStore {
     return member.resolve(GroupDirectory.STORE);
   }
 
-  private static void copyTree(Path from, Path to) throws IOException {
+  /** Links the files that never change, and copies the others. */
+  static void copyTree(Path from, Path to) throws IOException {
+    boolean areSnapshots = from.endsWith(GroupDirectory.SNAPSHOTS);
     DirectoryStorage.createDirectory(to);
     List<Path> children;
     try (Stream<Path> listed = Files.list(from)) {
@@ -56,7 +61,7 @@ final class LeftStore {
       String name = String.valueOf(child.getFileName());
       if (Files.isDirectory(child)) {
         copyTree(child, to.resolve(name));
-      } else if (name.endsWith(TABLE)) {
+      } else if (name.endsWith(TABLE) || (areSnapshots && !name.equals(LOCK))) {
         LostGroup.keep(from, to, name);
       } else {
         copyFile(child, to.resolve(name));
@@ -65,7 +70,7 @@ final class LeftStore {
     DirectoryStorage.sync(to);
   }
 
-  private static void copyFile(Path from, Path to) throws IOException {
+  static void copyFile(Path from, Path to) throws IOException {
     Files.copy(from, to);
     try (FileChannel copy = FileChannel.open(to, StandardOpenOption.WRITE)) {
       copy.force(true);

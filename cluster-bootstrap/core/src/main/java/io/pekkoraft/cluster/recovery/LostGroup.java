@@ -232,11 +232,18 @@ public final class LostGroup {
    *
    * @param directory of the group, new
    * @param time when the new group begins
+   * @param invited as for {@link RecoveredGroup#write}
    */
-  public void recover(GroupDirectory directory, OfflineLog log, Instant time) throws IOException {
+  public void recover(GroupDirectory directory, OfflineLog log, Instant time, List<NodeId> invited)
+      throws IOException {
     keepSnapshot(directory);
     RecoveredGroup.write(
-        directory, log, RecoveredGroup.identity(best.group(), term(), time), best.state(), term());
+        directory,
+        log,
+        RecoveredGroup.identity(best.group(), term(), time),
+        best.state(),
+        term(),
+        invited);
   }
 
   /**

@@ -15,6 +15,7 @@ import io.pekkoraft.log.JournalEvent.Founded;
 import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.persistence.JournalSerializer;
 import io.pekkoraft.persistence.JournalSettings;
@@ -69,16 +70,24 @@ public final class RecoveredGroup {
    * @param directory of the group, new but for the file of the snapshot
    * @param state snapshot and log that the group goes on from
    * @param term {@link #termAfter}
+   * @param invited see {@link Proposal#invites}
    */
   public static void write(
-      GroupDirectory directory, OfflineLog log, GroupIdentity group, NodeState state, long term)
+      GroupDirectory directory,
+      OfflineLog log,
+      GroupIdentity group,
+      NodeState state,
+      long term,
+      List<NodeId> invited)
       throws IOException {
     Identity self = directory.identity();
     // No address is recorded: the process may run on another machine than before.
     Configuration alone =
         new Configuration(List.of(new Member(self.node(), self.incarnation(), "")));
-    writeFormation(log, self, new Proposal(group, alone));
-    writeLog(log, new Founded(group, self.node(), self.incarnation(), alone), state, term);
+    Configuration first =
+        new Configuration(alone.members(), invited.stream().map(Member::toLearn).toList());
+    writeFormation(log, self, new Proposal(group, first));
+    writeLog(log, new Founded(group, self.node(), self.incarnation(), first), alone, state, term);
     directory.markStarted();
   }
 
@@ -96,7 +105,8 @@ public final class RecoveredGroup {
   }
 
   /** All that there is; then an entry by which the new member is the only one. */
-  private static void writeLog(OfflineLog log, Founded founded, NodeState state, long term)
+  private static void writeLog(
+      OfflineLog log, Founded founded, Configuration members, NodeState state, long term)
       throws IOException {
     JournalSerializer serializer = new JournalSerializer();
     String id = JournalSettings.persistenceId(founded);
@@ -119,7 +129,7 @@ public final class RecoveredGroup {
             index + 1,
             term,
             LogEntry.Kind.CONFIGURATION,
-            ConfigurationEntry.toPayload(founded.configuration()));
+            ConfigurationEntry.toPayload(members));
     log.write(id, sequenceNr, serializer, new LogBatch(hardState, snapshot, 0, List.of(alone)));
   }
 }

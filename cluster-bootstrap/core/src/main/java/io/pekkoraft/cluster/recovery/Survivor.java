@@ -24,6 +24,7 @@ import io.pekkoraft.persistence.RecoveredLog;
 import io.pekkoraft.persistence.file.DirectoryInUseException;
 import io.pekkoraft.persistence.file.DirectoryStorage;
 import io.pekkoraft.persistence.file.DurableText;
+import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.tool.LogOwner;
 import io.pekkoraft.persistence.tool.StoredLog;
 import io.pekkoraft.persistence.wal.format.WalException;
@@ -354,6 +355,10 @@ public final class Survivor implements AutoCloseable {
 
   public Path path() {
     return path;
+  }
+
+  Storage files() {
+    return files;
   }
 
   public LocalNode owner() {

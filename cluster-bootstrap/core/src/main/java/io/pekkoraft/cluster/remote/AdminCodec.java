@@ -80,6 +80,11 @@ final class AdminCodec {
       FormingCodec.write(output, founding);
     } else if (question instanceof RemoteQuestion.Init init) {
       FormingCodec.write(output, init);
+    } else if (question instanceof RemoteQuestion.Backup step) {
+      BackupCodec.write(output, step);
+    } else if (question instanceof RemoteQuestion.Inventory) {
+      output.writeByte(GROUPS);
+      output.writeByte(BackupCodec.INVENTORY);
     } else {
       output.writeByte(GROUPS);
     }
@@ -95,7 +100,11 @@ final class AdminCodec {
         input -> {
           int kind = input.readByte();
           return switch (kind) {
-            case GROUPS -> new RemoteQuestion.Groups();
+            case GROUPS ->
+                Fields.remaining(input) > 0 && input.readByte() == BackupCodec.INVENTORY
+                    ? new RemoteQuestion.Inventory()
+                    : new RemoteQuestion.Groups();
+            case BackupCodec.STEP -> BackupCodec.stepQuestion(input);
             case STATUS -> new RemoteQuestion.Status(Fields.readName(input));
             case WHY -> new RemoteQuestion.Why(Fields.readName(input));
             case FormingCodec.FOUNDING -> FormingCodec.foundingQuestion(input);
@@ -156,6 +165,10 @@ final class AdminCodec {
       FormingCodec.write(output, founding);
     } else if (answer instanceof RemoteAnswer.Init init) {
       FormingCodec.write(output, init);
+    } else if (answer instanceof RemoteAnswer.Inventory inventory) {
+      BackupCodec.write(output, inventory);
+    } else if (answer instanceof RemoteAnswer.Backup step) {
+      BackupCodec.write(output, step);
     } else if (answer instanceof RemoteAnswer.Changed changed) {
       write(output, changed.outcome());
     } else if (answer instanceof RemoteAnswer.Transferred transferred) {
@@ -214,6 +227,8 @@ final class AdminCodec {
             case EXPLANATION -> new RemoteAnswer.Why(readExplanation(input));
             case FormingCodec.FOUNDING -> FormingCodec.foundingAnswer(input);
             case FormingCodec.INIT -> FormingCodec.initAnswer(input);
+            case BackupCodec.INVENTORY -> BackupCodec.inventory(input);
+            case BackupCodec.STEP -> BackupCodec.stepAnswer(input);
             case CHANGED -> {
               long index = Fields.readCounter(input, "index");
               yield new RemoteAnswer.Changed(

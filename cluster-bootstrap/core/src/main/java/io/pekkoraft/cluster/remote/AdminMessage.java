@@ -1,7 +1,7 @@
 package io.pekkoraft.cluster.remote;
 
 import io.pekkoraft.message.Bytes;
-import org.apache.pekko.actor.DeadLetterSuppression;
+import io.pekkoraft.message.Carried;
 
 /**
  * A {@link RemoteQuestion} or an {@link RemoteAnswer} on its way. Its own layout never changes, so
@@ -13,4 +13,18 @@ import org.apache.pekko.actor.DeadLetterSuppression;
  * @param content as {@link AdminCodec} writes it
  */
 record AdminMessage(String process, long number, int version, boolean isAnswer, Bytes content)
-    implements DeadLetterSuppression {}
+    implements Carried {
+  /** Fits into the smallest frame of Artery. */
+  private static final int SMALL_BYTES = 16 << 10;
+
+  /** Heartbeats must not wait behind a part of a backup. */
+  @Override
+  public boolean isBulk() {
+    return content.array().length > SMALL_BYTES;
+  }
+
+  @Override
+  public long carriedBytes() {
+    return isBulk() ? content.array().length : 0;
+  }
+}

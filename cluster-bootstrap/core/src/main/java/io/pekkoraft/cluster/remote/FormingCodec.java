@@ -86,12 +86,12 @@ final class FormingCodec {
         readAll(input, Fields::readReason));
   }
 
-  private static <T> void writeAll(Output output, Collection<T> all, BiConsumer<Output, T> writer) {
+  static <T> void writeAll(Output output, Collection<T> all, BiConsumer<Output, T> writer) {
     Fields.writeCount(output, "groups", all.size(), MAX_GROUPS);
     all.forEach(one -> writer.accept(output, one));
   }
 
-  private static <T> List<T> readAll(Input input, Function<Input, T> reader) {
+  static <T> List<T> readAll(Input input, Function<Input, T> reader) {
     int count = Fields.readCount(input, "groups", MAX_GROUPS, 1);
     List<T> all = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {

@@ -53,6 +53,13 @@ public final class RemoteAdmin implements Extension {
     CompletionStage<RemoteAnswer.Init> answer(RemoteQuestion.Init question);
   }
 
+  /** Answers the questions that fetch backups. */
+  public interface Source {
+    CompletionStage<RemoteAnswer.Inventory> inventory();
+
+    CompletionStage<RemoteAnswer.Backup> answer(RemoteQuestion.Backup question);
+  }
+
   private record Waiting(String process, CompletableFuture<RemoteAnswer> answer) {}
 
   private static final class Id extends ExtensionId<RemoteAdmin> {
@@ -70,6 +77,7 @@ public final class RemoteAdmin implements Extension {
   private volatile List<String> systemGroups = List.of();
   private volatile Supplier<? extends Map<String, ? extends RaftGroup>> groups = Map::of;
   private volatile @Nullable Forming forming;
+  private volatile @Nullable Source source;
 
   private RemoteAdmin(ActorSystem<?> system) {
     this.system = system;
@@ -112,6 +120,11 @@ public final class RemoteAdmin implements Extension {
     forming = answers;
   }
 
+  /** From now on backups can be fetched from this process. */
+  public void answerFor(Source backups) {
+    source = backups;
+  }
+
   /**
    * Tells a process that looks for this one under another name who is here.
    *
@@ -149,6 +162,13 @@ public final class RemoteAdmin implements Extension {
     }
     if (answers != null && question instanceof RemoteQuestion.Init asked) {
       return answers.answer(asked);
+    }
+    Source backups = source;
+    if (backups != null && question instanceof RemoteQuestion.Inventory) {
+      return backups.inventory();
+    }
+    if (backups != null && question instanceof RemoteQuestion.Backup asked) {
+      return backups.answer(asked);
     }
     // A copy, because a group may be deleted between two look-ups.
     Map<String, RaftGroup> present = new HashMap<>(groups.get());

@@ -4,7 +4,9 @@ import io.pekkoraft.api.Explanation;
 import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,43 @@ public sealed interface RemoteAnswer {
       return all;
     }
   }
+
+  /**
+   * What can be backed up from the process.
+   *
+   * @param partitions the groups that have to be backed up at one moment, wherever they are
+   * @param processes the addresses of the other processes that it knows
+   * @param idle the groups in its data directory whose members do not run
+   */
+  record Inventory(
+      NodeId node,
+      List<String> partitions,
+      List<String> processes,
+      List<Replica> replicas,
+      List<String> idle)
+      implements RemoteAnswer {}
+
+  /**
+   * A running member as the source of a backup.
+   *
+   * @param hasState false for a witness, and for a member that no longer applies commands
+   * @param obstacle why the group must not be backed up now; empty if it may
+   */
+  record Replica(
+      GroupIdentity group,
+      long term,
+      long appliedIndex,
+      boolean leads,
+      boolean hasState,
+      String obstacle) {}
+
+  /**
+   * The result of a {@link RemoteQuestion.Backup}.
+   *
+   * @param index as the step says; for a read, 0 while the backup is still being written
+   * @param failure empty if the step was done
+   */
+  record Backup(long index, Bytes bytes, String failure) implements RemoteAnswer {}
 
   /** How the member is. */
   record Status(RaftStatus status) implements RemoteAnswer {}

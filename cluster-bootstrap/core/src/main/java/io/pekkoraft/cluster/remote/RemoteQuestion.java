@@ -13,6 +13,46 @@ public sealed interface RemoteQuestion {
   /** Which groups have a member there? */
   record Groups() implements RemoteQuestion {}
 
+  /**
+   * What could be backed up from there? A process of release 0.3.0 or older takes this for {@link
+   * Groups}.
+   */
+  record Inventory() implements RemoteQuestion {}
+
+  /**
+   * One step of fetching a backup from the process.
+   *
+   * @param run a random number that all steps of one set have in common
+   * @param attempt counts the tries within the run. A step of an earlier one is ignored
+   * @param position see the steps
+   * @param length the bytes to read
+   */
+  record Backup(Step step, long run, int attempt, String group, long position, int length)
+      implements RemoteQuestion {
+    /** The names are part of the wire format. */
+    public enum Step {
+      /** The leader lets commands wait for a moment, and answers with its last index. */
+      HOLD,
+      /**
+       * Begin a backup that has the entry at the position, or a possibly stale one for 0. The
+       * answer is its last index.
+       */
+      BEGIN,
+      /** Answer with the index of a linearizable read, and end the attempt's hold. */
+      CONFIRM,
+      /** End the attempt's hold. */
+      RELEASE,
+      /** Answer with the backup's bytes from the position on. */
+      READ,
+      /** The group's backup is no longer needed. */
+      CLOSE,
+      /** The run goes on, so keep its backups. */
+      KEEP,
+      /** The run is over. */
+      END
+    }
+  }
+
   /** How is the group's member there? */
   record Status(String group) implements RemoteQuestion {}
 

@@ -64,6 +64,23 @@ class AdminCodecTest {
           new RemoteAnswer.Init(
               List.of("a", "b"), List.of("stock"), List.of("b is silent"), List.of("a backup")));
 
+  static final List<RemoteQuestion> BACKUP_QUESTIONS =
+      List.of(
+          new RemoteQuestion.Inventory(),
+          new RemoteQuestion.Backup(RemoteQuestion.Backup.Step.READ, -3, 2, "stock", 4096, 512));
+
+  static final List<RemoteAnswer> BACKUP_ANSWERS =
+      List.of(
+          new RemoteAnswer.Inventory(
+              A,
+              List.of("journal"),
+              List.of("pekko://shop@h:1"),
+              List.of(
+                  new RemoteAnswer.Replica(
+                      new GroupIdentity("shop", "journal", -7), 2, 9, true, true, "an import")),
+              List.of("stock")),
+          new RemoteAnswer.Backup(9, new Bytes(new byte[] {1, 2}), "a failure"));
+
   private static final RaftStatus STATUS =
       new RaftStatus(
           new GroupIdentity("shop", "stock", 5),
@@ -148,6 +165,25 @@ class AdminCodecTest {
       assertThat(AdminCodec.answer(AdminCodec.of(answer))).isEqualTo(answer);
       mutate(AdminCodec.of(answer), AdminCodec::answer, random);
     }
+  }
+
+  @Test
+  void questions_and_answers_about_backups_come_back_and_survive_changed_bytes() {
+    SplittableRandom random = new SplittableRandom(1);
+    for (RemoteQuestion question : BACKUP_QUESTIONS) {
+      assertThat(AdminCodec.question(AdminCodec.of(question))).isEqualTo(question);
+      mutate(AdminCodec.of(question), AdminCodec::question, random);
+    }
+    for (RemoteAnswer answer : BACKUP_ANSWERS) {
+      assertThat(AdminCodec.answer(AdminCodec.of(answer))).isEqualTo(answer);
+      mutate(AdminCodec.of(answer), AdminCodec::answer, random);
+    }
+  }
+
+  @Test
+  void an_older_release_takes_the_question_for_the_inventory_for_the_one_for_the_groups() {
+    assertThat(AdminCodec.of(new RemoteQuestion.Inventory()).array())
+        .startsWith(AdminCodec.of(new RemoteQuestion.Groups()).array());
   }
 
   @Test

@@ -188,8 +188,8 @@ final class ArteryAdmin implements Admin {
   private static RequestFailedException onlyOverHttp() {
     return RequestFailedException.refused(
         "Impossible",
-        "an application does that itself: RaftGroup.snapshot and backup, or pekko-raft.backup in"
-            + " its configuration; a runnable node is asked by --node");
+        "an application does that itself, with RaftGroup.snapshot; a runnable node is asked by"
+            + " --node");
   }
 
   private static JsonFields body(CompletionStage<MembersResponse> asked) {

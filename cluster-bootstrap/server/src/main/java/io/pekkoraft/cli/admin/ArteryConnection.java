@@ -5,6 +5,8 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigResolveOptions;
 import io.pekkoraft.cluster.DistantMember;
+import io.pekkoraft.cluster.backup.BackupDriver;
+import io.pekkoraft.cluster.backup.BackupProgress;
 import io.pekkoraft.cluster.remote.RemoteAdmin;
 import io.pekkoraft.cluster.remote.RemoteAnswer;
 import io.pekkoraft.cluster.remote.RemoteQuestion;
@@ -25,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.pekko.actor.ActorIdentity;
@@ -250,6 +253,24 @@ public final class ArteryConnection implements AutoCloseable {
     throw notFound(process + " is still starting. Run raft init again");
   }
 
+  /**
+   * Fetches a set of backups of all groups of the application.
+   *
+   * @param member as for {@link #open}
+   */
+  public BackupDriver.Written backUp(
+      String member, BackupDriver.Order order, BackupProgress progress) {
+    Located found = locate(member);
+    if (found.groups().all().isEmpty()) {
+      throw notFound("the process at " + hostAndPort + " is a member of no group");
+    }
+    return await(
+        BackupDriver.write(system, found.process(), order, progress).toCompletableFuture(),
+        why ->
+            RequestFailedException.refused(
+                "NotWritten", "no set was written to " + order.directory() + ": " + why));
+  }
+
   private record Located(String process, RemoteAnswer.Groups groups) {}
 
   private Located locate(String member) {
@@ -303,6 +324,11 @@ public final class ArteryConnection implements AutoCloseable {
   }
 
   private <T> T await(CompletableFuture<T> answer) {
+    return await(answer, ArteryConnection::notFound);
+  }
+
+  private <T> T await(
+      CompletableFuture<T> answer, Function<String, RequestFailedException> refusal) {
     try {
       return answer.get();
     } catch (InterruptedException interrupted) {
@@ -312,7 +338,7 @@ public final class ArteryConnection implements AutoCloseable {
       if (cause instanceof TimeoutException) {
         throw notFound(silence());
       }
-      throw notFound(String.valueOf(cause == null ? failed : cause.getMessage()));
+      throw refusal.apply(String.valueOf(cause == null ? failed : cause.getMessage()));
     }
   }
 

@@ -1,20 +1,32 @@
 package io.pekkoraft.cli.group;
 
+import io.pekkoraft.cli.admin.ArteryConnection;
 import io.pekkoraft.cli.admin.Group;
 import io.pekkoraft.cli.admin.Node;
 import io.pekkoraft.cli.admin.NodeStatus;
 import io.pekkoraft.cli.admin.RequestFailedException;
 import io.pekkoraft.cli.admin.Survey;
 import io.pekkoraft.cli.command.Console;
+import io.pekkoraft.cluster.backup.BackupDriver;
+import io.pekkoraft.cluster.backup.BackupProgress;
+import io.pekkoraft.cluster.backup.BackupSet;
+import io.pekkoraft.cluster.backup.BackupSets;
+import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.observe.GroupNames;
 import io.pekkoraft.persistence.snapshot.BackupHeader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -23,12 +35,21 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "backup",
     description = {
-      "Save a backup while the group runs.",
-      "The backup holds all confirmed writes, so it needs a majority."
+      "Save a backup while the groups run, or verify one.",
+      "Into a directory it writes one set of all groups, and fetches only what earlier sets there"
+          + " lack. A backup holds all confirmed writes, so it needs a majority."
     },
-    footer = {"  raft backup kv.backup", "  raft backup last-resort.backup --stale"})
+    footer = {
+      "  raft backup /var/backups/shop --member shop-1:2551 --keep 7",
+      "  raft backup --verify /var/backups/shop",
+      "  raft backup kv.backup",
+      "  raft backup last-resort.backup --stale"
+    })
 public final class BackupCommand extends GroupCommand {
-  @Parameters(paramLabel = "FILE", description = "The file to write. It must not exist.")
+  @Parameters(
+      paramLabel = "FILE",
+      description =
+          "A directory for sets of backups. For a runnable node also a file, which must not exist.")
   Path file = Path.of("");
 
   @Option(
@@ -37,8 +58,66 @@ public final class BackupCommand extends GroupCommand {
           "Save the state of one member without a majority. Confirmed writes may be missing.")
   boolean stale;
 
+  @Option(
+      names = "--keep",
+      paramLabel = "N",
+      description =
+          "Afterwards keep only the newest N of the sets that this command wrote there. Default:"
+              + " all.")
+  int keep = Integer.MAX_VALUE;
+
+  @Option(
+      names = "--verify",
+      description = "Write nothing, but read all that a restore from there would take.")
+  boolean verify;
+
   @Override
-  int run(Console console, Group group) {
+  protected int run(Console console) throws IOException {
+    if (verify) {
+      if (stale || keep != Integer.MAX_VALUE || !groupName.isEmpty()) {
+        throw new IllegalArgumentException(
+            "--verify goes with none of --stale, --keep and --group");
+      }
+      return BackupCheck.run(console, file);
+    }
+    if (keep < 1) {
+      throw new IllegalArgumentException("--keep must be 1 or more");
+    }
+    if (!member.isEmpty()) {
+      return fetchSet(console);
+    }
+    return super.run(console);
+  }
+
+  private int fetchSet(Console console) {
+    if (!groupName.isEmpty()) {
+      throw new IllegalArgumentException("a set has all groups of the application: omit --group");
+    }
+    if (!Files.isDirectory(file)) {
+      throw new IllegalArgumentException(
+          "an application is backed up into a directory, and there is none at "
+              + file
+              + ": create or mount it");
+    }
+    var order =
+        new BackupDriver.Order(
+            file,
+            true,
+            stale ? BackupDriver.Tolerance.ALL_GROUPS : BackupDriver.Tolerance.NONE,
+            keep);
+    BackupProgress progress = new BackupProgress();
+    try (ArteryConnection connection = ArteryConnection.open(member, config, wait)) {
+      BackupDriver.Written written =
+          console.during(progress::toString, () -> connection.backUp(member, order, progress));
+      return report(console, written, progress.fetchedBytes());
+    }
+  }
+
+  @Override
+  int run(Console console, Group group) throws IOException {
+    if (Files.isDirectory(file)) {
+      return saveSet(console, group);
+    }
     if (Files.exists(file)) {
       throw new IllegalArgumentException(file + " exists already");
     }
@@ -46,26 +125,98 @@ public final class BackupCommand extends GroupCommand {
     if (directory != null && !Files.isDirectory(directory)) {
       throw new IllegalArgumentException("there is no directory " + directory);
     }
+    if (keep != Integer.MAX_VALUE) {
+      throw new IllegalArgumentException("--keep needs a directory, and there is none at " + file);
+    }
+    Saved saved = save(console, group, file);
+    report(console, saved.node(), saved.header());
+    return DONE;
+  }
+
+  /** A runnable node has one group, which it gives over HTTP. */
+  private int saveSet(Console console, Group group) throws IOException {
+    BackupSets sets = BackupSets.in(file);
+    Instant time = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+    Path directory = sets.begin(time, true);
+    boolean isFinished = false;
+    try {
+      Path unnamed = directory.resolve("unnamed");
+      Saved saved = save(console, group, unnamed);
+      GroupIdentity identity = saved.header().group();
+      sets.requireSameHistory(Map.of(identity.group(), identity), Set.of());
+      Files.move(unnamed, BackupSet.file(directory, identity.group()));
+      NodeId source = NodeId.of(saved.node().status().orElseThrow().node());
+      BackupSet set =
+          new BackupSet(
+              directory,
+              time,
+              !stale,
+              Map.of(identity.group(), BackupSet.Entry.of(saved.header(), source, false)),
+              stale ? List.of(identity.group() + " has a possibly stale backup") : List.of());
+      set.writeManifest();
+      isFinished = true;
+      return report(
+          console,
+          new BackupDriver.Written(set, sets.deleteOld(set, keep)),
+          saved.header().length());
+    } catch (IOException failed) {
+      throw RequestFailedException.refused(
+          "NotWritten", "no set was written to " + file + ": " + failed.getMessage());
+    } finally {
+      if (!isFinished) {
+        BackupSets.delete(directory);
+      }
+      sets.deleteUnfinished(directory);
+    }
+  }
+
+  private static int report(Console console, BackupDriver.Written written, long fetched) {
+    BackupSet set = written.set();
+    List<String> warnings =
+        Stream.concat(set.notes().stream(), written.troubles().stream()).distinct().toList();
+    warnings.forEach(warning -> console.say("warning: " + warning));
+    console.result(
+        Map.of(
+            "set",
+            set.directory().toString(),
+            "complete",
+            set.isComplete(),
+            "groups",
+            List.copyOf(set.groups().keySet()),
+            "fetched",
+            fetched,
+            "warnings",
+            warnings),
+        "%s is %s, with backups of %s; %d bytes were fetched"
+            .formatted(
+                set.directory(),
+                set.isComplete() ? "complete" : "incomplete",
+                GroupNames.brief(List.copyOf(set.groups().keySet())),
+                fetched));
+    return DONE;
+  }
+
+  private record Saved(Node node, BackupHeader header) {}
+
+  private Saved save(Console console, Group group, Path into) {
     Survey survey = survey(group);
     List<String> reasons = new ArrayList<>();
     String outcome = RequestFailedException.NO_ANSWER;
     for (Node node : stale ? fullestFirst(survey) : survey.leaderFirst()) {
       AtomicLong received = new AtomicLong();
       try {
-        report(
-            console,
+        return new Saved(
             node,
             console.during(
                 () ->
                     "backup from %s: %d MiB received".formatted(node.name(), received.get() >> 20),
-                () -> node.admin().backup(file, stale, received)));
-        return DONE;
+                () -> node.admin().backup(into, stale, received)));
       } catch (RequestFailedException failed) {
         outcome = failed.outcome();
         reasons.add("at " + node.name() + ", " + failed.detail());
       } catch (IOException failed) {
         throw RequestFailedException.refused(
-            "NotWritten", file + " cannot be written: " + failed.getMessage());
+            "NotWritten", into + " cannot be written: " + failed.getMessage());
       }
     }
     throw RequestFailedException.refused(outcome, String.join("; ", reasons));

@@ -5,12 +5,30 @@ import io.pekkoraft.cli.command.Console;
 import io.pekkoraft.cli.command.Subcommand;
 import io.pekkoraft.cluster.OperatorException;
 import java.io.IOException;
+import java.util.Set;
+import java.util.TreeSet;
+import picocli.CommandLine.Option;
 
 /** A command that prepares a data directory from which groups start again. */
 abstract class RebuildCommand extends Subcommand {
   static final String OLD_HOLDERS =
       "Clients may still rely on locks and leases that the new group does not know. Start it no"
           + " sooner than their longest time to live after the old group has stopped.";
+
+  static final String OTHERS_REJOIN =
+      "The other nodes keep their data directories. They set their copies of these groups aside,"
+          + " and rejoin by themselves";
+
+  static final String OTHERS_JOIN =
+      "each with an empty data directory and pekko-raft.node.join = true (for the local cluster:"
+          + " bin/run-node ID --join)";
+
+  @Option(
+      names = "--group",
+      split = ",",
+      paramLabel = "NAME",
+      description = "Replace only these groups, such as one partition. The others keep their data.")
+  Set<String> groups = new TreeSet<>();
 
   abstract int rebuild(Console console) throws IOException;
 

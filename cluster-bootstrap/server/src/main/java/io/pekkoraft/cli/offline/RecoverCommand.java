@@ -23,7 +23,11 @@ import picocli.CommandLine.Parameters;
           + " data directory is kept beside the new one. Read docs/operations/lost-majority.md"
           + " first."
     },
-    footer = {"  raft recover data/a", "  raft recover /var/lib/raft /mnt/copy-of-c"})
+    footer = {
+      "  raft recover data/a",
+      "  raft recover /var/lib/raft /mnt/copy-of-c",
+      "  raft recover data/a --group journal-2-of-4"
+    })
 public final class RecoverCommand extends RebuildCommand {
   @Parameters(
       arity = "1..*",
@@ -39,18 +43,27 @@ public final class RecoverCommand extends RebuildCommand {
       description = "Write the new data directory here, and leave the present one in place.")
   @Nullable Path into;
 
+  @Option(
+      names = "--empty",
+      description = "With --group: give up the group's whole history, and begin it again empty.")
+  boolean empty;
+
   @Option(names = "--yes", description = "Do not ask.")
   boolean yes;
 
   @Override
   int rebuild(Console console) throws IOException {
+    if (empty && groups.isEmpty()) {
+      throw new IllegalArgumentException("--empty needs --group NAME");
+    }
     Path target = into == null ? null : into.toAbsolutePath();
     if (target != null) {
       LostMajority.requireEmpty(target);
     }
     try (LostMajority lost =
         console.during(
-            () -> "reading the logs", () -> LostMajority.of(directories, console.err()))) {
+            () -> "reading the logs",
+            () -> LostMajority.of(directories, groups, empty, console.err()))) {
       if (target == null) {
         lost.requireMovable();
       }
@@ -62,8 +75,10 @@ public final class RecoverCommand extends RebuildCommand {
               ? "  its present data directory is kept as " + lost.kept()
               : "  its new data directory is " + target + "; nothing else changes");
       console.say(
-          "  no other process can take part any more with the data directory that it has: stop all"
-              + " that still run");
+          groups.isEmpty()
+              ? "  no other process can take part any more with the data directory that it has:"
+                  + " stop all that still run"
+              : "  all other groups keep their data and their members");
       if (!yes && !console.isConfirmed()) {
         return console.fail(
             RequestFailedException.refused("NotConfirmed", "the answer was not yes"),
@@ -89,8 +104,9 @@ public final class RecoverCommand extends RebuildCommand {
               + lost.node()
               + "', which leads at once"
               + (target == null ? "" : ", with " + target + " as its data directory")
-              + ". Then let the others join, each with an empty data directory"
-              + " (bin/run-node ID --join)");
+              + (groups.isEmpty()
+                  ? ". Then let the others join, " + OTHERS_JOIN
+                  : ". " + OTHERS_REJOIN));
       return DONE;
     }
   }

@@ -24,13 +24,16 @@ import picocli.CommandLine.Parameters;
     },
     footer = {
       "  raft restore kv.backup --into /var/lib/raft --id a",
-      "  raft restore /mnt/backups --into data/a --id a --replace"
+      "  raft restore /mnt/backups --into data/a --id a --replace",
+      "  raft restore /mnt/backups --group journal-2-of-4 --into data/a --id a --replace"
     })
 public final class RestoreCommand extends RebuildCommand {
   @Parameters(
       arity = "1..*",
       paramLabel = "FILE",
-      description = "One backup for each group, or a directory, of which the newest are taken.")
+      description =
+          "A directory, of which the newest complete set is taken; or a set; or one file for each"
+              + " group.")
   List<Path> backups = new ArrayList<>();
 
   @Option(
@@ -61,25 +64,26 @@ public final class RestoreCommand extends RebuildCommand {
   @Override
   int rebuild(Console console) throws IOException {
     NodeId node = NodeId.of(id);
-    BackedUpGroups groups =
+    BackedUpGroups found =
         console.during(
             () -> "checking the backups",
-            () -> BackedUpGroups.of(backups, why -> console.say("passed over: " + why)));
-    groups.describe().forEach(console::say);
+            () -> BackedUpGroups.of(backups, groups, why -> console.say("passed over: " + why)));
+    found.describe().forEach(console::say);
     Optional<Path> kept = BackedUpGroups.kept(into);
     console.during(
         () -> "writing " + into,
         () -> {
-          groups.restore(node, cluster, into, replace, new SecureRandom()::nextLong);
+          found.restore(node, cluster, into, replace, new SecureRandom()::nextLong);
           return into;
         });
     kept.ifPresent(before -> console.say("the data directory before is kept as " + before));
     console.note(OLD_HOLDERS);
     console.result(
         Map.of("node", id, "directory", into.toString()),
-        "done: start '%s' with %s as its data directory. It leads at once, alone; the others join"
-                .formatted(node, into)
-            + " it, each with an empty data directory (bin/run-node ID --join)");
+        "done: start '%s' with %s as its data directory. ".formatted(node, into)
+            + (groups.isEmpty() || kept.isEmpty()
+                ? "It leads at once, alone; the others join it, " + OTHERS_JOIN
+                : OTHERS_REJOIN));
     if (!cluster.isEmpty()) {
       console.say("All of them need PEKKO_RAFT_CLUSTER=" + cluster);
     }

@@ -6,17 +6,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pekkoraft.bootstrap.local.LoadFile;
 import io.pekkoraft.bootstrap.local.RaftTool;
 import io.pekkoraft.cluster.Certificates;
+import io.pekkoraft.cluster.backup.BackupSets;
+import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.persistence.snapshot.BackupFile;
+import io.pekkoraft.persistence.snapshot.BackupHeader;
 import io.pekkoraft.server.http.security.HttpProtection;
 import io.pekkoraft.testing.Program;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
+import java.security.MessageDigest;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -154,6 +163,39 @@ class ToolsOverHttpsTest {
     assertThat(raft(1, "status", "--node", "https://" + plain)).contains("--node http://" + plain);
     assertThat(raft(0, "status", "--node", "http://" + plain)).contains("a  follower");
     assertThat(raft(2, "status", "--node", "tls://" + plain)).contains("https://HOST:PORT");
+  }
+
+  @Test
+  void a_backup_into_a_directory_is_a_set_that_can_be_verified() throws Exception {
+    String plain = "127.0.0.1:" + serve(HttpProtection.none());
+    Path sets = Files.createDirectory(Path.of(file("sets")));
+    assertThat(raft(1, "backup", sets.toString(), "--node", plain)).contains("the disk is full");
+    assertThat(sets).isEmptyDirectory();
+    assertThat(raft(1, "backup", "--verify", sets.toString())).contains("cannot be restored");
+
+    byte[] state = new byte[9];
+    String hash = HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(state));
+    var header =
+        new BackupHeader(
+            new GroupIdentity("c", "kv", 1),
+            new LogPosition(1, 1),
+            0,
+            Instant.EPOCH,
+            state.length,
+            hash);
+    node.backup = BackupFile.of(header, new ByteArrayInputStream(state)).readAllBytes();
+    for (int i = 0; i < 3; i++) {
+      assertThat(raft(0, "backup", sets.toString(), "--node", plain, "--keep", "2"))
+          .contains("is complete, with backups of kv");
+    }
+    assertThat(BackupSets.in(sets).finished()).hasSize(2);
+    assertThat(raft(0, "backup", "--verify", sets.toString()))
+        .contains("set-000003-", "can be restored");
+
+    assertThat(raft(2, "backup", sets.toString(), "--node", plain, "--keep", "0"))
+        .contains("1 or more");
+    assertThat(raft(2, "backup", file("none"), "--member", plain)).contains("create or mount it");
+    assertThat(raft(2, "recover", sets.toString(), "--empty")).contains("needs --group");
   }
 
   @Test

@@ -1,0 +1,62 @@
+package io.pekkoraft.cluster.backup;
+
+import io.pekkoraft.time.TimeAndChance;
+import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+
+/**
+ * How old the backups are for which this process's schedule is responsible. One in each actor
+ * system. Safe to use from any thread.
+ */
+public final class BackupAge implements Extension {
+  private static final Id ID = new Id();
+
+  private static final class Id extends ExtensionId<BackupAge> {
+    @Override
+    public BackupAge createExtension(ActorSystem<?> system) {
+      return new BackupAge(TimeAndChance.of(system)::timeOfDayMicros);
+    }
+  }
+
+  private final LongSupplier timeOfDayMicros;
+  private final Map<String, Instant> times = new ConcurrentHashMap<>();
+
+  BackupAge(LongSupplier timeOfDayMicros) {
+    this.timeOfDayMicros = timeOfDayMicros;
+  }
+
+  public static BackupAge of(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  /** Notes the time of the newest backup of a group, or of the newest complete set. */
+  void written(String name, Instant time) {
+    times.put(name, time);
+  }
+
+  /** Without any backup, the age counts from when one was first due. */
+  void due(String name, Instant now) {
+    times.putIfAbsent(name, now);
+  }
+
+  /** Another process, or none, is responsible for all but these. */
+  void retain(Predicate<String> names) {
+    times.keySet().removeIf(names.negate());
+  }
+
+  /** Returns the greatest age, or NaN if this process is responsible for no backup. */
+  public double seconds() {
+    long now = TimeUnit.MICROSECONDS.toSeconds(timeOfDayMicros.getAsLong());
+    return times.values().stream()
+        .mapToDouble(time -> (double) Math.max(0, now - time.getEpochSecond()))
+        .max()
+        .orElse(Double.NaN);
+  }
+}

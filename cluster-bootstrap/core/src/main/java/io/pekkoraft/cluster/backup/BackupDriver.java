@@ -1,0 +1,386 @@
+package io.pekkoraft.cluster.backup;
+
+import io.pekkoraft.cluster.backup.BackupRun.Begun;
+import io.pekkoraft.cluster.backup.BackupSet.Entry;
+import io.pekkoraft.cluster.backup.BackupSurvey.Holder;
+import io.pekkoraft.cluster.remote.RemoteAdmin;
+import io.pekkoraft.cluster.remote.RemoteQuestion.Backup.Step;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.persistence.snapshot.BackupHeader;
+import io.pekkoraft.persistence.snapshot.IncomingBackup;
+import io.pekkoraft.persistence.snapshot.SnapshotDamagedException;
+import io.pekkoraft.time.TimeAndChance;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.IntFunction;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+
+/**
+ * Fetches one {@link BackupSet} of all groups of an application into a directory of this machine.
+ * It needs no member in its own process, so the command line and the schedule both use it.
+ */
+public final class BackupDriver {
+  private static final int ATTEMPTS = 4;
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  /** What may stand in for a current backup: a member's own state, or an earlier backup. */
+  public enum Tolerance {
+    /** Only groups that the application has stopped may lack a current backup. */
+    NONE,
+    /** The journal has to be complete, and no other group can keep it from being backed up. */
+    OTHER_GROUPS,
+    /** The set may be incomplete. */
+    ALL_GROUPS
+  }
+
+  /**
+   * @param keep see {@link BackupSets#deleteOld}
+   */
+  public record Order(Path directory, boolean isManual, Tolerance tolerance, int keep) {}
+
+  /**
+   * @param troubles what the operator has to attend to
+   */
+  public record Written(BackupSet set, List<String> troubles) {}
+
+  private final ActorSystem<?> system;
+  private final String contact;
+  private final Order order;
+  private final BackupProgress progress;
+  private final Executor mayBlock;
+  private final BackupSets sets;
+  private final Instant time;
+  private final Path directory;
+  private final BackupRun run;
+
+  // One step at a time changes these.
+  private final Map<String, Entry> entries = new TreeMap<>();
+  private final List<String> notes = new ArrayList<>();
+  private final List<String> troubles = new ArrayList<>();
+  private BackupSurvey survey;
+  private Map<String, Begun> cut = Map.of();
+  private boolean isComplete = true;
+
+  /** Blocks. */
+  private BackupDriver(
+      ActorSystem<?> system,
+      String contact,
+      Order order,
+      BackupProgress progress,
+      BackupSurvey survey)
+      throws IOException {
+    this.system = system;
+    this.contact = contact;
+    this.order = order;
+    this.progress = progress;
+    this.survey = survey;
+    this.mayBlock = mayBlock(system);
+    if (!survey.older().isEmpty()) {
+      throw new IOException(
+          "a set needs pekko-raft 0.4.0 or newer in all processes, and these are older: %s. Until then, use scheduled backups or RaftGroup.backup"
+              .formatted(String.join(", ", survey.older())));
+    }
+    Optional<String> obstacle = survey.obstacle();
+    if (obstacle.isPresent()) {
+      throw new IOException(obstacle.get());
+    }
+    this.sets = BackupSets.in(order.directory());
+    sets.requireSameHistory(survey.identities(), survey.partitions());
+    this.time = now(system);
+    this.directory = sets.begin(time, order.isManual());
+    this.run = new BackupRun(system, mayBlock);
+  }
+
+  static Executor mayBlock(ActorSystem<?> system) {
+    return system.dispatchers().lookup(DispatcherSelector.blocking());
+  }
+
+  static Instant now(ActorSystem<?> system) {
+    return Instant.EPOCH
+        .plus(TimeAndChance.of(system).timeOfDayMicros(), ChronoUnit.MICROS)
+        .truncatedTo(ChronoUnit.SECONDS);
+  }
+
+  /**
+   * Writes a set. After a failure the directory has no new set, and has lost none.
+   *
+   * @param contact the Artery address of any process with a member
+   */
+  public static CompletionStage<Written> write(
+      ActorSystem<?> system, String contact, Order order, BackupProgress progress) {
+    return BackupSurvey.from(RemoteAdmin.of(system), contact)
+        .thenCompose(survey -> write(system, contact, order, progress, survey));
+  }
+
+  static CompletionStage<Written> write(
+      ActorSystem<?> system,
+      String contact,
+      Order order,
+      BackupProgress progress,
+      BackupSurvey survey) {
+    return Steps.blocking(
+            mayBlock(system), () -> new BackupDriver(system, contact, order, progress, survey))
+        .thenCompose(BackupDriver::write)
+        .exceptionallyCompose(failure -> Steps.failed(Steps.text(failure)));
+  }
+
+  private CompletionStage<Written> write() {
+    return makeCut()
+        .thenCompose(made -> fetchAll())
+        .thenCompose(fetched -> Steps.blocking(mayBlock, this::finish))
+        .whenCompleteAsync(
+            (written, failure) -> {
+              if (failure != null) {
+                BackupSets.delete(directory);
+              }
+              sets.deleteUnfinished(directory); // not earlier, because their files can be linked
+            },
+            mayBlock)
+        .handle(
+            (written, failure) ->
+                run.end()
+                    .thenCompose(
+                        ended ->
+                            failure == null
+                                ? CompletableFuture.completedFuture(written)
+                                : CompletableFuture.<Written>failedFuture(failure)))
+        .thenCompose(result -> result);
+  }
+
+  /** Takes a step until it succeeds, each time after asking the processes again. */
+  private <T> CompletionStage<T> attempt(int number, IntFunction<CompletionStage<T>> step) {
+    return step.apply(number)
+        .exceptionallyCompose(
+            failure ->
+                number == ATTEMPTS
+                    ? CompletableFuture.failedFuture(failure)
+                    : Steps.pause(system, PAUSE)
+                        .thenCompose(paused -> BackupSurvey.from(RemoteAdmin.of(system), contact))
+                        .thenCompose(
+                            fresh -> {
+                              survey = fresh;
+                              return attempt(number + 1, step);
+                            }));
+  }
+
+  // --- the journal
+
+  private CompletionStage<Done> makeCut() {
+    progress.begins("beginning the backups");
+    return attempt(1, this::tryCut)
+        .exceptionallyCompose(
+            failure -> {
+              if (order.tolerance() != Tolerance.ALL_GROUPS || survey.obstacle().isPresent()) {
+                return CompletableFuture.failedFuture(failure);
+              }
+              isComplete = false;
+              trouble(
+                  "the journal's partitions are not of one moment, because " + Steps.text(failure));
+              return CompletableFuture.completedFuture(Done.done());
+            });
+  }
+
+  private CompletionStage<Done> tryCut(int number) {
+    Optional<String> obstacle = survey.obstacle().or(survey::lackOfLeaders);
+    if (obstacle.isPresent()) {
+      return Steps.failed(obstacle.get());
+    }
+    List<Holder> leaders =
+        survey.partitions().stream().map(group -> survey.leader(group).orElseThrow()).toList();
+    return new JournalCut(run, leaders, leader -> source(leader, number))
+        .make()
+        .thenApply(
+            begun -> {
+              cut = begun;
+              return Done.done();
+            });
+  }
+
+  /**
+   * Members have different files, so the source of the last set has the least to send. It may lag,
+   * so later attempts take the leader.
+   */
+  private Holder source(Holder leader, int attempt) {
+    Optional<NodeId> before =
+        earlier(leader.group()).map(Entry::source).filter(node -> attempt <= ATTEMPTS / 2);
+    return survey.holders(leader.group()).stream()
+        .filter(
+            one ->
+                one.replica().hasState() && one.replica().group().equals(leader.replica().group()))
+        .filter(one -> before.equals(Optional.of(one.node())))
+        .findFirst()
+        .orElse(leader);
+  }
+
+  private Optional<BackupSet> lastSet() {
+    return sets.finished().stream().findFirst();
+  }
+
+  private Optional<Entry> earlier(String group) {
+    return lastSet().map(set -> set.groups().get(group));
+  }
+
+  // --- fetching
+
+  /** The journal comes last, so that the other groups are of nearly the same time. */
+  private CompletionStage<Done> fetchAll() {
+    Set<String> names = survey.groups();
+    lastSet().ifPresent(set -> names.addAll(set.groups().keySet()));
+    Deque<String> left =
+        new ArrayDeque<>(names.stream().sorted(Comparator.comparing(cut::containsKey)).toList());
+    return Steps.repeat(
+        mayBlock,
+        () -> {
+          String group = left.poll();
+          if (group == null) {
+            return CompletableFuture.completedFuture(false);
+          }
+          progress.begins(
+              "%s (%d of %d groups)".formatted(group, names.size() - left.size(), names.size()));
+          Begun ofCut = cut.get(group);
+          return (ofCut == null ? fetchAlone(group) : fetchOfCut(ofCut)).thenApply(done -> true);
+        });
+  }
+
+  private CompletionStage<Done> fetchOfCut(Begun backup) {
+    return fetch(backup)
+        .thenCompose(
+            entry ->
+                entry.index() == backup.index() || cut.size() == 1
+                    ? CompletableFuture.completedFuture(Done.done())
+                    : Steps.failed(backup.source().group() + " had to write its snapshot again"));
+  }
+
+  private CompletionStage<Entry> fetch(Begun backup) {
+    Holder source = backup.source();
+    String group = source.group();
+    return run.fetch(backup, BackupSet.file(directory, group), sets.filesOf(group), progress)
+        .thenCompose(
+            header -> {
+              if (!header.group().equals(source.replica().group())) {
+                return Steps.failed(group + " was replaced during its backup");
+              }
+              Entry entry = Entry.of(header, source.node(), survey.partitions().contains(group));
+              entries.put(group, entry);
+              return CompletableFuture.completedFuture(entry);
+            });
+  }
+
+  private CompletionStage<Done> fetchAlone(String group) {
+    // Many groups can lack a leader at once, and only the first of them waits for an election.
+    return attempt(troubles.isEmpty() ? 1 : ATTEMPTS, number -> fetchCurrent(group, number))
+        .exceptionallyCompose(
+            failure ->
+                order.tolerance() == Tolerance.NONE
+                    ? CompletableFuture.failedFuture(failure)
+                    : fetchSubstitute(group, Steps.text(failure)));
+  }
+
+  private CompletionStage<Done> fetchCurrent(String group, int number) {
+    Holder leader = survey.leader(group).orElse(null);
+    if (leader != null) {
+      int attempt = run.nextAttempt();
+      return run.ask(Step.CONFIRM, leader, attempt)
+          .thenCompose(index -> run.begin(source(leader, number), attempt, index))
+          .thenCompose(this::fetch)
+          .thenApply(entry -> Done.done());
+    }
+    boolean isSourceSilent =
+        earlier(group).filter(entry -> !survey.answers(entry.source())).isPresent();
+    if (!survey.holders(group).isEmpty() || survey.partitions().contains(group)) {
+      return Steps.failed("no leader answers for " + group);
+    }
+    if (!survey.groups().contains(group)) {
+      return isSourceSilent
+          ? Steps.failed("no process answers that has " + group)
+          : CompletableFuture.completedFuture(Done.done()); // it was deleted
+    }
+    return carryOver(group)
+        .thenApply(
+            outcome -> {
+              notes.add(group + " does not run, and " + outcome);
+              return Done.done();
+            });
+  }
+
+  /** Takes a member's own state if that is newer than the last backup, and otherwise that one. */
+  private CompletionStage<Done> fetchSubstitute(String group, String why) {
+    Holder fullest = survey.fullest(group).orElse(null);
+    boolean isNewer =
+        fullest != null
+            && earlier(group)
+                .filter(entry -> entry.group().equals(fullest.replica().group()))
+                .filter(entry -> entry.index() >= fullest.replica().appliedIndex())
+                .isEmpty();
+    CompletionStage<String> outcome =
+        fullest != null && isNewer
+            ? run.begin(fullest, run.nextAttempt(), 0)
+                .thenCompose(this::fetch)
+                .thenApply(entry -> "has a possibly stale backup")
+                .exceptionallyCompose(failure -> carryOver(group))
+            : carryOver(group);
+    return outcome.thenApply(
+        text -> {
+          trouble("%s %s (%s)".formatted(group, text, why));
+          return Done.done();
+        });
+  }
+
+  /** Without this, the last backup of a group would be deleted with its set. Says what was done. */
+  private CompletionStage<String> carryOver(String group) {
+    Entry entry = earlier(group).orElse(null);
+    if (entry == null) {
+      return CompletableFuture.completedFuture("has no backup");
+    }
+    return Steps.blocking(
+        mayBlock,
+        () -> {
+          Path from = BackupSet.file(lastSet().orElseThrow().directory(), group);
+          BackupHeader header;
+          try {
+            header = IncomingBackup.copy(from, BackupSet.file(directory, group));
+          } catch (IOException failed) {
+            if (!(failed instanceof SnapshotDamagedException) && Files.exists(from)) {
+              throw failed;
+            }
+            return "has no backup, since the last one is damaged or gone";
+          }
+          entries.put(group, Entry.of(header, entry.source(), entry.isPartition()));
+          return "has its backup of " + header.when();
+        });
+  }
+
+  private void trouble(String text) {
+    notes.add(text);
+    troubles.add(text);
+  }
+
+  private Written finish() throws IOException {
+    if (entries.isEmpty()) {
+      throw new IOException(
+          "no group could be backed up" + (notes.isEmpty() ? "" : ": " + notes.get(0)));
+    }
+    BackupSet set = new BackupSet(directory, time, isComplete, entries, notes);
+    set.writeManifest();
+    troubles.addAll(sets.deleteOld(set, order.keep()));
+    return new Written(set, troubles);
+  }
+}

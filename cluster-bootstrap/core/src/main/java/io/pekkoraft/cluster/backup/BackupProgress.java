@@ -1,0 +1,28 @@
+package io.pekkoraft.cluster.backup;
+
+/** How far a {@link BackupDriver} has come. Safe to use from any thread. */
+public final class BackupProgress {
+  private String task = "asking the members";
+  private String share = "";
+  private long fetched;
+
+  synchronized void begins(String next) {
+    task = next;
+    share = "";
+  }
+
+  synchronized void fetched(int bytes, long position, long length) {
+    fetched += bytes;
+    share = ", %d of %d MiB".formatted(position >> 20, length >> 20);
+  }
+
+  /** Returns the bytes that came over the network. */
+  public synchronized long fetchedBytes() {
+    return fetched;
+  }
+
+  @Override
+  public synchronized String toString() {
+    return "%s%s; %d MiB fetched in all".formatted(task, share, fetched >> 20);
+  }
+}

@@ -1,0 +1,229 @@
+package io.pekkoraft.cluster.backup;
+
+import io.pekkoraft.cluster.directory.DirectoryTree;
+import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.persistence.file.DirectoryStorage;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The sets in a directory, as they were when it was read. Their names count upwards, so their order
+ * depends on no clock. All methods block.
+ */
+public final class BackupSets {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupSets.class);
+  private static final Pattern NAME = Pattern.compile("set-(\\d{6,18})-\\d{8}T\\d{6}Z(-manual)?");
+  private static final String MANUAL = "-manual";
+  private static final Comparator<Path> NEWEST_FIRST =
+      Comparator.comparingLong(BackupSets::number)
+          .thenComparing(Comparator.naturalOrder())
+          .reversed();
+
+  private final Path directory;
+  private final List<Path> all = new ArrayList<>();
+  private final List<BackupSet> finished = new ArrayList<>();
+  private final List<Path> unfinished = new ArrayList<>();
+  private final Map<Path, String> unreadable = new TreeMap<>(NEWEST_FIRST);
+
+  private BackupSets(Path directory) {
+    this.directory = directory;
+  }
+
+  public static BackupSets in(Path directory) throws IOException {
+    BackupSets sets = new BackupSets(directory);
+    try (Stream<Path> files = Files.list(directory)) {
+      files
+          .filter(file -> number(file) >= 0 && Files.isDirectory(file))
+          .sorted(NEWEST_FIRST)
+          .forEach(sets.all::add);
+    }
+    for (Path set : sets.all) {
+      try {
+        sets.finished.add(BackupSet.read(set));
+      } catch (NoSuchFileException noManifest) {
+        sets.unfinished.add(set);
+      } catch (IOException damaged) {
+        sets.unreadable.put(set, Steps.text(damaged));
+      }
+    }
+    return sets;
+  }
+
+  /** Returns -1 for a name that no set has. */
+  static long number(Path set) {
+    Matcher name = NAME.matcher(String.valueOf(set.getFileName()));
+    return name.matches() ? Long.parseLong(name.group(1)) : -1;
+  }
+
+  static boolean isManual(Path set) {
+    return set.toString().endsWith(MANUAL);
+  }
+
+  /** Returns the sets whose manifest can be read, the newest first. */
+  public List<BackupSet> finished() {
+    return finished;
+  }
+
+  /** Says why the manifests of the other finished sets cannot be read, the newest first. */
+  public Map<Path, String> unreadable() {
+    return unreadable;
+  }
+
+  /** Returns the directories without a manifest. */
+  List<Path> unfinished() {
+    return unfinished;
+  }
+
+  /** Returns where earlier runs may have left a backup of the group, the newest first. */
+  List<Path> filesOf(String group) {
+    return all.stream().map(set -> BackupSet.file(set, group)).toList();
+  }
+
+  /** Creates the directory of the next set. */
+  public Path begin(Instant time, boolean isManual) throws IOException {
+    long next = all.isEmpty() ? 1 : number(all.get(0)) + 1;
+    Path set =
+        directory.resolve(
+            String.format(
+                Locale.ROOT,
+                "set-%06d-%s%s",
+                next,
+                StoredBackup.TIME.format(time),
+                isManual ? MANUAL : ""));
+    DirectoryStorage.requirePermissions(set);
+    Files.createDirectory(
+        set, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    DirectoryStorage.sync(directory);
+    return set;
+  }
+
+  /**
+   * Refuses to write beside the backups of another cluster, of another journal, or of a later
+   * incarnation. The new set would be taken for the newest of those.
+   *
+   * @param present the running groups, by name
+   * @param partitions none of these may have another history. Without a journal that applies to all
+   *     groups
+   */
+  public void requireSameHistory(Map<String, GroupIdentity> present, Set<String> partitions)
+      throws IOException {
+    Map<GroupIdentity, Path> stored = new LinkedHashMap<>();
+    finished.forEach(
+        set ->
+            set.groups()
+                .values()
+                .forEach(entry -> stored.putIfAbsent(entry.group(), set.directory())));
+    StoredBackup.in(directory, name -> true, why -> {})
+        .forEach(backup -> stored.putIfAbsent(backup.group(), backup.file()));
+    Optional<String> cluster = present.values().stream().map(GroupIdentity::cluster).findFirst();
+    for (Map.Entry<GroupIdentity, Path> each : stored.entrySet()) {
+      GroupIdentity other = each.getKey();
+      if (cluster.isPresent() && !cluster.get().equals(other.cluster())) {
+        throw new IOException(
+            "it has the backups of the cluster '%s': give '%s' another directory"
+                .formatted(other.cluster(), cluster.get()));
+      }
+      if ((partitions.isEmpty() || partitions.contains(other.group()))
+          && isForeign(other, present)) {
+        throw new IOException(
+            "it has backups of another group of this name, such as %s in %s; this group is %s. If this one was formed or started by mistake, stop it and restore them. Otherwise move them to another directory"
+                .formatted(other, each.getValue(), present.get(other.group())));
+      }
+    }
+  }
+
+  /** Whether a group of this name runs that neither is this one nor has replaced it. */
+  private static boolean isForeign(GroupIdentity stored, Map<String, GroupIdentity> present) {
+    GroupIdentity own = present.get(stored.group());
+    return own != null && !stored.equals(own) && !stored.isReplacedBy(own);
+  }
+
+  /**
+   * Deletes earlier sets that were made in the same way as a new one, by hand or by a schedule. It
+   * spares those of other incarnations of the journal, and the last one of each group that was
+   * formed again.
+   *
+   * @param keep how many complete sets stay, and how many incomplete ones after them
+   * @return what the operator has to know
+   */
+  public List<String> deleteOld(BackupSet written, int keep) {
+    Map<String, GroupIdentity> present = new TreeMap<>();
+    written.groups().forEach((name, entry) -> present.put(name, entry.group()));
+    List<String> warnings = new ArrayList<>();
+    Set<GroupIdentity> spared = new HashSet<>();
+    int complete = written.isComplete() ? 1 : 0;
+    int incomplete = 1 - complete;
+    for (BackupSet set : finished) {
+      boolean isSpared = false;
+      for (BackupSet.Entry entry : set.groups().values()) {
+        if (isForeign(entry.group(), present) && spared.add(entry.group())) {
+          isSpared = true;
+          warnings.add(
+              "%s has the last backup of another group named '%s'. Restore that group, or move the set to another directory"
+                  .formatted(set.directory(), entry.group().group()));
+        }
+      }
+      if (isManual(set.directory()) != isManual(written.directory())
+          || !isOfSameJournal(set, written)) {
+        continue;
+      }
+      boolean isKept =
+          set.isComplete() ? ++complete <= keep : complete == 0 && ++incomplete <= keep;
+      if (!isKept && !isSpared) {
+        delete(set.directory());
+      }
+    }
+    return warnings;
+  }
+
+  private static boolean isOfSameJournal(BackupSet set, BackupSet written) {
+    return set.groups().values().stream()
+        .filter(entry -> entry.isPartition() || set.partitions().isEmpty())
+        .allMatch(
+            entry -> {
+              BackupSet.Entry now = written.groups().get(entry.group().group());
+              return now == null ? !entry.isPartition() : now.group().equals(entry.group());
+            });
+  }
+
+  /** Deletes what earlier runs of the same kind as this one have left unfinished. */
+  public void deleteUnfinished(Path own) {
+    unfinished.stream()
+        .filter(
+            set ->
+                isManual(set) == isManual(own) && Files.notExists(set.resolve(BackupSet.MANIFEST)))
+        .forEach(BackupSets::delete);
+  }
+
+  /** The manifest goes first, so a crash leaves an unfinished set. A failure is only logged. */
+  public static void delete(Path set) {
+    try {
+      if (Files.deleteIfExists(set.resolve(BackupSet.MANIFEST))) {
+        DirectoryStorage.sync(set);
+      }
+      DirectoryTree.deleteLocal(set);
+    } catch (IOException | UncheckedIOException failed) {
+      LOG.warn("{} could not be deleted: {}", set, failed.toString());
+    }
+  }
+}

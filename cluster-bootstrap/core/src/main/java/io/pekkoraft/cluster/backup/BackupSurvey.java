@@ -1,0 +1,160 @@
+package io.pekkoraft.cluster.backup;
+
+import io.pekkoraft.cluster.remote.RemoteAdmin;
+import io.pekkoraft.cluster.remote.RemoteAnswer;
+import io.pekkoraft.cluster.remote.RemoteAnswer.Inventory;
+import io.pekkoraft.cluster.remote.RemoteAnswer.Replica;
+import io.pekkoraft.cluster.remote.RemoteQuestion;
+import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.log.NodeId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
+
+/** What the processes of an application say that they have of each group. */
+final class BackupSurvey {
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
+
+  /** A running member, and where it is. */
+  record Holder(String process, NodeId node, Replica replica) {
+    String group() {
+      return replica.group().group();
+    }
+  }
+
+  private final Set<String> asked = new TreeSet<>();
+  private final Set<String> older = new TreeSet<>();
+  private final Set<NodeId> nodes = new TreeSet<>();
+  private final Set<String> partitions = new TreeSet<>();
+  private final Set<String> idle = new TreeSet<>();
+  private final Map<String, List<Holder>> holders = new TreeMap<>();
+  private String cluster = "";
+
+  private BackupSurvey() {}
+
+  /** Asks a process, and all that it and the others know of. Fails if the first is silent. */
+  static CompletionStage<BackupSurvey> from(RemoteAdmin admin, String process) {
+    BackupSurvey survey = new BackupSurvey();
+    survey.asked.add(process);
+    return survey.ask(admin, process).thenApply(done -> survey);
+  }
+
+  private CompletionStage<Done> ask(RemoteAdmin admin, String process) {
+    return admin
+        .ask(process, new RemoteQuestion.Inventory(), TIMEOUT)
+        .thenCompose(
+            answer ->
+                Steps.forAll(
+                    add(process, answer),
+                    other -> ask(admin, other).exceptionally(silent -> Done.done())));
+  }
+
+  /** Returns the processes that have not been asked yet. */
+  private synchronized List<String> add(String process, RemoteAnswer answer) {
+    if (!(answer instanceof Inventory inventory)) {
+      if (answer instanceof RemoteAnswer.Groups groups && !groups.all().isEmpty()) {
+        older.add(process);
+      }
+      return List.of();
+    }
+    if (!inventory.replicas().isEmpty()) {
+      String named = inventory.replicas().get(0).group().cluster();
+      if (!cluster.isEmpty() && !cluster.equals(named)) {
+        return List.of(); // it has the address of a former member
+      }
+      cluster = named;
+    }
+    nodes.add(inventory.node());
+    partitions.addAll(inventory.partitions());
+    idle.addAll(inventory.idle());
+    for (Replica replica : inventory.replicas()) {
+      holders
+          .computeIfAbsent(replica.group().group(), name -> new ArrayList<>())
+          .add(new Holder(process, inventory.node(), replica));
+    }
+    return inventory.processes().stream().filter(asked::add).toList();
+  }
+
+  /** Returns the processes whose version cannot give backups to another one. */
+  Set<String> older() {
+    return older;
+  }
+
+  Set<String> partitions() {
+    return partitions;
+  }
+
+  /** Returns the groups that run somewhere, or that a process has on its disk. */
+  Set<String> groups() {
+    Set<String> all = new TreeSet<>(holders.keySet());
+    all.addAll(idle);
+    all.addAll(partitions);
+    return all;
+  }
+
+  boolean answers(NodeId node) {
+    return nodes.contains(node);
+  }
+
+  /** Leaves out the members of a group that a restore or a recovery has replaced. */
+  List<Holder> holders(String group) {
+    List<Holder> all = holders.getOrDefault(group, List.of());
+    return all.stream()
+        .filter(
+            one ->
+                all.stream()
+                    .noneMatch(
+                        other -> one.replica().group().isReplacedBy(other.replica().group())))
+        .sorted(Comparator.comparing(Holder::process))
+        .toList();
+  }
+
+  Optional<Holder> leader(String group) {
+    return holders(group).stream()
+        .filter(one -> one.replica().leads())
+        .max(Comparator.comparingLong(one -> one.replica().term()));
+  }
+
+  /** Returns the member that has applied the most. */
+  Optional<Holder> fullest(String group) {
+    return holders(group).stream()
+        .filter(one -> one.replica().hasState())
+        .max(Comparator.comparingLong(one -> one.replica().appliedIndex()));
+  }
+
+  /** Returns the identities of the running groups, by name. */
+  Map<String, GroupIdentity> identities() {
+    Map<String, GroupIdentity> all = new TreeMap<>();
+    for (String group : holders.keySet()) {
+      leader(group)
+          .or(() -> holders(group).stream().findFirst())
+          .ifPresent(one -> all.put(group, one.replica().group()));
+    }
+    return all;
+  }
+
+  /** Says why no backup of the journal may be made now. The leaders know best. */
+  Optional<String> obstacle() {
+    return partitions.stream()
+        .flatMap(group -> leader(group).or(() -> fullest(group)).stream())
+        .map(one -> one.replica().obstacle())
+        .filter(why -> !why.isEmpty())
+        .findFirst();
+  }
+
+  /** Says which partitions have no leader. */
+  Optional<String> lackOfLeaders() {
+    List<String> lacking = partitions.stream().filter(group -> leader(group).isEmpty()).toList();
+    return lacking.isEmpty()
+        ? Optional.empty()
+        : Optional.of("no leader answers for " + String.join(", ", lacking));
+  }
+}

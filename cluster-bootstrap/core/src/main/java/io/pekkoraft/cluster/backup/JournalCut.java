@@ -1,0 +1,90 @@
+package io.pekkoraft.cluster.backup;
+
+import io.pekkoraft.cluster.backup.BackupRun.Begun;
+import io.pekkoraft.cluster.backup.BackupSurvey.Holder;
+import io.pekkoraft.cluster.remote.RemoteQuestion.Backup.Step;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.UnaryOperator;
+import org.apache.pekko.Done;
+
+/**
+ * Begins a backup of each partition, so that together they hold the state of one moment.
+ *
+ * <p><b>The promise.</b> If the backups contain a write, they contain all writes that were
+ * confirmed before that one was proposed.
+ *
+ * <p><b>Why it holds.</b> First each partition begins a backup of committed entries. When all have
+ * answered, each is asked for the index of a linearizable read. The cut counts only if that is the
+ * last index of its backup. So at the moment between the two rounds, each backup had exactly the
+ * committed entries of its partition.
+ *
+ * <p>Under load that would never happen by chance, so the leaders hold their writes meanwhile. The
+ * promise does not rest on the holds, on clocks, or on any process staying alive.
+ */
+final class JournalCut {
+  private final BackupRun run;
+  private final List<Holder> leaders;
+  private final UnaryOperator<Holder> sources;
+  private final int attempt;
+  private final Map<String, Long> least = new ConcurrentSkipListMap<>();
+  private final Map<String, Begun> begun = new ConcurrentSkipListMap<>();
+
+  /**
+   * @param sources chooses the member that gives the backup of a leader's partition
+   */
+  JournalCut(BackupRun run, List<Holder> leaders, UnaryOperator<Holder> sources) {
+    this.run = run;
+    this.leaders = leaders;
+    this.sources = sources;
+    this.attempt = run.nextAttempt();
+  }
+
+  /** Makes one attempt, and returns the backups by the name of their partition. */
+  CompletionStage<Map<String, Begun>> make() {
+    return Steps.forAll(leaders, this::hold)
+        .thenCompose(held -> Steps.forAll(leaders, this::begin))
+        .thenCompose(allBegun -> Steps.forAll(leaders, this::confirm))
+        .thenApply(confirmed -> begun)
+        .exceptionallyCompose(
+            failure -> giveUp().thenCompose(done -> CompletableFuture.failedFuture(failure)));
+  }
+
+  /** A single partition is always in the state of one moment, and needs no hold. */
+  private boolean areSeveral() {
+    return leaders.size() > 1;
+  }
+
+  private CompletionStage<?> hold(Holder leader) {
+    return run.ask(areSeveral() ? Step.HOLD : Step.CONFIRM, leader, attempt)
+        .thenAccept(index -> least.put(leader.group(), index));
+  }
+
+  private CompletionStage<?> begin(Holder leader) {
+    return run.begin(
+            sources.apply(leader), attempt, Objects.requireNonNull(least.get(leader.group())))
+        .thenAccept(backup -> begun.put(leader.group(), backup));
+  }
+
+  private CompletionStage<Done> confirm(Holder leader) {
+    long backedUp = Objects.requireNonNull(begun.get(leader.group())).index();
+    return run.ask(Step.CONFIRM, leader, attempt)
+        .thenCompose(
+            current ->
+                current == backedUp || !areSeveral()
+                    ? CompletableFuture.completedFuture(Done.done())
+                    : Steps.failed(
+                        leader.group()
+                            + " went on writing before all partitions had begun their backups"));
+  }
+
+  /** A member writes one snapshot at a time, so the next attempt has to wait for these. */
+  private CompletionStage<Done> giveUp() {
+    leaders.forEach(leader -> run.ask(Step.RELEASE, leader, attempt));
+    return Steps.forAll(begun.values(), run::whenWritten).exceptionally(failure -> Done.done());
+  }
+}

@@ -1,0 +1,125 @@
+package io.pekkoraft.cluster.backup;
+
+import io.pekkoraft.cluster.OperatorException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Chooses the set that a restore takes from a directory, and verifies it. All methods block. */
+public final class SetChoice {
+  private SetChoice() {}
+
+  /** A set, and those of its backups that were wanted. */
+  public record Chosen(BackupSet set, List<StoredBackup> backups) {}
+
+  /**
+   * Returns the directory itself if it is a set, and otherwise the newest complete and intact set
+   * in it. The result is empty if the directory has nothing to do with sets.
+   *
+   * @param groups the backups that are needed; empty for all
+   * @param passedOver is told why each newer set was not taken
+   * @throws OperatorException if there are sets, but it is not clear that one of them is meant
+   */
+  public static Optional<Chosen> in(Path directory, Set<String> groups, Consumer<String> passedOver)
+      throws IOException {
+    if (Files.exists(directory.resolve(BackupSet.MANIFEST))) {
+      try {
+        return Optional.of(verify(BackupSet.read(directory), groups));
+      } catch (IOException damaged) {
+        throw OperatorException.refused(
+            Steps.text(damaged) + ". Name another set, or the files that you want of this one");
+      }
+    }
+    if (BackupSets.number(directory.toAbsolutePath().normalize()) >= 0) {
+      throw OperatorException.refused(
+          directory
+              + " has no "
+              + BackupSet.MANIFEST
+              + ", so this set was never finished, or not all of it was copied. Name another set");
+    }
+    BackupSets sets = BackupSets.in(directory);
+    if (sets.finished().isEmpty() && sets.unreadable().isEmpty()) {
+      sets.unfinished().forEach(set -> passedOver.accept(set + " is unfinished"));
+      return Optional.empty();
+    }
+    Deque<Map.Entry<Path, String>> unreadable = new ArrayDeque<>(sets.unreadable().entrySet());
+    for (BackupSet set : sets.finished()) {
+      while (!unreadable.isEmpty()
+          && BackupSets.number(unreadable.element().getKey())
+              >= BackupSets.number(set.directory())) {
+        passedOver.accept(unreadable.remove().getValue());
+      }
+      if (!set.isComplete()) {
+        passedOver.accept(set.directory() + " is incomplete: " + String.join("; ", set.notes()));
+        continue;
+      }
+      requireLatestHistory(directory, set, sets);
+      try {
+        return Optional.of(verify(set, groups));
+      } catch (IOException damaged) {
+        passedOver.accept(set.directory() + " is not intact: " + Steps.text(damaged));
+      }
+    }
+    unreadable.forEach(each -> passedOver.accept(each.getValue()));
+    throw OperatorException.refused(
+        "no set in %s is complete and intact. To restore what is left, name an incomplete set, or single files"
+            .formatted(directory));
+  }
+
+  private static Chosen verify(BackupSet set, Set<String> groups) throws IOException {
+    for (String group : groups) {
+      if (!set.groups().containsKey(group)) {
+        throw OperatorException.refused(
+            "%s has no backup of '%s', but of %s"
+                .formatted(set.directory(), group, set.groups().keySet()));
+      }
+    }
+    List<StoredBackup> backups = new ArrayList<>();
+    for (BackupSet.Entry entry : set.groups().values()) {
+      if (groups.isEmpty() || groups.contains(entry.group().group())) {
+        backups.add(set.verify(entry));
+      }
+    }
+    return new Chosen(set, backups);
+  }
+
+  /** A restore must not return to an abandoned history, or overlook newer data, in silence. */
+  private static void requireLatestHistory(Path directory, BackupSet chosen, BackupSets sets)
+      throws IOException {
+    for (BackupSet other : sets.finished()) {
+      boolean isEarlier =
+          BackupSets.number(other.directory()) < BackupSets.number(chosen.directory());
+      for (BackupSet.Entry entry : other.groups().values()) {
+        BackupSet.Entry own = chosen.groups().get(entry.group().group());
+        if (own == null || entry.group().isReplacedBy(own.group())) {
+          continue;
+        }
+        if (!entry.group().equals(own.group())) {
+          throw OperatorException.refused(
+              "%s and %s have different histories of the group '%s', because it was restored or formed again. Name the set that you mean"
+                  .formatted(chosen.directory(), other.directory(), entry.group().group()));
+        }
+        if (isEarlier && other.isComplete() && entry.isPartition() && entry.index() > own.index()) {
+          throw OperatorException.refused(
+              "%s has later writes than %s, whose number is higher. Name the set that you mean"
+                  .formatted(other.directory(), chosen.directory()));
+        }
+      }
+    }
+    for (StoredBackup single : StoredBackup.in(directory, name -> true, why -> {})) {
+      if (single.header().time().isAfter(chosen.time())) {
+        throw OperatorException.refused(
+            "%s is newer than the set %s. Name the set, or the single files that you mean"
+                .formatted(single, chosen.directory()));
+      }
+    }
+  }
+}

@@ -1,0 +1,246 @@
+package io.pekkoraft.cluster.backup;
+
+import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.cluster.backup.BackupDriver.Tolerance;
+import io.pekkoraft.cluster.backup.BackupSurvey.Holder;
+import io.pekkoraft.cluster.remote.RemoteAdmin;
+import io.pekkoraft.time.TimeAndChance;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes the scheduled sets of an application with the journal. The process drives that leads the
+ * first partition which has a leader. When the last set was made is what the directory says.
+ */
+final class SetSchedule {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupSchedule.class);
+
+  /** Stands for the sets in {@link BackupAge}. No group has this name. */
+  private static final String SETS = "";
+
+  private final ActorSystem<?> system;
+  private final String self;
+  private final BackupSchedule.Settings settings;
+  private final Supplier<? extends Map<String, ? extends RaftGroup>> groups;
+  private final BackupSchedule.Listener listener;
+  private final BackupSchedule separate;
+  private final BackupAge age;
+  private final Executor mayBlock;
+  private final AtomicBoolean isLooking = new AtomicBoolean();
+
+  // One look at a time uses these.
+  private @Nullable Path ownSet;
+  private @Nullable Long failingSinceNanos;
+  private long pausedUntilNanos;
+  private Duration pause = Duration.ZERO;
+  private String troubledGroup = "";
+  private String told = "";
+
+  /**
+   * @param self the Artery address of this process
+   * @param separate writes the backups while a process of an older release runs
+   */
+  SetSchedule(
+      ActorSystem<?> system,
+      String self,
+      BackupSchedule.Settings settings,
+      Supplier<? extends Map<String, ? extends RaftGroup>> groups,
+      BackupSchedule.Listener listener,
+      BackupSchedule separate) {
+    this.system = system;
+    this.self = self;
+    this.settings = settings;
+    this.groups = groups;
+    this.listener = listener;
+    this.separate = separate;
+    this.age = BackupAge.of(system);
+    this.mayBlock = BackupDriver.mayBlock(system);
+  }
+
+  /** Begins a set if one is due, and this process has to write it. Blocks. */
+  void look() {
+    if (isLooking.compareAndSet(false, true)) {
+      var unused =
+          Steps.blocking(mayBlock, this::lookOnce)
+              .thenCompose(work -> work)
+              .whenComplete(
+                  (done, failure) -> {
+                    if (failure != null) {
+                      LOG.debug("the backup schedule could not ask its own process", failure);
+                    }
+                    isLooking.set(false);
+                  });
+    }
+  }
+
+  private CompletionStage<?> lookOnce() {
+    if (groups.get().values().stream().allMatch(group -> group.leadership() == null)) {
+      separate.rest();
+      return rest();
+    }
+    List<BackupSet> sets = readSets();
+    BackupSet newest = sets.stream().filter(BackupSet::isComplete).findFirst().orElse(null);
+    if (newest != null && isRecent(newest)) {
+      separate.rest();
+      if (!newest.directory().equals(ownSet)) {
+        var unused = rest();
+      }
+      age.written(SETS, newest.time());
+      return CompletableFuture.completedFuture(Done.done());
+    }
+    return BackupSurvey.from(RemoteAdmin.of(system), self)
+        .thenComposeAsync(
+            survey -> act(survey, newest, sets.stream().anyMatch(this::isRecent)), mayBlock);
+  }
+
+  private List<BackupSet> readSets() {
+    try {
+      return BackupSets.in(settings.directory()).finished().stream()
+          .filter(set -> !BackupSets.isManual(set.directory()))
+          .toList();
+    } catch (IOException unreadable) {
+      return List.of(); // the driver reports it
+    }
+  }
+
+  /** The clock may have been set back. */
+  private boolean isRecent(BackupSet set) {
+    Duration passed = Duration.between(set.time(), BackupDriver.now(system));
+    return !passed.isNegative() && passed.compareTo(settings.every()) < 0;
+  }
+
+  private CompletionStage<Done> rest() {
+    age.retain(name -> !name.equals(SETS));
+    failingSinceNanos = null;
+    pause = Duration.ZERO;
+    tell("", "");
+    return CompletableFuture.completedFuture(Done.done());
+  }
+
+  private CompletionStage<?> act(
+      BackupSurvey survey, @Nullable BackupSet newest, boolean hasRecentSet) {
+    Optional<String> obstacle = survey.obstacle();
+    if (!survey.older().isEmpty()) {
+      return rest()
+          .thenAccept(
+              done ->
+                  separate.look(
+                      group -> obstacle.isEmpty() || !survey.partitions().contains(group)));
+    }
+    separate.rest();
+    Holder driver =
+        Stream.concat(survey.partitions().stream(), survey.groups().stream())
+            .flatMap(group -> survey.leader(group).stream())
+            .findFirst()
+            .orElse(null);
+    if (driver == null || !driver.process().equals(self)) {
+      return rest();
+    }
+    if (newest == null) {
+      age.due(SETS, BackupDriver.now(system));
+    } else {
+      age.written(SETS, newest.time());
+    }
+    long now = TimeAndChance.of(system).monotonicNanos();
+    long since = Objects.requireNonNullElse(failingSinceNanos, now);
+    failingSinceNanos = since;
+    // An incomplete set is better than none, but not worth writing during an election.
+    boolean takesAny =
+        !hasRecentSet
+            && survey.partitions().stream()
+                .anyMatch(group -> survey.fullest(group).isPresent() || newest != null)
+            && Duration.ofNanos(now - since).compareTo(settings.every().dividedBy(2)) >= 0;
+    Optional<String> hindrance = takesAny ? obstacle : obstacle.or(survey::lackOfLeaders);
+    if (hindrance.isPresent()) {
+      failed(driver, hindrance.get());
+    }
+    if (hindrance.isPresent() || (!pause.isZero() && now - pausedUntilNanos < 0)) {
+      return CompletableFuture.completedFuture(Done.done());
+    }
+    var order =
+        new BackupDriver.Order(
+            settings.directory(),
+            false,
+            takesAny ? Tolerance.ALL_GROUPS : Tolerance.OTHER_GROUPS,
+            settings.keep());
+    return BackupDriver.write(system, self, order, new BackupProgress(), survey)
+        .handle(
+            (written, failure) -> {
+              if (failure == null) {
+                succeeded(driver, written);
+              } else {
+                pauseLonger();
+                failed(
+                    driver,
+                    Files.isDirectory(settings.directory())
+                        ? Steps.text(failure)
+                        : BackupSchedule.NO_DIRECTORY);
+              }
+              return Done.done();
+            });
+  }
+
+  /** Each try holds the writes, and has the members write snapshots. */
+  private void pauseLonger() {
+    Duration longer =
+        pause.isZero() ? BackupSchedule.betweenLooks(settings) : pause.multipliedBy(2);
+    pause = Collections.min(List.of(longer, settings.every().dividedBy(2)));
+    pausedUntilNanos =
+        TimeAndChance.of(system).monotonicNanos() + TimeUnit.NANOSECONDS.convert(pause);
+  }
+
+  private void succeeded(Holder driver, BackupDriver.Written written) {
+    BackupSet set = written.set();
+    LOG.info("{} has backups of {} groups", set.directory(), set.groups().size());
+    ownSet = set.directory();
+    if (set.isComplete()) {
+      age.written(SETS, set.time());
+      failingSinceNanos = null;
+      pause = Duration.ZERO;
+    } else {
+      pauseLonger();
+    }
+    List<String> troubles = written.troubles();
+    String more = troubles.size() > 1 ? ", and %d more remarks".formatted(troubles.size() - 1) : "";
+    tell(driver.group(), troubles.isEmpty() ? "" : "in the backups, " + troubles.get(0) + more);
+  }
+
+  private void failed(Holder driver, String why) {
+    tell(
+        driver.group(),
+        "no complete backup was written to %s: %s".formatted(settings.directory(), why));
+  }
+
+  private void tell(String group, String reason) {
+    if (!troubledGroup.isEmpty() && !troubledGroup.equals(group)) {
+      listener.troubled(troubledGroup, "");
+    }
+    if (!reason.isEmpty() && !reason.equals(told)) {
+      LOG.warn("{}", reason);
+    }
+    if (!group.isEmpty()) {
+      listener.troubled(group, reason);
+    }
+    troubledGroup = group;
+    told = reason;
+  }
+}

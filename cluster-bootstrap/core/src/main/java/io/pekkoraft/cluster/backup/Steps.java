@@ -1,0 +1,93 @@
+package io.pekkoraft.cluster.backup;
+
+import io.pekkoraft.time.Deadlines;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/** Joins the steps of a backup without blocking a thread between them. */
+final class Steps {
+  private Steps() {}
+
+  interface Blocking<T> {
+    T run() throws IOException;
+  }
+
+  static <T> CompletionStage<T> blocking(Executor mayBlock, Blocking<T> work) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try {
+            return work.run();
+          } catch (IOException failed) {
+            throw new CompletionException(failed);
+          }
+        },
+        mayBlock);
+  }
+
+  /** Takes a step again for as long as it gives true. */
+  static CompletionStage<Done> repeat(Executor executor, Supplier<CompletionStage<Boolean>> step) {
+    CompletableFuture<Done> done = new CompletableFuture<>();
+    repeat(executor, step, done);
+    return done;
+  }
+
+  private static void repeat(
+      Executor executor, Supplier<CompletionStage<Boolean>> step, CompletableFuture<Done> done) {
+    var unused =
+        CompletableFuture.completedFuture(step)
+            .thenComposeAsync(Supplier::get, executor)
+            .whenComplete(
+                (again, failure) -> {
+                  if (failure != null) {
+                    done.completeExceptionally(failure);
+                  } else if (again) {
+                    repeat(executor, step, done);
+                  } else {
+                    done.complete(Done.done());
+                  }
+                });
+  }
+
+  /** Takes one step for each item at once. It ends when all have, and fails if one has. */
+  static <T> CompletionStage<Done> forAll(
+      Collection<T> items, Function<T, CompletionStage<?>> step) {
+    return CompletableFuture.allOf(
+            items.stream()
+                .map(step)
+                .map(CompletionStage::toCompletableFuture)
+                .toArray(CompletableFuture<?>[]::new))
+        .thenApply(all -> Done.done());
+  }
+
+  static CompletionStage<Done> pause(ActorSystem<?> system, Duration time) {
+    return Deadlines.complete(system, new CompletableFuture<>(), time, Done::done);
+  }
+
+  static <T> CompletionStage<T> failed(String why) {
+    return CompletableFuture.failedFuture(new IOException(why));
+  }
+
+  static Throwable cause(Throwable failure) {
+    Throwable cause = failure.getCause();
+    return failure instanceof CompletionException && cause != null ? cause(cause) : failure;
+  }
+
+  /** The message of a failed file operation may be a bare path. */
+  static String text(Throwable failure) {
+    Throwable cause = cause(failure);
+    String message = cause.getMessage();
+    return message == null || message.isEmpty() || cause instanceof FileSystemException
+        ? cause.toString()
+        : message;
+  }
+}

@@ -1,0 +1,109 @@
+package io.pekkoraft.cluster.recovery;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.pekkoraft.cluster.OperatorException;
+import io.pekkoraft.cluster.directory.DataDirectory;
+import io.pekkoraft.cluster.directory.GroupDirectory;
+import io.pekkoraft.cluster.directory.PartitionNames;
+import io.pekkoraft.cluster.formation.Identity;
+import io.pekkoraft.cluster.recovery.Survivor.Part;
+import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.persistence.wal.inspection.OfflineLog;
+import io.pekkoraft.state.NodeState;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** A group whose whole history is given up, so that it can begin again without one. */
+public final class EmptiedGroup {
+  private final String name;
+  private final List<Part> left;
+
+  /** The incarnation that clients and the placement table know; null if nobody is known to. */
+  private final @Nullable GroupIdentity before;
+
+  /**
+   * @param parts all that the survivors have, by the name of the group
+   * @throws OperatorException if no such group has existed
+   */
+  public EmptiedGroup(String cluster, String name, Map<String, List<Part>> parts)
+      throws IOException {
+    this.name = name;
+    this.left = parts.getOrDefault(name, List.of());
+    List<GroupIdentity> known = new ArrayList<>();
+    left.stream().filter(Part::knowsGroup).forEach(part -> known.add(part.group()));
+    String placement = PartitionNames.placementGroupOf(PartitionNames.ofGroup(name).whole());
+    for (Part table : parts.getOrDefault(placement, List.of())) {
+      epochsIn(table).forEach(epoch -> known.add(new GroupIdentity(cluster, name, epoch)));
+    }
+    this.before =
+        known.stream().reduce((one, next) -> one.isReplacedBy(next) ? next : one).orElse(null);
+    if (before == null
+        && left.isEmpty()
+        && !PartitionNames.missingBeside(parts.keySet()).contains(name)) {
+      throw OperatorException.refused(
+          "these directories know of no group '%s', but of %s".formatted(name, parts.keySet()));
+    }
+  }
+
+  /**
+   * Returns the partition's epochs that a placement table has named. The table is text, and each
+   * command has all of it ({@code docs/format.md}).
+   */
+  private List<Long> epochsIn(Part table) throws IOException {
+    List<byte[]> texts = new ArrayList<>();
+    SnapshotDescriptor snapshot = table.state().snapshot();
+    LeftSnapshots.Intact found = snapshot == null ? null : table.snapshots().at(snapshot.index());
+    if (snapshot != null && snapshot.hasState() && found != null) {
+      texts.add(Files.readAllBytes(found.directory().resolve(snapshot.file())));
+    }
+    table.entries().stream()
+        .filter(entry -> !entry.lacksPayload())
+        .forEach(entry -> texts.add(entry.payload()));
+    Pattern line = Pattern.compile("(?m)^partition = " + Pattern.quote(name) + ",(-?\\d+),");
+    return texts.stream()
+        .flatMap(text -> line.matcher(new String(text, ISO_8859_1)).results())
+        .map(match -> Long.parseLong(match.group(1)))
+        .distinct()
+        .toList();
+  }
+
+  public List<String> describe() {
+    List<String> lines = new ArrayList<>(List.of("group '" + name + "' begins again, empty"));
+    left.forEach(
+        part ->
+            lines.add(
+                "  %s has entries to %d, which are not used"
+                    .formatted(part.id(), part.newest().index())));
+    lines.add("  lost: its whole history");
+    return lines;
+  }
+
+  /** Writes what its only member starts from. Blocks. */
+  public void write(
+      DataDirectory data, OfflineLog log, LongSupplier random, Instant time, List<NodeId> invited)
+      throws IOException {
+    GroupDirectory directory = data.group(name);
+    Identity self = directory.identity();
+    long term =
+        RecoveredGroup.termAfter(
+            left.stream().mapToLong(part -> part.state().term()).max().orElse(0));
+    GroupIdentity replaced =
+        before == null ? new GroupIdentity(self.cluster(), name, random.getAsLong()) : before;
+    NodeState empty =
+        new NodeState(new Configuration(List.of(new Member(self.node(), self.incarnation(), ""))));
+    RecoveredGroup.write(
+        directory, log, RecoveredGroup.identity(replaced, term, time), empty, term, invited);
+  }
+}

@@ -1,0 +1,44 @@
+package io.pekkoraft.cli.group;
+
+import io.pekkoraft.cli.admin.RequestFailedException;
+import io.pekkoraft.cli.command.Console;
+import io.pekkoraft.cli.command.Subcommand;
+import io.pekkoraft.cluster.BackedUpGroups;
+import io.pekkoraft.cluster.OperatorException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** {@code raft backup --verify}, which reads a backup with the code of a restore. */
+final class BackupCheck {
+  private BackupCheck() {}
+
+  /** Fails also if a restore would have to go back to an older backup than the newest. */
+  static int run(Console console, Path path) {
+    List<String> passedOver = new ArrayList<>();
+    List<String> lines;
+    try {
+      lines =
+          console.during(
+              () -> "reading " + path,
+              () -> BackedUpGroups.of(List.of(path), passedOver::add).describe());
+    } catch (OperatorException | IOException unusable) {
+      passedOver.add(String.valueOf(unusable.getMessage()));
+      return console.fail(
+          "cannot be restored",
+          RequestFailedException.refused("Damaged", String.join("; ", passedOver)));
+    }
+    lines.forEach(console::say);
+    if (!passedOver.isEmpty()) {
+      return console.fail(
+          "a restore would take the backups above, and pass over others",
+          RequestFailedException.refused("PassedOver", String.join("; ", passedOver)));
+    }
+    console.result(
+        Map.of("verified", path.toString(), "backups", lines),
+        "all of this is intact, and can be restored");
+    return Subcommand.DONE;
+  }
+}
