@@ -2,6 +2,8 @@ package io.pekkoraft.journal.group;
 
 import com.typesafe.config.Config;
 import io.pekkoraft.cluster.backup.BackupSchedule;
+import io.pekkoraft.cluster.backup.BackupSet;
+import io.pekkoraft.cluster.backup.BackupSets;
 import io.pekkoraft.cluster.backup.StoredBackup;
 import io.pekkoraft.cluster.directory.PartitionNames;
 import java.io.IOException;
@@ -33,6 +35,13 @@ final class EarlierJournal {
     }
     List<String> unreadable = new ArrayList<>();
     try {
+      BackupSets sets = BackupSets.in(schedule.directory());
+      for (BackupSet set : sets.finished()) {
+        if (set.groups().keySet().stream().anyMatch(group -> isPart(journal, group))) {
+          return set.directory().toString();
+        }
+      }
+      unreadable.addAll(sets.unreadable().values());
       return StoredBackup.in(schedule.directory(), any -> true, unreadable::add).stream()
           .filter(backup -> isPart(journal, backup.group().group()))
           .findFirst()

@@ -1,6 +1,7 @@
 package io.pekkoraft.journal.group;
 
 import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.client.ClientScheduler;
 import io.pekkoraft.client.EpochRoute;
 import io.pekkoraft.client.GroupRoute;
@@ -20,6 +21,8 @@ import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.machine.JournalMachine;
 import io.pekkoraft.journal.placement.LocalReplica;
 import io.pekkoraft.journal.protocol.JournalBatch;
+import io.pekkoraft.journal.protocol.JournalPage;
+import io.pekkoraft.journal.protocol.MigrationLock;
 import io.pekkoraft.journal.protocol.PageQuery;
 import io.pekkoraft.journal.store.DamagedFiles;
 import io.pekkoraft.journal.store.MemoryStore;
@@ -108,6 +111,31 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
   @Override
   public void start() {
     group();
+  }
+
+  @Override
+  public boolean isPartition() {
+    return true;
+  }
+
+  @Override
+  public CompletionStage<String> obstacleToBackup() {
+    LocalMember member = hosted();
+    if (member == null) {
+      return CompletableFuture.completedFuture("");
+    }
+    return member
+        .read(new PageQuery.LockState().encode(), ReadConsistency.local(), Duration.ofSeconds(1))
+        .thenApply(
+            read -> {
+              if (!(read instanceof ReadOutcome.Answered lock)) {
+                throw new IllegalStateException("the journal's lock cannot be read: " + read);
+              }
+              var page = JournalPage.decode(lock.answer(), MigrationLock::read, 0, 0);
+              return page.items().get(0).mode() == MigrationLock.Mode.IMPORT
+                  ? "the journal is being imported, and is backed up when that is complete"
+                  : "";
+            });
   }
 
   /** Entities go on writing until the members stop, since Sharding hands them over later. */
