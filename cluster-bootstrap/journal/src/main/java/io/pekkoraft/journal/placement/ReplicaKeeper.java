@@ -39,6 +39,7 @@ final class ReplicaKeeper {
   private final Executor mayBlock;
   private CompletableFuture<?> work = CompletableFuture.completedFuture(null);
   private int roundsNotReady;
+  private int roundsReplaced;
 
   /** False while the copy here only arrives or leaves, and if there should be none. */
   private volatile boolean isHolder = true;
@@ -139,8 +140,15 @@ final class ReplicaKeeper {
       return done();
     }
     if (isForeign(table, own.group())) {
-      return stopForeign(member, own.group());
+      replica.useOwnMember(false);
+      // The leader of a partition that was repaired alone tells its old members to rejoin.
+      long epoch = Objects.requireNonNull(table.partitions().get(name())).epoch();
+      boolean mayRejoin = GroupIdentity.replaces(epoch, own.group().incarnation());
+      return mayRejoin && ++roundsReplaced < ROUNDS_UNTIL_CHECK
+          ? done()
+          : stopForeign(member, own.group());
     }
+    roundsReplaced = 0;
     replica.useOwnMember(isHolder && !self.equals(move.from()) && !own.removed());
     if (own.role() == RaftStatus.Role.LEADER) {
       CompletionStage<Set<NodeId>> asked =
