@@ -1,9 +1,12 @@
 package io.pekkoraft.product;
 
+import io.pekkoraft.cluster.backup.BackupSet;
+import io.pekkoraft.cluster.backup.BackupSets;
 import io.pekkoraft.testkit.fullstack.Disk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -43,10 +46,16 @@ final class RealFiles implements AutoCloseable {
     node.machine.disk().putBack(Disk.Copy.readFrom(disk));
   }
 
+  /** Returns the backups in finished sets, and the single ones. */
   List<Path> scheduledBackups() throws IOException {
-    try (Stream<Path> all = Files.list(schedule)) {
-      return all.filter(file -> file.toString().endsWith(".backup")).sorted().toList();
+    List<Path> files = new ArrayList<>();
+    for (BackupSet set : BackupSets.in(schedule).finished()) {
+      set.groups().keySet().forEach(group -> files.add(BackupSet.file(set.directory(), group)));
     }
+    try (Stream<Path> all = Files.list(schedule)) {
+      all.filter(file -> file.toString().endsWith(".backup")).sorted().forEach(files::add);
+    }
+    return files;
   }
 
   @Override

@@ -1,6 +1,8 @@
 package io.pekkoraft.product;
 
 import io.pekkoraft.cluster.BackedUpGroups;
+import io.pekkoraft.cluster.backup.BackupSet;
+import io.pekkoraft.cluster.backup.BackupSets;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -67,9 +69,18 @@ final class RestoreOperation implements Operation {
     if (run.journal.era() > 0 && EntityWorkload.setsClocksWrong(run)) {
       return false;
     }
+    if (run.mix.operations.stream().anyMatch(SecondFormationOperation.class::isInstance)) {
+      return false;
+    }
+    List<BackupSet> sets = BackupSets.in(run.files.schedule).finished();
+    if (!sets.isEmpty()) {
+      // After an incomplete set of a later era, the restore has the operator name the set.
+      return sets.get(0).isComplete()
+          && run.mix.groupsAndPartitions().stream()
+              .allMatch(group -> sets.get(0).groups().containsKey(group.id));
+    }
     String files = run.files.scheduledBackups().toString();
-    return run.mix.operations.stream().noneMatch(SecondFormationOperation.class::isInstance)
-        && run.mix.groupsAndPartitions().stream().allMatch(group -> files.contains(group.id + "-"));
+    return run.mix.groupsAndPartitions().stream().allMatch(group -> files.contains(group.id + "-"));
   }
 
   private static List<Path> backUp(Run run) {
