@@ -15,6 +15,8 @@ import io.pekkoraft.cluster.BackedUpGroups;
 import io.pekkoraft.cluster.LostMajority;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.Systems;
+import io.pekkoraft.cluster.backup.BackupSet;
+import io.pekkoraft.cluster.backup.BackupSets;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.metrics.RaftMetrics;
 import java.io.IOException;
@@ -27,7 +29,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -146,8 +147,11 @@ class JournalOperationsTest {
   }
 
   private static Optional<Path> firstBackup(Path backups) {
-    try (Stream<Path> files = Files.list(backups)) {
-      return files.filter(file -> file.toString().endsWith(".backup")).sorted().findFirst();
+    try {
+      return BackupSets.in(backups).finished().stream()
+          .map(BackupSet::directory)
+          .sorted()
+          .findFirst();
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.bootstrap.local.RaftTool;
 import io.pekkoraft.cluster.FreePorts;
-import io.pekkoraft.cluster.backup.StoredBackup;
+import io.pekkoraft.cluster.backup.BackupSet;
+import io.pekkoraft.cluster.backup.BackupSets;
 import io.pekkoraft.failover.ChildProcess;
 import io.pekkoraft.failover.Report;
+import io.pekkoraft.journal.protocol.Partitioning;
 import io.pekkoraft.testing.Waiting;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -23,6 +25,9 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -58,6 +63,7 @@ class LostDisksIT {
   private final List<Integer> ports = FreePorts.take(ALL.length());
   private final Map<String, ChildProcess> processes = new TreeMap<>();
   private final BlockingQueue<Report> reports = new LinkedBlockingQueue<>();
+  private final Map<String, Path> homes = new TreeMap<>();
   private int starts;
 
   @AfterEach
@@ -96,7 +102,7 @@ class LostDisksIT {
     assertThat(ask("a", "old")).isEqualTo("old");
     Waiting.await("a backup")
         .atMost(PATIENCE)
-        .until(() -> !StoredBackup.in(backups, any -> true, unusable -> {}).isEmpty());
+        .until(() -> !BackupSets.in(backups).finished().isEmpty());
 
     kill("abc");
     start("abc", "abc", schedule);
@@ -120,6 +126,81 @@ class LostDisksIT {
     assertThatAllWait("restore a backup");
   }
 
+  @Test
+  void a_set_is_fetched_verified_and_restored_and_one_partition_is_repaired_by_the_commands()
+      throws Exception {
+    Path backups = Files.createDirectory(directory.resolve("backups"));
+    String four = "pekko-raft { journal.partitions = 4, coordination.start = at-once }\n";
+    String partition =
+        "journal-%d-of-4".formatted(new Partitioning("journal", 4).ofId("Diary|diary"));
+    Object[] backup = {
+      "backup", backups, "--member", "diaries@127.0.0.1:" + ports.get(1), "--keep", 2, "--json"
+    };
+    start("abc", "abc", four);
+    await("abc", "health", "ready"::equals);
+    assertThat(ask("a", "fill")).isEqualTo("filled");
+    assertThat(ask("a", "1")).isEqualTo("1");
+    assertThat(fetched(raft(0, backup))).isGreaterThan(LostDisksProcess.FILLED_BYTES);
+    assertThat(ask("a", "2")).isEqualTo("12");
+    assertThat(fetched(raft(0, backup))).isLessThan(LostDisksProcess.FILLED_BYTES / 4);
+    raft(0, backup);
+    assertThat(ask("a", "3")).isEqualTo("123");
+    List<BackupSet> sets = BackupSets.in(backups).finished();
+    assertThat(sets).hasSize(2);
+    assertThat(raft(0, "backup", "--verify", backups)).contains("can be restored", "coordination");
+
+    kill("a");
+    assertThat(
+            raft(
+                0,
+                "restore",
+                backups,
+                "--group",
+                partition,
+                "--into",
+                data("a"),
+                "--id",
+                "a",
+                "--replace"))
+        .contains("rejoin by themselves");
+    launch("a", "abc", four);
+    await("abc", "voters", "3"::equals);
+    await("abc", "health", "ready"::equals);
+    assertThat(ask("b", "4")).isEqualTo("124");
+
+    kill("abc");
+    assertThat(raft(1, "recover", data("b"), data("c"), "--group", partition, "--yes"))
+        .contains("has not lost its majority");
+    assertThat(raft(0, "recover", data("c"), "--group", partition, "--yes"))
+        .contains("all other groups keep their data");
+    launch("abc", "abc", four);
+    await("abc", "voters", "3"::equals);
+    await("abc", "health", "ready"::equals);
+    assertThat(ask("c", "5")).isEqualTo("1245");
+
+    kill("abc");
+    Files.delete(BackupSet.file(sets.get(0).directory(), partition));
+    assertThat(raft(1, "backup", "--verify", backups)).contains("is not intact", partition);
+    assertThat(raft(0, "restore", backups, "--into", data("a"), "--id", "a", "--replace"))
+        .contains("passed over", sets.get(1).directory().toString());
+    launch("a", "abc", four);
+    await("a", "health", "ready"::equals);
+    assertThat(ask("a", "6")).isEqualTo("126");
+  }
+
+  private static long fetched(String result) {
+    Matcher bytes = Pattern.compile("\"fetched\": ?(\\d+)").matcher(result);
+    assertThat(bytes.find()).as(result).isTrue();
+    return Long.parseLong(bytes.group(1));
+  }
+
+  private static String raft(int exitCode, Object... arguments) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    int code = RaftTool.run(out, Stream.of(arguments).map(Object::toString).toArray(String[]::new));
+    assertThat(code).as(out.toString(UTF_8)).isEqualTo(exitCode);
+    return out.toString(UTF_8);
+  }
+
   private void assertThatAllWait(String reason) throws InterruptedException {
     await("abc", "health", said -> said.contains(reason));
     assertThat(ask("a", "new")).isEqualTo("no answer");
@@ -129,14 +210,23 @@ class LostDisksIT {
   }
 
   private String init() {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    int code = RaftTool.run(out, "init", "--yes", "--member", "diaries@127.0.0.1:" + ports.get(0));
-    assertThat(code).as(out.toString(UTF_8)).isZero();
-    return out.toString(UTF_8);
+    return raft(0, "init", "--yes", "--member", "diaries@127.0.0.1:" + ports.get(0));
+  }
+
+  private Path data(String id) {
+    return Objects.requireNonNull(homes.get(id)).resolve("data");
   }
 
   /** Each start has a new, empty data directory. */
   private void start(String ids, String listed, String settings) throws IOException {
+    for (String id : each(ids)) {
+      homes.put(id, Files.createDirectory(directory.resolve(id + "-" + ++starts)));
+    }
+    launch(ids, listed, settings);
+  }
+
+  /** Starts processes on the data directories that they had. */
+  private void launch(String ids, String listed, String settings) throws IOException {
     List<String> members =
         each(listed).stream()
             .map(
@@ -145,7 +235,7 @@ class LostDisksIT {
                         .formatted(one, ports.get(ALL.indexOf(one))))
             .toList();
     for (String id : each(ids)) {
-      Path own = Files.createDirectory(directory.resolve(id + "-" + ++starts));
+      Path own = Objects.requireNonNull(homes.get(id));
       String config =
           SETTINGS.formatted(ports.get(ALL.indexOf(id)), id, own.resolve("data"), members);
       processes.put(

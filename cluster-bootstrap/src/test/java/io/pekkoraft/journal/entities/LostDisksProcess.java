@@ -5,12 +5,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.failover.Report;
 import io.pekkoraft.journal.RaftJournal;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.time.Duration;
+import java.util.Base64;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -19,6 +23,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 /** A node of {@link LostDisksIT}. It answers each line of its input with one report. */
 final class LostDisksProcess {
   private static final Duration LIMIT = Duration.ofSeconds(8);
+
+  static final int FILLED_BYTES = 2_000_000;
 
   private LostDisksProcess() {}
 
@@ -55,7 +61,32 @@ final class LostDisksProcess {
                       it.isSettled()
                           ? it.nodes().size() + " nodes, " + it.replicas().get("journal")
                           : "moving");
+      case "voters" -> {
+        CompletionStage<Integer> fewest = CompletableFuture.completedFuture(Integer.MAX_VALUE);
+        for (RaftMember member : RaftJournal.get(system).members()) {
+          fewest =
+              fewest.thenCombine(
+                  member.status(),
+                  (others, own) ->
+                      Math.min(
+                          others, own.leader() == null ? 0 : own.configuration().voterCount()));
+        }
+        yield fewest.thenApply(String::valueOf);
+      }
+      case "fill" -> fill(system);
       default -> new Diary(system, "diary").append(line);
     };
+  }
+
+  /** Writes events that cannot be compressed. */
+  private static CompletionStage<String> fill(ActorSystem<?> system) {
+    Diary diary = new Diary(system, "large");
+    CompletionStage<String> all = diary.read();
+    for (int i = 0; i < 20; i++) {
+      byte[] bytes = new byte[FILLED_BYTES / 20];
+      new Random(i).nextBytes(bytes);
+      all = all.thenCompose(before -> diary.append(Base64.getEncoder().encodeToString(bytes)));
+    }
+    return all.thenApply(text -> "filled");
   }
 }
