@@ -67,8 +67,6 @@ final class LocalRaftGroup implements HostedMember {
   /** A snapshot that was asked for gives way to requests for this share of its timeout. */
   private static final int PATIENT_SHARE = 4;
 
-  private static final LongConsumer NOBODY = index -> {};
-
   /** Why a snapshot is asked for. */
   private enum Purpose {
     SNAPSHOT,
@@ -196,7 +194,8 @@ final class LocalRaftGroup implements HostedMember {
   @Override
   public CompletionStage<Long> snapshot(Duration timeout) {
     return completions.handOver(
-        take(Purpose.SNAPSHOT, 0, null, NOBODY, timeout).thenApply(SnapshotDescriptor::index));
+        take(Purpose.SNAPSHOT, 0, null, unheard -> {}, timeout)
+            .thenApply(SnapshotDescriptor::index));
   }
 
   @Override
@@ -204,12 +203,12 @@ final class LocalRaftGroup implements HostedMember {
     return completions.handOver(
         backups.open(
             retries.retryIdempotent(ResultType.READ, timeout, requestQueue::submitReadBarrier),
-            within(timeout, NOBODY)));
+            within(timeout, unheard -> {})));
   }
 
   @Override
   public CompletionStage<InputStream> staleBackup(Duration timeout) {
-    return completions.handOver(backups.openStale(within(timeout, NOBODY)));
+    return completions.handOver(backups.openStale(within(timeout, unheard -> {})));
   }
 
   @Override
@@ -237,7 +236,7 @@ final class LocalRaftGroup implements HostedMember {
 
   @Override
   public void releaseWrites(long id) {
-    node.tell(NodeCommand.Proposals.of(new HoldWrites(id, false, NOBODY)));
+    node.tell(NodeCommand.Proposals.of(new HoldWrites(id, false, unheard -> {})));
   }
 
   @Override
@@ -292,7 +291,7 @@ final class LocalRaftGroup implements HostedMember {
             system,
             backups.files(),
             () -> requestQueue.submit(idleCommand, timeout),
-            index -> take(Purpose.RELEASE, index, null, NOBODY, timeout))
+            index -> take(Purpose.RELEASE, index, null, unheard -> {}, timeout))
         .start(timeout);
   }
 

@@ -102,13 +102,19 @@ class BackupSetsTest {
 
   private static void lead(SimulatedEntities entities, String group, String id) {
     ApplicationCluster cluster = entities.cluster();
-    for (String now;
-        !(now = leader(cluster, group)).equals(id);
-        cluster.elapse(Duration.ofMillis(100))) {
+    while (!leader(cluster, group).equals(id)) {
       entities.await(
           cluster.on(
-              now, system -> member(system, group).transferLeadership(NodeId.of(id), LIMIT)));
+              leader(cluster, group),
+              system -> member(system, group).transferLeadership(NodeId.of(id), LIMIT)));
+      cluster.elapse(Duration.ofMillis(100));
     }
+  }
+
+  /** Delays the questions of a driver, and their answers. */
+  private static void delayDriver(ApplicationCluster cluster, Duration delay)
+      throws ClassNotFoundException {
+    cluster.delay(Class.forName("io.pekkoraft.cluster.remote.AdminMessage"), delay);
   }
 
   private List<BackupSet> sets() {
@@ -186,7 +192,7 @@ class BackupSetsTest {
   }
 
   @Test
-  void after_a_restore_a_projection_has_shipped_each_order_once_and_no_other() throws IOException {
+  void after_a_restore_a_projection_has_shipped_each_order_once_and_no_other() throws Exception {
     try (SimulatedEntities entities = SimulatedEntities.start(FOUR.config(schedule("1 s")))) {
       ApplicationCluster cluster = entities.cluster();
       entities.awaitReady("a");
@@ -201,10 +207,14 @@ class BackupSetsTest {
             ship(system);
             return system;
           });
-      cluster.elapse(Duration.ofMillis(3_500));
+      delayDriver(cluster, Duration.ofMillis(20));
+      cluster.elapse(Duration.ofSeconds(4));
+      List<BackupSet> early = sets();
+      cluster.await("another set", LIMIT, () -> !sets().equals(early));
+      cluster.elapse(Duration.ofMillis(100));
       assertThat(sets()).hasSize(2).allMatch(BackupSet::isComplete);
       assertThat(sets().get(0).groups()).containsKey("coordination").hasSize(PARTITIONS + 1);
-      assertThat(cluster.names()).anyMatch(id -> BackupAge.of(cluster.system(id)).seconds() <= 1);
+      assertThat(cluster.names()).anyMatch(id -> BackupAge.of(cluster.system(id)).seconds() <= 2);
 
       cluster.names().forEach(cluster::crash);
       new OfflineTools(cluster, work).restore("a", backups);
@@ -323,6 +333,26 @@ class BackupSetsTest {
       }
       assertThat(BackedUpGroups.of(List.of(backups), Assertions::fail).describe())
           .allMatch(line -> line.contains(last.directory().toString()));
+    }
+  }
+
+  @Test
+  void no_set_is_written_if_the_holds_end_before_the_backups_have_begun() throws Exception {
+    try (SimulatedEntities entities = SimulatedEntities.start(FOUR)) {
+      ApplicationCluster cluster = entities.cluster();
+      entities.awaitReady("a");
+      List<Write> chain = new ArrayList<>();
+      cluster.on(
+          "a",
+          system -> {
+            keepWriting(system, chain, 0);
+            return system;
+          });
+      delayDriver(cluster, Duration.ofMillis(600));
+
+      assertThatThrownBy(() -> new OfflineTools(cluster, work).set("b", backups))
+          .hasStackTraceContaining("went on writing");
+      assertThat(backups).isEmptyDirectory();
     }
   }
 
