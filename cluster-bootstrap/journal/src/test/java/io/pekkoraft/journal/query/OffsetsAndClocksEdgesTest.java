@@ -1,0 +1,202 @@
+package io.pekkoraft.journal.query;
+
+import static io.pekkoraft.journal.query.QueryCluster.LIMIT;
+import static org.apache.pekko.persistence.query.Offset.noOffset;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.client.EpochRoute;
+import io.pekkoraft.journal.JournalVersions;
+import io.pekkoraft.journal.RaftJournal;
+import io.pekkoraft.journal.client.BatchingJournalClient;
+import io.pekkoraft.journal.client.JournalClientSettings;
+import io.pekkoraft.journal.protocol.Partitioning;
+import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.pekko.persistence.query.EventEnvelope;
+import org.apache.pekko.persistence.query.Offset;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Offsets and stamps beside restores, absent voters and partitions that do not answer. */
+@ExtendWith(QuietLog.class)
+class OffsetsAndClocksEdgesTest {
+  private static final Partitioning TWO = new Partitioning("journal", 2);
+  private static final String FIRST = QueryCluster.idIn(TWO, "Order", 0);
+  private static final String SECOND = QueryCluster.idIn(TWO, "Order", 1);
+  private static final String TAG = "all";
+
+  @TempDir Path directory;
+
+  private static QueryCluster partitioned(int partitions) {
+    QueryCluster world = new QueryCluster(QueryCluster.partitioned(partitions, ""));
+    JournalVersions.awaitSecond(world.cluster);
+    return world;
+  }
+
+  /** The voters a and b have stores, and c is a witness. */
+  private static QueryCluster withWitness() {
+    ApplicationTestKit kit = QueryCluster.kit();
+    for (String name : QueryCluster.MEMBERS) {
+      kit =
+          kit.config(
+              name,
+              """
+              pekko-raft.node.members = [
+                { id = a, host = a, port = 2551 }
+                { id = b, host = b, port = 2551 }
+                { id = c, host = c, port = 2551, witness = true }
+              ]
+              """);
+    }
+    QueryCluster world = new QueryCluster(kit);
+    world.cluster.elapse(Duration.ofSeconds(3));
+    world.store(FIRST, "other", "x");
+    return world;
+  }
+
+  private static List<EventEnvelope> after(QueryCluster world, Offset offset) {
+    return world.all("b", world.journal("b").currentEventsByTag(TAG, offset));
+  }
+
+  private static Offset store(QueryCluster world, String id, String event) {
+    world.store(id, TAG, event);
+    List<EventEnvelope> all = after(world, noOffset());
+    return all.get(all.size() - 1).offset();
+  }
+
+  private static Offset timeOfDay(QueryCluster world, Duration later) {
+    Instant start = Instant.parse("2026-01-01T00:00:00Z");
+    return Offset.timestamp(start.plus(world.cluster.now()).plus(later));
+  }
+
+  private List<Path> backUp(QueryCluster world, int partitions) {
+    return IntStream.range(0, partitions).mapToObj(it -> world.backUp(it, directory)).toList();
+  }
+
+  private void restore(QueryCluster world, List<Path> backups) throws IOException {
+    world.restore(backups, directory);
+    world.cluster.crash("b");
+    world.cluster.start("b");
+    JournalVersions.awaitSecond(world.cluster);
+  }
+
+  private static void requireRefused(QueryCluster world, Offset lost) {
+    var query = world.run("b", world.journal("b").currentEventsByTag(TAG, lost));
+    assertThat(world.failureOf(query.ended())).hasMessageContaining("UNKNOWN_OFFSET");
+  }
+
+  private static void stopSecondPartition(QueryCluster world) {
+    world.ask("a", system -> RaftJournal.get(system).members().get(1).stop(LIMIT));
+  }
+
+  @Test
+  void a_lost_offset_is_refused_although_its_partition_was_unused_in_the_backup()
+      throws IOException {
+    try (QueryCluster world = partitioned(2)) {
+      world.store(FIRST, TAG, "kept");
+      List<Path> backups = backUp(world, 2);
+      Offset lost = store(world, SECOND, "lost");
+      restore(world, backups);
+      store(world, SECOND, "new");
+
+      requireRefused(world, lost);
+    }
+  }
+
+  @Test
+  void a_lost_offset_is_refused_although_a_client_of_0_3_0_writes_first() throws IOException {
+    try (QueryCluster world = partitioned(1)) {
+      store(world, FIRST, "kept");
+      List<Path> backups = backUp(world, 1);
+      Offset lost = store(world, FIRST, "lost");
+      restore(world, backups);
+      // With one partition, such a client sends its first command at once, and names no epoch.
+      world.ask(
+          "a",
+          system ->
+              new BatchingJournalClient(
+                      system,
+                      EpochRoute.to(RaftJournal.get(system).member().orElseThrow()),
+                      new JournalClientSettings(LIMIT, 1 << 16, 1 << 20, 2, true))
+                  .open(SECOND));
+      store(world, FIRST, "new");
+
+      requireRefused(world, lost);
+    }
+  }
+
+  @Test
+  void a_clock_that_was_behind_before_the_backup_does_not_move_the_restored_time()
+      throws IOException {
+    try (QueryCluster world = partitioned(1)) {
+      world.store(FIRST, "other", "x");
+      world.cluster.machine("b").setTimeOfDayError(Duration.ofDays(-365));
+      world.store(FIRST, "other", "y");
+      world.cluster.machine("b").setTimeOfDayError(Duration.ZERO);
+      restore(world, backUp(world, 1));
+      world.store(FIRST, TAG, "today");
+
+      assertThat(after(world, timeOfDay(world, Duration.ofDays(300)))).isEmpty();
+    }
+  }
+
+  @Test
+  void stamps_follow_the_time_of_day_while_one_of_two_full_members_is_away() {
+    try (QueryCluster world = withWitness()) {
+      world.cluster.crash("a");
+      world.cluster.elapse(Duration.ofSeconds(90));
+      Offset before = timeOfDay(world, Duration.ofSeconds(-10));
+      world.store(FIRST, TAG, "new");
+
+      assertThat(after(world, before)).hasSize(1);
+    }
+  }
+
+  @Test
+  void one_clock_that_is_behind_does_not_stop_the_time_beside_a_witness() {
+    try (QueryCluster world = withWitness()) {
+      world.cluster.machine("a").setTimeOfDayError(Duration.ofHours(-1));
+      world.cluster.elapse(Duration.ofSeconds(30));
+      Offset before = timeOfDay(world, Duration.ofSeconds(-10));
+      world.store(FIRST, TAG, "new");
+
+      assertThat(after(world, before)).hasSize(1);
+    }
+  }
+
+  @Test
+  void queries_that_wait_for_the_issuer_of_their_offset_hold_up_no_other_partition() {
+    try (QueryCluster world = partitioned(2)) {
+      store(world, FIRST, "one");
+      Offset ofSecond = store(world, SECOND, "two");
+      stopSecondPartition(world);
+      for (int i = 0; i < 16; i++) {
+        world.run("b", world.journal("b").eventsByTag(TAG, ofSecond));
+      }
+      world.cluster.elapse(Duration.ofMillis(500));
+      Duration began = world.cluster.now();
+      world.all("b", world.journal("b").currentEventsByPersistenceId(FIRST, 1, 1));
+
+      assertThat(world.cluster.now().minus(began)).isLessThan(Duration.ofSeconds(1));
+    }
+  }
+
+  @Test
+  void a_query_by_slices_does_not_need_a_partition_outside_its_range() {
+    try (QueryCluster world = partitioned(2)) {
+      Offset beforeTheSplit = store(world, SECOND, "one");
+      store(world, FIRST, "two");
+      stopSecondPartition(world);
+
+      var ofFirst = world.journal("b").currentEventsBySlices("Order", 0, 511, beforeTheSplit);
+      assertThat(world.all("b", ofFirst)).hasSize(1);
+    }
+  }
+}
