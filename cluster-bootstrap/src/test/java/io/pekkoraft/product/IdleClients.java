@@ -56,6 +56,8 @@ final class IdleClients {
     RaftClient view = client.inEpoch(0);
     ReadOutcome read =
         process.ask(() -> view.read(new byte[0], ReadConsistency.linearizable(), TIMEOUT));
+    // The leaders may be spreading at this moment.
+    run.await(2_000, () -> run.deployment.leader(Group.LEDGER) != null);
     long epoch =
         Objects.requireNonNull(run.deployment.leader(Group.LEDGER)).process().client.epoch();
     run.require(

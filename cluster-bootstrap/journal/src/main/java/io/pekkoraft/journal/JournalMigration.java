@@ -1,6 +1,5 @@
 package io.pekkoraft.journal;
 
-import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.migration.ListedIds;
 import io.pekkoraft.journal.migration.MigrationPlan;
 import io.pekkoraft.journal.migration.MigrationRun;
@@ -65,9 +64,7 @@ public final class JournalMigration {
    */
   public static JournalMigration of(
       ActorSystem<?> system, String journal, String snapshots, String states) {
-    JournalMigration migration = new JournalMigration(system, journal, snapshots, states);
-    JournalGroup.of(system).expectMigration();
-    return migration;
+    return new JournalMigration(system, journal, snapshots, states);
   }
 
   /**

@@ -86,7 +86,7 @@ public final class RaftJournal implements Extension {
    * Waits until entities in this process can recover and persist. Entities may be started earlier,
    * but they fail if they have to wait for longer than {@code pekko-raft.request-timeout}. This
    * waits for the node's own replicas, as the health check does, although entities use the other
-   * members meanwhile. A journal that an unfinished import has locked is not ready.
+   * members meanwhile. Unlike the health check, it does not wait for an unfinished import.
    *
    * @return a stage that fails with the reason if the journal is not ready in time
    */

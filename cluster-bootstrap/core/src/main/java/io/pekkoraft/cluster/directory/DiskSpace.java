@@ -13,13 +13,13 @@ import org.slf4j.LoggerFactory;
  * Its methods ask the file system, and so may block.
  *
  * <p>The disk is low when the free space above the reserve falls below a margin, which is the
- * lesser of 4 GiB and a tenth of the volume. It has room again at a quarter more, so that the
+ * lesser of its setting and a tenth of the volume. It has room again at a quarter more, so that the
  * answer does not change with every file.
  */
 public final class DiskSpace {
   private static final Logger LOG = LoggerFactory.getLogger(DiskSpace.class);
   private static final String RESERVE = "pekko-raft.persistence.journal.free-space-reserve";
-  private static final long LARGEST_MARGIN_BYTES = 4L << 30;
+  private static final String MARGIN = "pekko-raft.persistence.journal.free-space-margin";
   private static final long RECENT_NANOS = Duration.ofSeconds(1).toNanos();
 
   /**
@@ -36,6 +36,7 @@ public final class DiskSpace {
 
   private final Storage files;
   private final long reserveBytes;
+  private final long largestMarginBytes;
   private final LongSupplier monotonicNanos;
   private Reading last = new Reading(Long.MAX_VALUE, 0);
   private long readNanos;
@@ -45,6 +46,7 @@ public final class DiskSpace {
     this.readNanos = monotonicNanos.getAsLong() - RECENT_NANOS;
     this.files = files;
     this.reserveBytes = config.getBytes(RESERVE);
+    this.largestMarginBytes = config.getBytes(MARGIN);
   }
 
   public boolean isLow() {
@@ -72,7 +74,7 @@ public final class DiskSpace {
     readNanos = monotonicNanos.getAsLong();
     boolean wasLow = last.isLow();
     try {
-      long margin = Math.min(LARGEST_MARGIN_BYTES, files.totalBytes() / 10);
+      long margin = Math.min(largestMarginBytes, files.totalBytes() / 10);
       long usable = files.usableBytes();
       long higher = reserveBytes + margin + margin / 4;
       boolean isLow = usable < (wasLow ? higher : reserveBytes + margin);

@@ -14,7 +14,8 @@ final class ChangeFailures {
     if (result.equals(OperationResult.FULL)) {
       String why =
           "The journal takes no new data, because the disks of its members are almost full. Enlarge"
-              + " them, or delete data and purge it. See docs/journal.md#full-disks.";
+              + " them, or delete data and purge it. The setting free-space-margin is the limit."
+              + " See docs/journal.md#full-disks.";
       return of(change, Reason.FULL, why);
     } else if (result.code() == OperationResult.Code.LOCKED) {
       String why =

@@ -47,7 +47,6 @@ public final class JournalGroup implements SystemService {
 
   private final JournalReadiness readiness;
   private volatile @Nullable JournalClients clients;
-  private volatile boolean migrates;
 
   /**
    * @throws OperatorException if the settings do not fit the data directory
@@ -169,11 +168,6 @@ public final class JournalGroup implements SystemService {
                     : CompletableFuture.completedFuture(placement == null ? RaftHealth.GOOD : own));
   }
 
-  /** This process imports, exports or unlocks, so {@link #whenReady} must not wait for a lock. */
-  public void expectMigration() {
-    migrates = true;
-  }
-
   /** Returns the partition whose group has this name. */
   public Optional<JournalPartition> partition(String group) {
     return partitions.stream().filter(it -> it.name().equals(group)).findFirst();
@@ -255,7 +249,7 @@ public final class JournalGroup implements SystemService {
         .thenCompose(
             own ->
                 own.ready()
-                    ? readiness.ofPartitions(migrates)
+                    ? readiness.ofPartitions(true) // an import that resumes waits here
                     : CompletableFuture.completedFuture(own));
   }
 

@@ -8,9 +8,18 @@ import io.pekkoraft.journal.store.OrderedStore;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The partition's {@link OffsetGap}s, which it keeps for good. */
+/**
+ * The partition's {@link OffsetGap}s, which it keeps for good. The gap of a restore stays open
+ * until the clock first moves.
+ */
 final class GapTable {
+  private static final long OPEN = Long.MAX_VALUE;
+
   private final OrderedStore store;
+
+  /** The latest epoch that a command or a report has named in version 2, or 0. */
+  private long epoch;
+
   private List<OffsetGap> gaps = List.of();
 
   GapTable(OrderedStore store) {
@@ -22,29 +31,51 @@ final class GapTable {
     return gaps;
   }
 
-  void addLost(long after, long upTo) {
-    save(OffsetGap.withLost(gaps, after, upTo));
+  long epoch(JournalCounters counters) {
+    return epoch == 0 ? counters.epoch() : epoch;
   }
 
-  /** Only the first call for a cause counts, which comes before the first imported stamp. */
-  void addImport(Cause cause, long upTo) {
-    if (gaps.stream().noneMatch(gap -> gap.cause() == cause)) {
-      List<OffsetGap> next = new ArrayList<>(gaps);
-      next.add(new OffsetGap(cause, 0, upTo));
-      save(next);
+  /** Opens a gap at the present clock if this epoch has replaced another one. */
+  void noteEpoch(long named, JournalCounters counters) {
+    if (named != 0 && named != epoch) {
+      long before = epoch(counters);
+      epoch = named;
+      boolean opens = before != 0 && before != named && !isOpen();
+      save(opens ? OffsetGap.withLost(gaps, counters.micros, OPEN) : gaps);
     }
+  }
+
+  boolean isOpen() {
+    return !gaps.isEmpty() && gaps.get(gaps.size() - 1).upTo() == OPEN;
+  }
+
+  void close(long upTo) {
+    List<OffsetGap> next = new ArrayList<>(gaps);
+    next.add(new OffsetGap(Cause.RESTORE, next.remove(next.size() - 1).after(), upTo));
+    save(next);
+  }
+
+  boolean has(Cause cause) {
+    return gaps.stream().anyMatch(gap -> gap.cause() == cause);
+  }
+
+  void addImport(Cause cause, long upTo) {
+    List<OffsetGap> next = new ArrayList<>(gaps);
+    next.add(new OffsetGap(cause, 0, upTo));
+    save(next);
   }
 
   private void save(List<OffsetGap> next) {
     gaps = List.copyOf(next);
-    FieldOutput out = new FieldOutput(64).putVarint(gaps.size());
+    FieldOutput out = new FieldOutput(64).putLong(epoch).putVarint(gaps.size());
     gaps.forEach(gap -> gap.write(out));
     store.put(StoreKeys.GAPS, out.toBytes());
   }
 
   void reload() {
     byte[] stored = store.get(StoreKeys.GAPS);
-    gaps =
-        stored == null ? List.of() : List.copyOf(new FieldInput(stored).getList(OffsetGap::read));
+    FieldInput in = new FieldInput(stored == null ? new byte[Long.BYTES + 1] : stored);
+    epoch = in.getLong();
+    gaps = List.copyOf(in.getList(OffsetGap::read));
   }
 }

@@ -4,11 +4,13 @@ import io.pekkoraft.journal.protocol.JournalBatch;
 import io.pekkoraft.journal.protocol.JournalLimits;
 import io.pekkoraft.journal.protocol.JournalOperation;
 import io.pekkoraft.journal.protocol.MigrationOperation;
+import io.pekkoraft.journal.protocol.OffsetGap;
 import io.pekkoraft.journal.protocol.OperationResult;
 import io.pekkoraft.journal.protocol.PartitionCondition;
 import io.pekkoraft.journal.store.OrderedStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,19 +86,24 @@ final class JournalChanges {
   }
 
   private void advanceClock(JournalBatch batch) {
-    if (!isVersion2 || !counters.isOver(batch.epoch())) {
-      counters.advanceTo(reports.timeOf(batch), batch.epoch());
-      return;
+    long now = reports.timeOf(batch);
+    if (isVersion2) {
+      gaps.noteEpoch(batch.epoch(), counters);
     }
-    long kept = counters.micros;
-    counters.leadByAtLeast(JUMP_MICROS);
-    counters.advanceTo(reports.timeOf(batch), batch.epoch());
-    // The lost stamps may have followed the clock of another partition.
-    if (!batch.operations().isEmpty()
-        && batch.operations().get(0) instanceof JournalOperation.Close close) {
-      counters.close(close.micros());
+    if (gaps.isOpen() && now != 0) {
+      counters.jump(now, JUMP_MICROS);
+      // The lost stamps may have followed the clock of another partition.
+      if (!batch.operations().isEmpty()
+          && batch.operations().get(0) instanceof JournalOperation.Close close) {
+        counters.close(close.micros());
+      }
+      gaps.close(counters.micros);
+      counters.limitLead(counters.micros); // it has been used
     }
-    gaps.addLost(kept, counters.micros);
+    counters.advanceTo(now, batch.epoch());
+    if (isVersion2) {
+      counters.limitLead(reports.passedMicros(batch));
+    }
   }
 
   private OperationResult apply(
@@ -108,6 +115,7 @@ final class JournalChanges {
       counters.close(close.micros());
       return OperationResult.DONE;
     } else if (operation instanceof JournalOperation.Report report) {
+      gaps.noteEpoch(report.epoch(), counters);
       reports.add(report);
       return OperationResult.DONE;
     } else if (!migration.admits(batch.bootId())) {
@@ -139,9 +147,13 @@ final class JournalChanges {
 
   private OperationResult migrate(JournalBatch batch, MigrationOperation operation) {
     long before = counters.micros;
+    // An import that began in version 1 has stamps before the present clock.
+    Optional<OffsetGap.Cause> first =
+        MigrationWrites.newOffsetsOf(operation)
+            .filter(cause -> isVersion2 && !gaps.has(cause) && !migration.hasItems(cause));
     OperationResult result = migration.apply(batch, operation);
-    if (isVersion2 && result.equals(OperationResult.DONE)) {
-      MigrationWrites.newOffsetsOf(operation).ifPresent(cause -> gaps.addImport(cause, before));
+    if (result.equals(OperationResult.DONE)) {
+      first.ifPresent(cause -> gaps.addImport(cause, before));
     }
     return result;
   }
@@ -188,7 +200,7 @@ final class JournalChanges {
   /** Returns null in version 1. */
   @Nullable PartitionCondition condition() {
     return isVersion2
-        ? new PartitionCondition(counters.epoch(), !removals.isEmpty(), gaps.all())
+        ? new PartitionCondition(gaps.epoch(counters), !removals.isEmpty(), gaps.all())
         : null;
   }
 

@@ -48,13 +48,15 @@ final class JournalCounters {
     }
   }
 
-  /** Whether a command of this epoch follows a restore or a recovery. */
-  boolean isOver(long ofCommand) {
-    return epoch != 0 && ofCommand != 0 && ofCommand != epoch;
+  /** Moves the clock ahead of a sender's time by the lead that it had, or by a least one. */
+  void jump(long proposedMicros, long leastLead) {
+    long now = Math.max(0, Math.min(proposedMicros, Stamps.LATEST_MICROS));
+    micros = Math.max(micros, Math.min(now + Math.max(leadMicros, leastLead), LATEST_EPOCH_MICROS));
   }
 
-  void leadByAtLeast(long leastMicros) {
-    leadMicros = Math.max(leadMicros, leastMicros);
+  /** Keeps a sender whose clock is behind from making the lead look larger than it is. */
+  void limitLead(long passedMicros) {
+    leadMicros = Math.min(leadMicros, Math.max(0, micros - passedMicros));
   }
 
   /** Moves the clock to that of another partition, unless it is there already. */

@@ -109,6 +109,12 @@ final class MigrationWrites {
         || hasKeyFrom(StoreKeys.state(""));
   }
 
+  /** Whether the store has items of the kind that such an import brings. */
+  boolean hasItems(OffsetGap.Cause kind) {
+    return hasKeyFrom(
+        kind == OffsetGap.Cause.IMPORTED_EVENTS ? StoreKeys.events("") : StoreKeys.state(""));
+  }
+
   private boolean hasKeyFrom(byte[] first) {
     List<byte[]> found = new ArrayList<>();
     store.scan(first, StoreKeys.endOfKind(first), (key, value) -> !found.add(key));

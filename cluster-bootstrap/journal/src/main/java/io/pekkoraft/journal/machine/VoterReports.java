@@ -30,6 +30,7 @@ final class VoterReports {
   private long epoch;
 
   private long latestMicros = Long.MAX_VALUE;
+  private long earliestMicros;
   private boolean isFull;
 
   void add(Report report) {
@@ -45,6 +46,7 @@ final class VoterReports {
     if (recent.isEmpty()) {
       epoch = 0;
       latestMicros = Long.MAX_VALUE;
+      earliestMicros = 0;
       isFull = false;
       return;
     }
@@ -55,14 +57,22 @@ final class VoterReports {
     long[] times = latest.stream().mapToLong(Report::micros).sorted().toArray();
     long withRoom = latest.stream().filter(report -> !report.isDiskLow()).count();
     epoch = last.epoch();
-    // Of two clocks the earlier one counts, because a journal's time can never be set back.
-    latestMicros = times[(times.length - 1) / 2] + JournalLimits.LEAD_MICROS;
-    isFull = withRoom < latest.size() && withRoom < last.needed();
+    // Of two reports the later one counts, because the other may be from a voter that is gone.
+    latestMicros = times[times.length / 2] + JournalLimits.LEAD_MICROS;
+    earliestMicros = times[(times.length - 1) / 2];
+    boolean hasHeardAll = recent.size() == ROUNDS * last.voters();
+    long unheard = hasHeardAll ? 0 : Math.max(0, last.voters() - latest.size());
+    isFull = withRoom < latest.size() && withRoom + unheard < last.needed();
   }
 
   /** Returns the sender's time of day, unless that is far ahead of most voters' clocks. */
   long timeOf(JournalBatch batch) {
     return concern(batch) ? Math.min(batch.micros(), latestMicros) : batch.micros();
+  }
+
+  /** Returns a time that most voters' clocks have passed, or 0 if none is known. */
+  long passedMicros(JournalBatch batch) {
+    return concern(batch) ? earliestMicros : 0;
   }
 
   /** Whether a disk is low, and too few voters have room to commit without it. */

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * What a partition says about itself. Only version 2 of its state machine gives this answer.
  *
- * @param lastEpoch the latest epoch that a command has named, or 0
+ * @param lastEpoch the latest epoch that a command or a report has named, or 0
  * @param isRemoving whether the keys of deleted events are still being removed
  */
 public record PartitionCondition(long lastEpoch, boolean isRemoving, List<OffsetGap> gaps) {

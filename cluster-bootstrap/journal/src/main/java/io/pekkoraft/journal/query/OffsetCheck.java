@@ -43,26 +43,24 @@ final class OffsetCheck<T> {
   }
 
   /**
-   * Returns the query with the check as a part of its first read, which is the only linearizable
-   * one. The check follows that read, so a restore between the two cannot slip through.
+   * Returns the query with the check as a part of the issuer's first read, which is its only
+   * linearizable one. A query never waits for a partition that it does not read. The check follows
+   * that read, so a restore between the two cannot slip through.
    */
   PagedQuery<T> checkedQuery() {
     return query.withReader(
         (partition, position, end, max, consistency) -> {
           var page = query.reader().read(partition, position, end, max, consistency);
           boolean isFirst = consistency instanceof ReadConsistency.Linearizable;
-          return isFirst && partition.equals(partitions.get(0))
-              ? page.thenCompose(answer -> check().thenApply(passed -> answer))
+          return isFirst && issuers().contains(partition)
+              ? page.thenCompose(
+                  answer ->
+                      partition
+                          .condition()
+                          .thenCompose(it -> check(partition, it))
+                          .thenApply(passed -> answer))
               : page;
         });
-  }
-
-  private CompletionStage<?> check() {
-    CompletionStage<?> all = CompletableFuture.completedFuture(null);
-    for (JournalClient issuer : issuers()) {
-      all = all.thenCompose(passed -> issuer.condition().thenCompose(it -> check(issuer, it)));
-    }
-    return all;
   }
 
   private List<JournalClient> issuers() {
@@ -72,13 +70,18 @@ final class OffsetCheck<T> {
     } else if (!start.seen().isEmpty()) {
       return start.seen().keySet().stream().sorted().map(clients::of).distinct().toList();
     }
-    boolean hasSlice = Stamps.offsetOf(stamp) == stamp;
-    return hasSlice ? clients.ofSlices(Stamps.slice(stamp), Stamps.slice(stamp)) : partitions;
+    return hasSlice() ? clients.ofSlices(Stamps.slice(stamp), Stamps.slice(stamp)) : partitions;
+  }
+
+  /** False for an offset in the style of another plugin, which no restore can lose. */
+  private boolean hasSlice() {
+    return Stamps.offsetOf(start.reached()) == start.reached();
   }
 
   private CompletionStage<?> check(JournalClient issuer, JournalPage<PartitionCondition> page) {
     for (OffsetGap gap : gapsOf(page)) {
-      boolean concernsQuery = gap.cause() == OffsetGap.Cause.RESTORE || gap.cause() == ofImport;
+      boolean concernsQuery =
+          gap.cause() == ofImport || (gap.cause() == OffsetGap.Cause.RESTORE && hasSlice());
       if (concernsQuery && gap.contains(Stamps.micros(start.reached()))) {
         return refuseUnlessWithinEvent(refusal(issuer, gap));
       }

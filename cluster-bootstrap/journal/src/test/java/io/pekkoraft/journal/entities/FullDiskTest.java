@@ -10,11 +10,13 @@ import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.Disk;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member whose disk was full goes on without a restart. */
+@Tag("pekko-internals")
 class FullDiskTest {
   private static final Duration A_WHILE = Duration.ofSeconds(8);
 

@@ -3,14 +3,11 @@ package io.pekkoraft.journal.entities;
 import static io.pekkoraft.journal.entities.PlacedJournal.CLIENT;
 import static io.pekkoraft.journal.entities.PlacedJournal.each;
 import static io.pekkoraft.journal.entities.SimulatedEntities.KIT;
-import static io.pekkoraft.journal.entities.SimulatedEntities.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.cluster.PekkoRaft;
-import io.pekkoraft.journal.JournalMigration;
-import io.pekkoraft.journal.RaftJournal;
 import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.protocol.MigrationLock.Mode;
 import io.pekkoraft.journal.protocol.MigrationOperation.ChangeLock;
@@ -20,8 +17,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletionStage;
-import org.apache.pekko.Done;
 import org.junit.jupiter.api.Test;
 
 /** The health check and {@code whenReady} go by the node's own replicas. */
@@ -100,28 +95,24 @@ class ReadinessTest {
   }
 
   @Test
-  void an_unfinished_import_keeps_all_but_the_importing_process_waiting() {
+  void an_unfinished_import_makes_all_nodes_unready_but_can_be_resumed() {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
       ApplicationCluster cluster = entities.cluster();
       entities.awaitReady("a");
       changeLock(entities, new ChangeLock(0, Mode.IMPORT, ""));
       cluster.crash("b");
       cluster.start("b");
-      CompletionStage<Done> ready =
-          cluster.on("b", system -> RaftJournal.get(system).whenReady(LIMIT));
-      cluster.elapse(Duration.ofSeconds(5));
+      entities.awaitReady("b"); // as a program does before it resumes the import
 
-      assertThat(ready).isNotDone();
       for (String name : cluster.names()) {
         RaftHealth health = entities.await(cluster.on(name, it -> PekkoRaft.get(it).health()));
         assertThat(health.reason()).contains("locked by an import");
         assertThat(health.alive()).isTrue();
       }
-      cluster.on("a", system -> JournalMigration.of(system, "other", "none", "none"));
-      entities.awaitReady("a");
 
       changeLock(entities, new ChangeLock(1, Mode.OPEN, ""));
-      entities.await(ready);
+      assertThat(entities.await(cluster.on("a", it -> PekkoRaft.get(it).health())).ready())
+          .isTrue();
     }
   }
 

@@ -21,11 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Entities in version 2 of the journal, beside changed settings, low disks and restores. */
+/** Entities in version 2 of the journal, beside low disks and restores. */
 @ExtendWith(QuietLog.class)
 class SecondVersionEntitiesTest {
-  private static final String WITHOUT_FENCE = "pekko-raft.journal.fence-by-recovery = off";
-
   private static ClassicEntity recover(ApplicationCluster cluster, String node, String... notes) {
     ClassicEntity entity = cluster.on(node, ClassicEntity::new);
     entity.expect(cluster, notes);
@@ -34,41 +32,6 @@ class SecondVersionEntitiesTest {
 
   private static JournalClient client(ApplicationCluster cluster, String node) {
     return JournalGroup.of(cluster.system(node)).clients().all().get(0);
-  }
-
-  @Test
-  void the_only_instance_saves_a_snapshot_after_fence_by_recovery_was_turned_off() {
-    try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
-      ApplicationCluster cluster = entities.cluster();
-      JournalVersions.awaitSecond(cluster);
-      ClassicEntity before = recover(cluster, "a", "recovered");
-      before.run(actor -> actor.write("one"));
-      before.expect(cluster, "stored 1");
-      cluster.crash("a");
-      cluster.configure("a", WITHOUT_FENCE);
-      cluster.start("a");
-      entities.awaitReady("a");
-
-      ClassicEntity after = recover(cluster, "a", "1: one", "recovered");
-      after.run(actor -> actor.saveSnapshot("state"));
-      after.expect(cluster, "saved");
-    }
-  }
-
-  @Test
-  void a_deposed_instance_deletes_no_events_without_fence_by_recovery() {
-    try (SimulatedEntities entities = SimulatedEntities.start(KIT.config(WITHOUT_FENCE))) {
-      ApplicationCluster cluster = entities.cluster();
-      JournalVersions.awaitSecond(cluster);
-      ClassicEntity old = recover(cluster, "a", "recovered");
-      ClassicEntity owner = recover(cluster, "b", "recovered");
-      owner.run(actor -> actor.write("one"));
-      owner.expect(cluster, "stored 1");
-      old.run(actor -> actor.deleteMessages(Long.MAX_VALUE));
-      cluster.elapse(Duration.ofSeconds(1));
-
-      recover(cluster, "c", "1: one", "recovered");
-    }
   }
 
   @Test

@@ -103,8 +103,8 @@ class JournalBytesTest {
   @Test
   void version_2_adds_these_bytes() throws IOException {
     journal.machine.useVersion(2);
-    String report = "0d 016e L1 L3e8 01 03 02 ";
-    JournalOperation decoded = new JournalOperation.Report("n", 1, 1000, true, 3, 2);
+    String report = "0d 016e L1 L3e8 01 01 01 ";
+    JournalOperation decoded = new JournalOperation.Report("n", 1, 1000, true, 1, 1);
     assertThat(decoded.encode()).isEqualTo(bytes(report));
     List<EntityEvent> events = LongStream.rangeClosed(1, 6).mapToObj(n -> event(n)).toList();
     journal.applyAll(
@@ -121,7 +121,7 @@ class JournalBytesTest {
     String gaps = "01 00 L3ee L72711e8 ";
     assertThat(journal.image())
         .containsSequence(bytes(entry("68" + ID, "L6 L6 La L2 La L2 L0 L1 L0")))
-        .containsSequence(bytes(entry("6c", gaps)))
+        .containsSequence(bytes(entry("6c", "L2 " + gaps)))
         .containsSequence(bytes(entry("76", "01" + report)))
         .containsSequence(bytes(entry("78" + ID, "L5 L6")));
     check(new PageQuery.Condition(), "0d", "01 L2 01 " + gaps + "L0 01 L1c9c47a3ff");

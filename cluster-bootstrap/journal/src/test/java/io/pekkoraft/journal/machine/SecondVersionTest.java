@@ -115,7 +115,7 @@ class SecondVersionTest {
       assertThat(numbersByTag()).containsExactly(39L, 40L);
     }
     assertThat(portions).isGreaterThan(5);
-    assertThat(journal.keyKinds()).isEqualTo("ceehittyy");
+    assertThat(journal.keyKinds()).isEqualTo("ceehilttyy");
     assertThat(condition().isRemoving()).isFalse();
   }
 
@@ -189,19 +189,6 @@ class SecondVersionTest {
 
     assertThat(journal.apply(A, write(ID, 0, 1)).value()).isEqualTo(NOW + MINUTE + 1);
     assertThat(journal.apply(A, new Close(NOW + 5 * MINUTE)).value()).isEqualTo(NOW + 5 * MINUTE);
-  }
-
-  @Test
-  void a_wrong_clock_does_not_decide_when_the_report_of_a_lost_voter_has_dropped_out() {
-    report("c", NOW + YEAR, false);
-    for (int round = 0; round < 5; round++) {
-      report("a", NOW + YEAR, false);
-      report("b", NOW, false);
-    }
-    journal.micros = NOW + YEAR;
-    journal.apply(A, new Open(ID, ++count));
-
-    assertThat(clock()).isEqualTo(NOW + MINUTE);
   }
 
   @Test

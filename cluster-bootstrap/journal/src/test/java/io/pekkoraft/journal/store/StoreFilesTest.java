@@ -39,7 +39,10 @@ class StoreFilesTest {
     received = SnapshotFiles.open(DirectoryStorage.open(root.resolve("received")));
     Stores.putAll(source, Stores.entries(1000, 1));
     source.commit(bytes("source"));
-    source.purge().toCompletableFuture().join(); // leaves nothing for a background compaction
+    source
+        .purge(Stores.NO_COMMIT)
+        .toCompletableFuture()
+        .join(); // leaves nothing for a background compaction
     target.put(bytes("old"), bytes("value"));
     target.commit(bytes("old"));
   }

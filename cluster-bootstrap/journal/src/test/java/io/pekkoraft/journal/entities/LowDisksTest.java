@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The disks of a journal's members come close to being full. */
 @ExtendWith(QuietLog.class)
-class FullDisksTest {
+class LowDisksTest {
   private final SimulatedEntities entities = SimulatedEntities.start(KIT);
   private final ApplicationCluster cluster = entities.cluster();
 
