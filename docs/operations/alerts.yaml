@@ -107,6 +107,13 @@ groups:
         annotations:
           summary: "{{ $labels.cluster }}: the projection {{ $labels.projection }} does not advance"
           description: The log of that process names the event at which it fails
+      - alert: RaftBackupOverdue
+        expr: pekko_raft_backup_age_seconds > 2 * pekko_raft_backup_interval_seconds
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }}: the last complete backup is overdue"
+          description: "raft why has the reason. See docs/operations/backup.md"
       - alert: RaftCertificateExpiring
         expr: pekko_raft_certificate_expiry_seconds < 14 * 86400 > 0
         for: 5m

@@ -245,3 +245,17 @@ tests:
             exp_annotations:
               summary: "shop: the projection totals-all does not advance"
               description: The log of that process names the event at which it fails
+  - name: the hourly backups stop
+    interval: 1m
+    input_series:
+      - { series: 'pekko_raft_backup_age_seconds{instance="a"}', values: "0+60x130" }
+      - { series: 'pekko_raft_backup_interval_seconds{instance="a"}', values: "3600x130" }
+    alert_rule_test:
+      - { eval_time: 110m, alertname: RaftBackupOverdue }
+      - eval_time: 130m
+        alertname: RaftBackupOverdue
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations:
+              summary: "a: the last complete backup is overdue"
+              description: "raft why has the reason. See docs/operations/backup.md"
