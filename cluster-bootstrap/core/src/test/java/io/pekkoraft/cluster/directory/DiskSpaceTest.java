@@ -16,7 +16,9 @@ class DiskSpaceTest {
   private final DiskSpace space =
       new DiskSpace(
           volume,
-          ConfigFactory.parseString("pekko-raft.persistence.journal.free-space-reserve = 256 MiB"),
+          ConfigFactory.parseString(
+              "pekko-raft.persistence.journal { free-space-reserve = 256 MiB, free-space-margin = 4"
+                  + " GiB }"),
           () -> 0);
 
   @Test

@@ -291,9 +291,7 @@ class MergedQueriesTest {
     assertThatThrownBy(() -> BackedUpGroups.of(List.of(directory), why -> {}))
         .hasMessageContaining("[journal-2-of-4]");
     assertThat(BackedUpGroups.of(files, why -> {}).describe())
-        .last()
-        .asString()
-        .startsWith("lost: all of the partition 'journal-2-of-4'");
+        .anyMatch(line -> line.startsWith("lost: all of the partition 'journal-2-of-4'"));
   }
 
   private void project(int partition, List<Object> handled) {

@@ -12,6 +12,7 @@ import io.pekkoraft.server.http.limits.NodeLimits;
 import io.pekkoraft.server.http.limits.RequestMemory;
 import io.pekkoraft.server.http.limits.Usage;
 import io.pekkoraft.server.http.limits.Usage.Resource;
+import io.pekkoraft.server.http.request.Bodies;
 import io.pekkoraft.server.http.response.ConnectionDroppedException;
 import io.pekkoraft.server.http.security.HttpProtection;
 import io.pekkoraft.server.json.Json;
@@ -274,7 +275,8 @@ class FullNodeTest {
             request("PUT /kv/slow")
                 .withEntity(
                     HttpEntities.create(ContentTypes.APPLICATION_OCTET_STREAM, 1 << 20, stalled)));
-    await(() -> usage(Resource.BUFFERS).used() > 0);
+    // The room is reserved block by block.
+    await(() -> usage(Resource.BUFFERS).used() >= 5L * Bodies.COPIES * LARGE.length());
     assertThat(ask("PUT /kv/quick", LARGE.repeat(3))).startsWith("503");
 
     nanos.addAndGet(MemoryBudget.PATIENCE.toNanos());
