@@ -12,12 +12,15 @@ import io.pekkoraft.journal.protocol.JournalLimits;
 import io.pekkoraft.journal.protocol.JournalOperation.Report;
 import io.pekkoraft.journal.protocol.Stamps;
 import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
 import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,15 +97,29 @@ final class VoterReporter {
     if (status.version() < 2 || epoch == 0 || !members.isStayingVoter(status.node())) {
       return null;
     }
-    int witnesses = (int) members.voters().stream().filter(voter -> voter.witness()).count();
-    int voters = members.voters().size();
+    List<NodeId> stores =
+        members.members().stream()
+            .map(Member::id)
+            .filter(id -> members.isVoter(id) && !members.isWitness(id))
+            .toList();
     return new Report(
         status.node().value(),
         epoch,
         Math.max(0, Math.min(time.timeOfDayMicros(), Stamps.LATEST_MICROS)),
         disk.isLow(),
-        voters - witnesses,
-        Math.max(1, voters / 2 + 1 - witnesses));
+        stores.size(),
+        neededOf(stores, members));
+  }
+
+  /** How many of the voters with a store make a majority together with the witnesses. */
+  private static int neededOf(List<NodeId> stores, Configuration members) {
+    return IntStream.range(1, stores.size())
+        .filter(
+            count ->
+                members.isMajority(
+                    id -> members.isWitness(id) || stores.subList(0, count).contains(id)))
+        .findFirst()
+        .orElse(stores.size());
   }
 
   private boolean isDue(Report report) {
