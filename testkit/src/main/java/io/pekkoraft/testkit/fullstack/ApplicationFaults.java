@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.apache.pekko.actor.ActorSystem;
 
 /** Faults that befall an application's processes, one after the other, as a seed draws them. */
 final class ApplicationFaults {
@@ -21,6 +22,7 @@ final class ApplicationFaults {
   private final SplittableRandom random;
   private final Map<String, Fault> kinds = new TreeMap<>();
   private final Map<String, Integer> counts = new TreeMap<>();
+  private final Map<String, ActorSystem> terminated = new TreeMap<>();
   private boolean on;
 
   ApplicationFaults(ApplicationCluster cluster, SplittableRandom random) {
@@ -59,6 +61,12 @@ final class ApplicationFaults {
       cluster.resume(name);
       cluster.start(name);
     }
+    terminated.forEach(
+        (name, system) ->
+            cluster.await(
+                "the restart of " + name,
+                Duration.ofMinutes(5),
+                () -> cluster.isRunning(name) && cluster.system(name).classicSystem() != system));
   }
 
   private void next() {
@@ -164,6 +172,7 @@ final class ApplicationFaults {
     if (!machine.isRunning() || machine.isPaused()) {
       return false;
     }
+    terminated.put(name, cluster.system(name).classicSystem());
     machine.beginTermination(() -> startAfterTermination(name));
     return true;
   }
