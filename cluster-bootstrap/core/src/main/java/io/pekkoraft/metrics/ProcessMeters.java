@@ -34,12 +34,15 @@ public final class ProcessMeters {
     }
     Duration every = BackupSchedule.Settings.of(system.settings().config()).every();
     if (!every.isZero()) {
+      String cluster = system.settings().config().getString("pekko-raft.node.cluster");
       Gauge.builder("pekko.raft.backup.age", BackupAge.of(system)::seconds)
           .description("Age of the last scheduled backup; NaN where another process writes them")
+          .tag(RaftMetrics.CLUSTER, cluster)
           .baseUnit("seconds")
           .register(registry);
       Gauge.builder("pekko.raft.backup.interval", every::toSeconds)
           .description("The configured time between two scheduled backups")
+          .tag(RaftMetrics.CLUSTER, cluster)
           .baseUnit("seconds")
           .register(registry);
     }

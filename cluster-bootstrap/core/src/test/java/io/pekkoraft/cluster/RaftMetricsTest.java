@@ -55,8 +55,11 @@ class RaftMetricsTest {
   void what_members_do_is_measured() throws IOException {
     PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     try (Systems systems = new Systems(directory, "a", "b")) {
-      RaftMember counter = start(systems.start("a", ""), registry);
-      start(systems.start("b", ""), registry);
+      String schedule =
+          "pekko-raft.backup { every = 1 hour, directory = \"%s\" }"
+              .formatted(Files.createDirectory(directory.resolve("backups")));
+      RaftMember counter = start(systems.start("a", schedule), registry);
+      start(systems.start("b", schedule), registry);
       Systems.count(counter, "one");
       Systems.await(
           "one leads, and knows that the other has all",
