@@ -104,6 +104,7 @@
       junit.jupiter.displayname.generator.default = org.junit.jupiter.api.DisplayNameGenerator$ReplaceUnderscores
       junit.jupiter.execution.timeout.default = 10 m
       junit.jupiter.execution.timeout.mode = disabled_on_debug
+      junit.jupiter.execution.timeout.threaddump.enabled = true
     </junit.parameters>
     <!--
       ErrorProne's default checks and NullAway. A warning is an error (-Werror). Switched on besides:
@@ -920,6 +921,9 @@
         <test.groups>sweep,slow</test.groups>
         <test.compiler/>
         <test.excludedGroups>extended,mutants</test.excludedGroups>
+        <!-- In seconds, for each test JVM. JUnit's timeout cannot end a test that ignores interrupts. -->
+        <surefire.timeout>2400</surefire.timeout>
+        <failsafe.timeout>2400</failsafe.timeout>
       </properties>
     </profile>
     <profile>

@@ -14,12 +14,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.remote.RemoteActorRefProvider;
+import org.apache.pekko.remote.artery.ArteryTransport;
 
 /**
  * Processes of an application, each an actor system with a directory and a port of its own; all are
@@ -163,8 +167,30 @@ public final class Systems implements AutoCloseable {
     ActorSystem<Void> system = running.remove(id);
     if (system != null) {
       system.terminate();
-      system.getWhenTerminated().toCompletableFuture().join();
+      awaitEnd(system);
     }
+  }
+
+  /**
+   * Pekko 1.x waits without a limit for a stream of Artery whose TLS handshake was under way when
+   * the end began. So the streams are aborted if they hold up the end.
+   */
+  private static void awaitEnd(ActorSystem<Void> system) {
+    CompletableFuture<?> end = system.getWhenTerminated().toCompletableFuture();
+    await(
+        "the actor system ends",
+        () -> Waiting.within(Duration.ofSeconds(5), end::isDone) || abortStreams(system));
+  }
+
+  private static boolean abortStreams(ActorSystem<Void> system) {
+    if (((ExtendedActorSystem) system.classicSystem()).provider()
+            instanceof RemoteActorRefProvider remote
+        && remote.transport() instanceof ArteryTransport artery
+        && artery.isShutdown()) {
+      artery.materializer().shutdown();
+      artery.controlMaterializer().shutdown();
+    }
+    return false;
   }
 
   /** Ends a process in order. */
@@ -175,7 +201,7 @@ public final class Systems implements AutoCloseable {
           .runAll(CoordinatedShutdown.unknownReason())
           .toCompletableFuture()
           .join();
-      system.getWhenTerminated().toCompletableFuture().join();
+      awaitEnd(system);
     }
   }
 

@@ -16,10 +16,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.annotation.InternalApi;
@@ -163,10 +165,18 @@ public final class MigrateJournal implements Callable<Integer> {
     } finally {
       out.flush();
       if (system != null) {
-        system.terminate();
-        system.getWhenTerminated().toCompletableFuture().join();
+        end(system);
       }
     }
+  }
+
+  /** Pekko 1.x may never end if a TLS handshake of its remoting is under way. */
+  private static void end(ActorSystem<?> system) {
+    long limitMillis = CoordinatedShutdown.get(system).totalTimeout().toMillis();
+    system.terminate();
+    CompletableFuture.anyOf(system.getWhenTerminated().toCompletableFuture())
+        .completeOnTimeout(false, limitMillis, TimeUnit.MILLISECONDS)
+        .join();
   }
 
   /** Otherwise Pekko may end the process with an exit code of its own, which is 0 by default. */
