@@ -22,6 +22,7 @@ import io.pekkoraft.time.TimeAndChance;
 import io.pekkoraft.transport.Transport.Recipient;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -43,6 +44,7 @@ final class ActorPorts implements NodePorts {
   private final long features;
   private final long sleepAfterNanos;
   private final GroupPolicy policy;
+  private final IntSupplier allowedVersion;
   private final NodeObserver observer;
   private final RequestTracer tracer;
   private final AtomicReference<@Nullable Leadership> leadership;
@@ -64,6 +66,7 @@ final class ActorPorts implements NodePorts {
       long features,
       long sleepAfterNanos,
       GroupPolicy policy,
+      IntSupplier allowedVersion,
       NodeObserver observer,
       RequestTracer tracer,
       AtomicReference<@Nullable Leadership> leadership,
@@ -82,6 +85,7 @@ final class ActorPorts implements NodePorts {
     this.features = features;
     this.sleepAfterNanos = sleepAfterNanos;
     this.policy = policy;
+    this.allowedVersion = allowedVersion;
     this.observer = observer;
     this.tracer = tracer;
     this.leadership = leadership;
@@ -184,6 +188,11 @@ final class ActorPorts implements NodePorts {
   @Override
   public int version() {
     return stateMachine.version();
+  }
+
+  @Override
+  public int allowedVersion() {
+    return allowedVersion.getAsInt();
   }
 
   @Override

@@ -387,6 +387,7 @@ public final class RaftNode {
             features(context.getSystem(), settings),
             sleepAfterNanos(context.getSystem(), settings),
             settings.policy(),
+            settings::allowedVersion,
             NodeObservers.of(all, book),
             tracer(context.getSystem(), settings),
             cleanup.leadership(),

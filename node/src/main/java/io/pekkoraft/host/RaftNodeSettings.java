@@ -5,6 +5,7 @@ import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.machine.GroupPolicy;
+import io.pekkoraft.machine.SystemMachine;
 import io.pekkoraft.role.NodeSettings;
 import java.nio.file.Path;
 
@@ -79,5 +80,11 @@ public record RaftNodeSettings(
 
   GroupPolicy policy() {
     return GroupPolicy.of(stateMachine);
+  }
+
+  int allowedVersion() {
+    return stateMachine instanceof SystemMachine system
+        ? system.allowedVersion()
+        : Integer.MAX_VALUE;
   }
 }

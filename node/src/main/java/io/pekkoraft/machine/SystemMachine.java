@@ -7,4 +7,12 @@ public interface SystemMachine extends StateMachine {
 
   /** Always returns the same policy. Any thread may ask. */
   GroupPolicy policy();
+
+  /**
+   * Returns the newest version that a leader may put in force now, if all members know it. Any
+   * thread may ask.
+   */
+  default int allowedVersion() {
+    return Integer.MAX_VALUE;
+  }
 }

@@ -302,6 +302,11 @@ public final class NodeContext {
     return ports.version();
   }
 
+  /** The newest version that this node may put in force as the leader. */
+  public int allowedVersion() {
+    return Math.min(ports.version(), ports.allowedVersion());
+  }
+
   /** {@link NodePorts#carryOutEffects}. */
   public void carryOutEffects() {
     ports.carryOutEffects();

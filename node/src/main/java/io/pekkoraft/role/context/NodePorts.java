@@ -136,6 +136,11 @@ public interface NodePorts {
     return 1;
   }
 
+  /** {@link io.pekkoraft.machine.SystemMachine#allowedVersion}. */
+  default int allowedVersion() {
+    return Integer.MAX_VALUE;
+  }
+
   /** {@link Applier#storedIndex}. */
   default long storedIndex() {
     return Applier.NO_STORE;

@@ -93,7 +93,7 @@ public final class VersionUpgrade {
   }
 
   private boolean allKnow(int version) {
-    if (node.version() < version) {
+    if (node.allowedVersion() < version) {
       return false;
     }
     for (Member member : node.state().configuration().members()) {
