@@ -178,6 +178,14 @@ class LostDisksIT {
     await("abc", "health", "ready"::equals);
     assertThat(ask("c", "5")).isEqualTo("1245");
 
+    kill("a");
+    assertThat(raft(0, "recover", data("a"), "--group", partition, "--empty", "--yes"))
+        .contains("lost: its whole history");
+    launch("a", "abc", four);
+    await("abc", "voters", "3"::equals);
+    await("abc", "health", "ready"::equals);
+    assertThat(ask("b", "new")).isEqualTo("new");
+
     kill("abc");
     Files.delete(BackupSet.file(sets.get(0).directory(), partition));
     assertThat(raft(1, "backup", "--verify", backups)).contains("is not intact", partition);

@@ -548,6 +548,9 @@ public final class FormationActor
       return Effect().none();
     }
     if (isLookingForGroup(state)) {
+      if (settings.former().areOfReplaced(reply.proposal())) {
+        return Effect().none(); // the teller has not heard of the repair yet
+      }
       if (reply.teller().sameGroup(settings.identity()) && !facts.has(Fact.WAS_TOLD)) {
         facts = facts.with(Fact.WAS_TOLD, true);
         enter(rule(state), state);

@@ -48,6 +48,7 @@ final class GroupConflicts {
       phase.leaveBehind();
       discovery.stopAsking();
       if (told.invites(settings.identity().node())) {
+        settings.former().replacedBy(told);
         listener.lost(
             settings.identity(),
             "the group was repaired at '%s': it is %s now, and this member's data is of %s."

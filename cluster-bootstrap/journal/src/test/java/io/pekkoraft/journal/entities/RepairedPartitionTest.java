@@ -96,6 +96,27 @@ class RepairedPartitionTest {
   }
 
   @Test
+  void a_node_that_has_heard_of_a_repair_does_not_return_to_one_that_has_not() throws IOException {
+    try (SimulatedEntities entities = SimulatedEntities.start(TWO)) {
+      ApplicationCluster cluster = entities.cluster();
+      append(entities, "a", "1");
+      cluster.crash("a");
+      new OfflineTools(cluster, work).recover("a", SECOND, true);
+      cluster.cut("a", "c");
+      cluster.network().delay(flight -> flight.from().name().equals("a"), Duration.ofMillis(20));
+      cluster.start("a");
+      cluster.elapse(Duration.ofSeconds(10));
+      cluster.heal();
+
+      awaitVoters(entities, SECOND);
+      assertThat(append(entities, "b", "2")).containsExactly("12", "2");
+      assertThat(cluster.machine("b").disk().directories("/data"))
+          .filteredOn(name -> name.startsWith("set-aside-"))
+          .hasSize(1);
+    }
+  }
+
+  @Test
   void a_partition_that_a_restore_has_left_out_is_begun_again_empty() throws IOException {
     try (SimulatedEntities entities = SimulatedEntities.start(TWO)) {
       ApplicationCluster cluster = entities.cluster();
