@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * left of each, with this process as the only member, as groups of another identity. So earlier
  * members are no members any more, and can never be counted again.
  *
- * <p>The new data directory is written beside the old one, in which nothing changes.
+ * <p>The new data directory is written apart from the old one, whose files do not change.
  */
 @InternalApi
 public final class LostMajority implements AutoCloseable {
@@ -215,17 +215,8 @@ public final class LostMajority implements AutoCloseable {
   }
 
   /** Where its present data directory is kept, if the new one takes its place. */
-  public Path kept() {
+  public Path kept() throws IOException {
     return inPlace().kept();
-  }
-
-  /**
-   * To be called before {@link #recoverInPlace}.
-   *
-   * @throws OperatorException if the present data directory cannot get another name
-   */
-  public void requireMovable() throws IOException {
-    inPlace().requireMovable();
   }
 
   /**
@@ -237,7 +228,7 @@ public final class LostMajority implements AutoCloseable {
     DirectoryRewrite.requireEmpty(LocalDirectory.requireUnambiguous(into));
   }
 
-  private DirectoryRewrite inPlace() {
+  private DirectoryRewrite inPlace() throws IOException {
     return new DirectoryRewrite(directory());
   }
 

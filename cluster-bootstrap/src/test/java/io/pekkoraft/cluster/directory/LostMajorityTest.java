@@ -73,7 +73,6 @@ public class LostMajorityTest {
 
   private static void recover(Path... directories) throws IOException {
     try (LostMajority lost = look(directories)) {
-      lost.requireMovable();
       lost.recoverInPlace(new Random(1)::nextLong);
     }
   }

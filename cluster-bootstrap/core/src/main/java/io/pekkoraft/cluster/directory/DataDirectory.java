@@ -104,6 +104,7 @@ public final class DataDirectory implements AutoCloseable {
         local ? LocalDirectory.requireUnambiguous(path) : path.toAbsolutePath().normalize();
     try {
       if (local) {
+        VolumeSwap.finishInterrupted(directory);
         LocalDirectory.prepare(directory);
       }
       Storage files = provider.open(directory);
@@ -394,6 +395,11 @@ public final class DataDirectory implements AutoCloseable {
         .filter(other -> other.equalsIgnoreCase(name) && !other.equals(name))
         .findFirst()
         .orElse(null);
+  }
+
+  /** Whether a group of this name was ever deleted here. */
+  public synchronized boolean hasDeleted(String name) {
+    return deletions.containsKey(name);
   }
 
   private boolean hasFilesLeft(String name) {

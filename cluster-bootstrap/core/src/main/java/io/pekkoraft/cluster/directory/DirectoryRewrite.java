@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * A data directory that is rewritten, and is there only when it is whole. The one before is kept
- * beside it.
+ * beside it, or inside it if it cannot be renamed.
  */
 public final class DirectoryRewrite {
   private static final String UNFINISHED = ".anew";
@@ -27,6 +27,7 @@ public final class DirectoryRewrite {
   private static final String MARK = "UNFINISHED";
 
   private final Path directory;
+  private final boolean isVolume;
 
   /** Writes a data directory. */
   public interface Writing {
@@ -38,8 +39,21 @@ public final class DirectoryRewrite {
     void write(DataDirectory data, OfflineLog log) throws IOException;
   }
 
-  public DirectoryRewrite(Path directory) {
+  public DirectoryRewrite(Path directory) throws IOException {
+    this(directory, isVolume(LocalDirectory.requireUnambiguous(directory)));
+  }
+
+  DirectoryRewrite(Path directory, boolean isVolume) {
     this.directory = LocalDirectory.requireUnambiguous(directory);
+    this.isVolume = isVolume;
+  }
+
+  /** A service's own directory in {@code /var/lib} can be renamed no more than a mount point. */
+  private static boolean isVolume(Path directory) throws IOException {
+    Path parent = Objects.requireNonNullElse(directory.getParent(), directory);
+    return Files.exists(directory)
+        && (!Files.isWritable(parent)
+            || !Files.getFileStore(directory).equals(Files.getFileStore(parent)));
   }
 
   private Path beside(String suffix) {
@@ -48,25 +62,16 @@ public final class DirectoryRewrite {
 
   /** Where the present one is kept. */
   public Path kept() {
-    int number = 1;
-    while (Files.exists(beside(KEPT + number))) {
-      number++;
-    }
-    return beside(KEPT + number);
+    return firstFree(isVolume ? directory.resolve(VolumeSwap.KEPT) : beside(KEPT));
   }
 
-  /**
-   * @throws OperatorException if the present one cannot get another name
-   */
-  public void requireMovable() throws IOException {
-    Path parent = Objects.requireNonNull(directory.getParent());
-    if (!Files.getFileStore(directory).equals(Files.getFileStore(parent))) {
-      throw OperatorException.configuration(
-          directory
-              + " is a volume of its own, and cannot be renamed. Say --into "
-              + directory.resolve("recovered")
-              + ", and start the process with that as its data directory");
+  /** Appends the lowest number with which no such file exists. */
+  static Path firstFree(Path name) {
+    int number = 1;
+    while (Files.exists(Path.of(name.toString() + number))) {
+      number++;
     }
+    return Path.of(name.toString() + number);
   }
 
   /**
@@ -90,12 +95,16 @@ public final class DirectoryRewrite {
 
   /** Blocks. */
   public void replace(Writing writing) throws IOException {
-    Path unfinished = beside(UNFINISHED);
+    Path unfinished = isVolume ? directory.resolve(VolumeSwap.NEW) : beside(UNFINISHED);
     if (!isEmpty(unfinished)) {
       throw leftOver(unfinished);
     }
     Path kept = kept();
     writing.write(unfinished);
+    if (isVolume) {
+      VolumeSwap.exchange(directory);
+      return;
+    }
     if (Files.exists(directory)) {
       Files.move(directory, kept, StandardCopyOption.ATOMIC_MOVE);
     }

@@ -5,8 +5,8 @@ import io.pekkoraft.cluster.directory.DataDirectory;
 import io.pekkoraft.cluster.directory.DirectoryRewrite;
 import io.pekkoraft.cluster.directory.IdentityFile;
 import io.pekkoraft.cluster.directory.IncarnationsFile;
-import io.pekkoraft.cluster.directory.LocalDirectory;
 import io.pekkoraft.cluster.directory.LocalNode;
+import io.pekkoraft.cluster.directory.VolumeSwap;
 import io.pekkoraft.layout.Limits;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
@@ -115,7 +115,7 @@ public final class KeptGroups {
           || data.path().startsWith(child)
           || name.equals(IncarnationsFile.NAME)
           || name.equals(StoreDirectories.DESCRIPTORS)
-          || LocalDirectory.mayPrecedeIdentity(child)
+          || VolumeSwap.isBesideContent(child)
           || replaced.stream().anyMatch(group -> DataDirectory.isOfGroup(name, group))) {
         continue;
       }

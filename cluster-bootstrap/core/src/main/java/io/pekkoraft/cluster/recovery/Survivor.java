@@ -9,6 +9,7 @@ import io.pekkoraft.cluster.directory.IdentityFile;
 import io.pekkoraft.cluster.directory.IncarnationsFile;
 import io.pekkoraft.cluster.directory.LocalDirectory;
 import io.pekkoraft.cluster.directory.LocalNode;
+import io.pekkoraft.cluster.directory.VolumeSwap;
 import io.pekkoraft.cluster.formation.FormationActor;
 import io.pekkoraft.cluster.formation.Proposal;
 import io.pekkoraft.log.Configuration;
@@ -141,6 +142,7 @@ public final class Survivor implements AutoCloseable {
     Path path = LocalDirectory.requireUnambiguous(directory);
     DirectoryStorage files;
     try {
+      VolumeSwap.finishInterrupted(path);
       files = DirectoryStorage.openExisting(path);
     } catch (DirectoryInUseException used) {
       throw OperatorException.refused(path + " is in use: stop that process first");

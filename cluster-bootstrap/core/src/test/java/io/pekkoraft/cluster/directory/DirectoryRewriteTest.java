@@ -11,9 +11,13 @@ import io.pekkoraft.persistence.wal.inspection.OfflineLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A person is told to delete a directory only if it is unfinished work. */
 class DirectoryRewriteTest {
@@ -108,5 +112,61 @@ class DirectoryRewriteTest {
     assertThatThrownBy(() -> write(NO_GROUP))
         .hasMessageContaining("is not empty")
         .hasMessageNotContaining("delete");
+  }
+
+  private static void writeWith(Path into, String name) throws IOException {
+    DirectoryRewrite.write(
+        into, "shop", NodeId.of("a"), () -> 1, (data, log) -> Files.createFile(into.resolve(name)));
+  }
+
+  private static List<String> names(Path directory) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.map(file -> String.valueOf(file.getFileName())).toList();
+    }
+  }
+
+  @Test
+  void a_volume_gets_new_content_and_keeps_each_earlier_one_inside() throws IOException {
+    writeWith(target, "first");
+    Files.createDirectory(target.resolve("lost+found"));
+    DirectoryRewrite volume = new DirectoryRewrite(target, true);
+    volume.replace(into -> writeWith(into, "second"));
+    assertThat(volume.kept()).isEqualTo(target.resolve("kept-2"));
+    volume.replace(into -> writeWith(into, "third"));
+
+    assertThat(names(directory)).containsExactly("target");
+    assertThat(names(target))
+        .containsOnly("IDENTITY", "journal", "lock", "lost+found", "third", "kept-1", "kept-2");
+    assertThat(names(target.resolve("kept-1"))).containsOnly("IDENTITY", "journal", "first");
+    assertThat(names(target.resolve("kept-2"))).containsOnly("IDENTITY", "journal", "second");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 3, 4, 5, 6, 8})
+  void a_node_finishes_an_exchange_that_was_interrupted_after_some_renames(int done)
+      throws IOException {
+    List<String> renames =
+        List.of(
+            "IDENTITY anew.leaving/IDENTITY",
+            "journal anew.leaving/journal",
+            "old anew.leaving/old",
+            "anew anew.arriving",
+            "anew.leaving kept-1",
+            "anew.arriving/IDENTITY IDENTITY",
+            "anew.arriving/journal journal",
+            "anew.arriving/new new");
+    writeWith(target, "old");
+    writeWith(target.resolve(VolumeSwap.NEW), "new");
+    Files.createDirectory(target.resolve(VolumeSwap.LEAVING));
+    for (String rename : renames.subList(0, done)) {
+      String[] names = rename.split(" ", -1);
+      Files.move(target.resolve(names[0]), target.resolve(names[1]));
+    }
+
+    DataDirectory.open(new DirectoryStorageProvider(), target, "shop", NodeId.of("a"), () -> 2)
+        .close();
+
+    assertThat(names(target)).containsOnly("IDENTITY", "journal", "lock", "new", "kept-1");
+    assertThat(names(target.resolve("kept-1"))).containsOnly("IDENTITY", "journal", "old");
   }
 }

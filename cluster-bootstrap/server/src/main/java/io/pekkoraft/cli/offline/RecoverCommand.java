@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Start groups again that have lost their majority for good.",
       "It says what is left and what may be lost, and asks before it changes anything. The present"
-          + " data directory is kept beside the new one. Read docs/operations/lost-majority.md"
+          + " data directory is kept under another name. Read docs/operations/lost-majority.md"
           + " first."
     },
     footer = {
@@ -64,9 +64,6 @@ public final class RecoverCommand extends RebuildCommand {
         console.during(
             () -> "reading the logs",
             () -> LostMajority.of(directories, groups, empty, console.err()))) {
-      if (target == null) {
-        lost.requireMovable();
-      }
       lost.describe().forEach(console::say);
       console.say("");
       console.say("plan: '" + lost.node() + "' starts these groups anew, as their only member");

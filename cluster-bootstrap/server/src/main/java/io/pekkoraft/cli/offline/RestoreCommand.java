@@ -52,7 +52,7 @@ public final class RestoreCommand extends RebuildCommand {
 
   @Option(
       names = "--replace",
-      description = "Go on if DIR is not empty. It is kept beside the new one.")
+      description = "Go on if DIR is not empty. It is kept under another name.")
   boolean replace;
 
   @Option(

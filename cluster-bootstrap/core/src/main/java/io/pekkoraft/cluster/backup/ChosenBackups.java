@@ -1,0 +1,224 @@
+package io.pekkoraft.cluster.backup;
+
+import io.pekkoraft.cluster.OperatorException;
+import io.pekkoraft.cluster.directory.PartitionNames;
+import io.pekkoraft.log.GroupIdentity;
+import io.pekkoraft.machine.SessionSnapshot;
+import io.pekkoraft.persistence.snapshot.BackupFile;
+import io.pekkoraft.persistence.snapshot.BackupHeader;
+import io.pekkoraft.persistence.snapshot.FileList;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** The backups that a restore takes, one for each group, and whether they fit together. */
+public final class ChosenBackups {
+  /** By name. */
+  private final Map<String, StoredBackup> groups;
+
+  /** The sets that the backups were taken from. */
+  private final List<BackupSet> sets;
+
+  /** Whether other groups were left out on purpose. */
+  private final boolean isSelection;
+
+  private ChosenBackups(
+      Map<String, StoredBackup> groups, List<BackupSet> sets, boolean isSelection) {
+    this.groups = groups;
+    this.sets = sets;
+    this.isSelection = isSelection;
+  }
+
+  /**
+   * See {@link io.pekkoraft.cluster.BackedUpGroups#of}.
+   *
+   * @param wanted the names of the groups; empty for all
+   */
+  public static ChosenBackups of(List<Path> paths, Set<String> wanted, Consumer<String> unusable)
+      throws IOException {
+    Map<String, StoredBackup> groups = new TreeMap<>();
+    List<BackupSet> sets = new ArrayList<>();
+    for (Path path : paths) {
+      Optional<SetChoice.Chosen> chosen =
+          Files.isDirectory(path) ? SetChoice.in(path, wanted, unusable) : Optional.empty();
+      chosen.ifPresent(one -> sets.add(one.set()));
+      for (StoredBackup backup :
+          chosen.isPresent()
+              ? chosen.get().backups()
+              : Files.isDirectory(path)
+                  ? FileChoice.newest(path, wanted, unusable)
+                  : List.of(FileChoice.read(path))) {
+        StoredBackup other = groups.put(backup.header().group().group(), backup);
+        if (other != null) {
+          throw OperatorException.refused(
+              "%s and %s are of the same group: name one of them"
+                  .formatted(other.file(), backup.file()));
+        }
+      }
+    }
+    for (String group : wanted) {
+      if (!groups.containsKey(group)) {
+        throw OperatorException.refused(
+            "there is no whole backup of '%s' in %s".formatted(group, paths));
+      }
+    }
+    groups.keySet().removeIf(group -> !wanted.isEmpty() && !wanted.contains(group));
+    List<String> clusters =
+        groups.values().stream().map(one -> one.header().group().cluster()).distinct().toList();
+    if (clusters.size() != 1) {
+      throw OperatorException.refused(
+          clusters.isEmpty()
+              ? "there is no whole backup (*" + StoredBackup.SUFFIX + ") in " + paths
+              : "these are backups of several clusters: " + clusters);
+    }
+    List<String> missing = missingPartitions(groups);
+    if (!missing.isEmpty() && wanted.isEmpty() && paths.stream().anyMatch(Files::isDirectory)) {
+      throw OperatorException.refused(
+          "there is no whole backup of the partitions %s, whose entities would have no history. To restore without them, name the files of the others"
+              .formatted(missing));
+    }
+    ChosenBackups found = new ChosenBackups(groups, sets, !wanted.isEmpty());
+    if (sets.isEmpty() && paths.stream().anyMatch(Files::isDirectory) && found.mixesHistories()) {
+      throw OperatorException.refused(
+          "the newest backups of the journal's partitions are from before and after a restore or a recovery: %s. Name files of one history"
+              .formatted(found.partitions()));
+    }
+    return found;
+  }
+
+  /** Returns the backups of a journal that has several partitions. */
+  private List<StoredBackup> partitions() {
+    return groups.values().stream()
+        .filter(backup -> FileList.isList(backup.header().contentHash()))
+        .filter(
+            backup -> {
+              PartitionNames names = PartitionNames.ofGroup(backup.group().group());
+              return names.count() > 1 && !groups.containsKey(names.group(names.count()));
+            })
+        .toList();
+  }
+
+  private boolean mixesHistories() {
+    return partitions().stream()
+            .map(
+                backup ->
+                    backup.header().last().term() < GroupIdentity.TERMS
+                        ? -1
+                        : backup.group().beginning())
+            .distinct()
+            .count()
+        > 1;
+  }
+
+  /** Says why the partitions may not fit together. */
+  private Optional<String> mismatch() {
+    List<StoredBackup> partitions = partitions();
+    if (partitions.size() < 2 || areOfOneSet(partitions)) {
+      return Optional.empty();
+    }
+    List<Instant> times = FileChoice.times(partitions);
+    String apart =
+        times.contains(BackupHeader.STALE)
+            ? "some of them are possibly stale"
+            : "their backups began up to %d s apart"
+                .formatted(
+                    Duration.between(Collections.min(times), Collections.max(times)).toSeconds());
+    return Optional.of(
+        "warning: the partitions are not of one moment: %s%s. A projection that writes to other entities can miss events or handle them twice"
+            .formatted(
+                apart,
+                mixesHistories()
+                    ? ", and they are from before and after a restore or a recovery"
+                    : ""));
+  }
+
+  private static boolean areOfOneSet(List<StoredBackup> backups) {
+    try {
+      BackupSet set =
+          BackupSet.read(
+              Objects.requireNonNull(backups.get(0).file().toAbsolutePath().getParent()));
+      return set.isComplete() && backups.stream().allMatch(backup -> set.lists(backup.header()));
+    } catch (IOException noSet) {
+      return false;
+    }
+  }
+
+  /**
+   * The journal's backups are lists of files, so a stream is not a partition, whatever its name.
+   */
+  private static List<String> missingPartitions(Map<String, StoredBackup> groups) {
+    List<String> withFiles =
+        groups.values().stream()
+            .filter(backup -> FileList.isList(backup.header().contentHash()))
+            .map(backup -> backup.group().group())
+            .toList();
+    return PartitionNames.missingBeside(withFiles).stream()
+        .filter(group -> !groups.containsKey(group))
+        .toList();
+  }
+
+  /** Returns one line for each group that describes its backup, and lines for what is amiss. */
+  public List<String> describe() throws IOException {
+    List<String> lines = new ArrayList<>();
+    for (StoredBackup backup : groups.values()) {
+      BackupHeader header = backup.header();
+      int version;
+      try (InputStream state = BackupFile.openProtocolState(backup.file())) {
+        version = SessionSnapshot.read(state).own().version();
+      }
+      lines.add(
+          "group '%s' of %s, entries to %d, %d bytes%s: %s"
+              .formatted(
+                  header.group().group(),
+                  header.when(),
+                  header.last().index(),
+                  header.length(),
+                  version == 1 ? "" : ", version " + version + " of its state machine",
+                  backup.file()));
+    }
+    if (!isSelection) {
+      missingPartitions(groups)
+          .forEach(
+              group ->
+                  lines.add(
+                      "lost: all of the partition '"
+                          + group
+                          + "', which has no backup here. To go on without it, use raft recover"
+                          + " --empty afterwards"));
+    }
+    sets.forEach(set -> set.notes().forEach(note -> lines.add("warning: " + note)));
+    mismatch().ifPresent(lines::add);
+    return lines;
+  }
+
+  /** Returns the backups by the names of their groups. */
+  public Map<String, StoredBackup> groups() {
+    return groups;
+  }
+
+  /** Whether other groups were left out on purpose. */
+  public boolean isSelection() {
+    return isSelection;
+  }
+
+  public String cluster() {
+    return groups.values().iterator().next().group().cluster();
+  }
+
+  /** Returns the bytes of all states. */
+  public long length() {
+    return groups.values().stream().mapToLong(backup -> backup.header().length()).sum();
+  }
+}

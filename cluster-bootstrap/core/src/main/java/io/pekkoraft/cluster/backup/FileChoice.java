@@ -1,0 +1,114 @@
+package io.pekkoraft.cluster.backup;
+
+import io.pekkoraft.cluster.OperatorException;
+import io.pekkoraft.persistence.snapshot.BackupFile;
+import io.pekkoraft.persistence.snapshot.FileList;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** Chooses the single files that a restore takes, and verifies them. All methods block. */
+final class FileChoice {
+  private FileChoice() {}
+
+  static StoredBackup read(Path file) {
+    try {
+      return new StoredBackup(file, BackupFile.verify(file));
+    } catch (IOException damaged) {
+      throw OperatorException.refused(String.valueOf(damaged.getMessage()));
+    }
+  }
+
+  /** Returns the fullest whole backup of each group. */
+  static List<StoredBackup> newest(Path directory, Set<String> wanted, Consumer<String> unusable)
+      throws IOException {
+    Map<String, List<StoredBackup>> groups =
+        StoredBackup.in(directory, name -> true, unusable).stream()
+            .filter(one -> wanted.isEmpty() || wanted.contains(one.group().group()))
+            .collect(
+                Collectors.groupingBy(
+                    one -> one.group().group(), TreeMap::new, Collectors.toList()));
+    List<StoredBackup> newest = new ArrayList<>();
+    for (List<StoredBackup> ofName : groups.values()) {
+      List<StoredBackup> candidates = ofLatestIncarnation(directory, ofName, unusable);
+      Optional<StoredBackup> whole = firstWhole(candidates, unusable);
+      if (whole.isEmpty() && candidates.size() < ofName.size()) {
+        throw OperatorException.refused(
+            "no backup of %s in %s is whole. To go back to an earlier incarnation, name its file"
+                .formatted(candidates.get(0).group(), directory));
+      }
+      if (whole.isEmpty() && FileList.isList(candidates.get(0).header().contentHash())) {
+        throw OperatorException.refused(
+            "no backup of %s in %s is whole. Incremental backups need their *.files directories. To restore without this group, name the files of the others"
+                .formatted(candidates.get(0).group(), directory));
+      }
+      whole.ifPresent(newest::add);
+    }
+    return newest;
+  }
+
+  private static Optional<StoredBackup> firstWhole(
+      List<StoredBackup> backups, Consumer<String> unusable) {
+    for (StoredBackup backup : backups) {
+      try {
+        return Optional.of(read(backup.file()));
+      } catch (OperatorException damaged) {
+        unusable.accept(damaged.getMessage());
+      }
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Backups of several incarnations are accepted only if one of them replaced all the others, and
+   * none of those was backed up after it.
+   *
+   * @param ofName the backups of all groups of one name, the fullest first
+   */
+  private static List<StoredBackup> ofLatestIncarnation(
+      Path directory, List<StoredBackup> ofName, Consumer<String> unusable) {
+    Collection<List<StoredBackup>> incarnations =
+        ofName.stream()
+            .collect(
+                Collectors.groupingBy(StoredBackup::group, LinkedHashMap::new, Collectors.toList()))
+            .values();
+    for (List<StoredBackup> latest : incarnations) {
+      List<List<StoredBackup>> others =
+          incarnations.stream().filter(one -> !one.equals(latest)).toList();
+      if (others.stream().allMatch(other -> precedes(other, latest))) {
+        others.forEach(
+            other ->
+                unusable.accept(
+                    "the backups from before a restore or recovery, of which the fullest is "
+                        + other.get(0)));
+        return latest;
+      }
+    }
+    throw OperatorException.refused(
+        directory
+            + " has backups of different groups of one name, for example because an empty group"
+            + " was formed after all disks were lost. Name the files that you mean, or move the"
+            + " others away. The fullest of each: "
+            + incarnations.stream().map(one -> one.get(0)).toList());
+  }
+
+  private static boolean precedes(List<StoredBackup> earlier, List<StoredBackup> later) {
+    return earlier.get(0).group().isReplacedBy(later.get(0).group())
+        && !Collections.max(times(earlier)).isAfter(Collections.min(times(later)));
+  }
+
+  static List<Instant> times(List<StoredBackup> backups) {
+    return backups.stream().map(one -> one.header().time()).toList();
+  }
+}

@@ -1,0 +1,94 @@
+package io.pekkoraft.cluster.directory;
+
+import io.pekkoraft.persistence.file.DirectoryStorage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Exchanges the content of a data directory that cannot be renamed, such as a mount point, for that
+ * of its subdirectory {@link #NEW}. The old content is kept in another subdirectory.
+ *
+ * <p>The exchange is decided when {@link #LEAVING} exists. Each later step is a rename, and the
+ * names say which step is next. Whoever opens the directory finishes an interrupted exchange first,
+ * so nobody sees a mix of both contents. All methods block.
+ */
+public final class VolumeSwap {
+  static final String NEW = "anew";
+  static final String KEPT = "kept-";
+
+  /** Takes the old content, and is then renamed to be kept. */
+  static final String LEAVING = "anew.leaving";
+
+  /** The name of {@link #NEW} once all old content has left. */
+  static final String ARRIVING = "anew.arriving";
+
+  private static final Pattern OWN = Pattern.compile("anew(\\.leaving|\\.arriving)?|kept-\\d+");
+
+  private VolumeSwap() {}
+
+  /** Whether this file is in a data directory without belonging to its content. */
+  public static boolean isBesideContent(Path file) {
+    return OWN.matcher(String.valueOf(file.getFileName())).matches()
+        || LocalDirectory.mayPrecedeIdentity(file);
+  }
+
+  /** The caller keeps processes out of the directory, and has written all of {@link #NEW}. */
+  static void exchange(Path directory) throws IOException {
+    DirectoryStorage.createDirectory(directory.resolve(LEAVING));
+    finish(directory);
+  }
+
+  /**
+   * Does nothing unless an exchange was interrupted.
+   *
+   * @throws io.pekkoraft.persistence.file.DirectoryInUseException if it is still under way
+   */
+  public static void finishInterrupted(Path directory) throws IOException {
+    if (Files.exists(directory.resolve(LEAVING)) || Files.exists(directory.resolve(ARRIVING))) {
+      DirectoryStorage locked = DirectoryStorage.openExistingForRepair(directory);
+      try (locked) {
+        finish(directory);
+      }
+    }
+  }
+
+  private static void finish(Path directory) throws IOException {
+    Path leaving = directory.resolve(LEAVING);
+    Path arriving = directory.resolve(ARRIVING);
+    if (Files.exists(leaving)) {
+      if (Files.notExists(arriving)) {
+        moveContent(directory, leaving);
+        rename(directory.resolve(NEW), arriving);
+      }
+      rename(leaving, DirectoryRewrite.firstFree(directory.resolve(KEPT)));
+    }
+    if (Files.exists(arriving)) {
+      moveContent(arriving, directory);
+      DirectoryTree.deleteLocal(arriving);
+      DirectoryStorage.sync(directory);
+    }
+  }
+
+  private static void moveContent(Path from, Path to) throws IOException {
+    List<Path> content;
+    try (Stream<Path> files = Files.list(from)) {
+      content = files.filter(file -> !isBesideContent(file)).toList();
+    }
+    for (Path file : content) {
+      Files.move(file, to.resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);
+    }
+    DirectoryStorage.sync(to);
+    DirectoryStorage.sync(from);
+  }
+
+  private static void rename(Path from, Path to) throws IOException {
+    Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+    DirectoryStorage.sync(Objects.requireNonNull(to.getParent()));
+  }
+}
