@@ -1,6 +1,7 @@
 package io.pekkoraft.cluster;
 
 import io.pekkoraft.cluster.backup.BackupSource;
+import io.pekkoraft.cluster.directory.DataDirectory;
 import io.pekkoraft.cluster.member.LocalMember;
 import java.util.List;
 import java.util.Map;
@@ -8,7 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Tells a {@link BackupSource} of the groups of this process. */
-record LocalBackups(LocalGroups groups, AwaitedGroups awaited, List<SystemGroup> systemGroups)
+record LocalBackups(
+    DataDirectory data, LocalGroups groups, AwaitedGroups awaited, List<SystemGroup> systemGroups)
     implements BackupSource.Groups {
   @Override
   public Map<String, LocalMember> members() {
@@ -18,6 +20,11 @@ record LocalBackups(LocalGroups groups, AwaitedGroups awaited, List<SystemGroup>
   @Override
   public List<String> stored() {
     return awaited.held();
+  }
+
+  @Override
+  public boolean wasDeleted(String group) {
+    return data.hasDeleted(group);
   }
 
   @Override

@@ -159,7 +159,8 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
     withheld.forEach(Clients.of(system)::withhold);
     if (data != null) { // first, because a process with groups but no source counts as an older one
       var local =
-          new LocalBackups(raft.groups, Objects.requireNonNull(raft.awaited), raft.systemGroups);
+          new LocalBackups(
+              data, raft.groups, Objects.requireNonNull(raft.awaited), raft.systemGroups);
       RemoteAdmin.of(system)
           .answerFor(new BackupSource(system, data.owner().id(), raft.here.book(), local));
     }

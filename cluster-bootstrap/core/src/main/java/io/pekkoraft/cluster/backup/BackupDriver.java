@@ -151,7 +151,8 @@ public final class BackupDriver {
               if (failure != null) {
                 BackupSets.delete(directory);
               }
-              sets.deleteUnfinished(directory); // not earlier, because their files can be linked
+              // Not earlier, because their files can be linked.
+              sets.deleteUnfinished(directory, failure == null);
             },
             mayBlock)
         .handle(
@@ -303,21 +304,46 @@ public final class BackupDriver {
           .thenCompose(this::fetch)
           .thenApply(entry -> Done.done());
     }
-    boolean isSourceSilent =
-        earlier(group).filter(entry -> !survey.answers(entry.source())).isPresent();
     if (!survey.holders(group).isEmpty() || survey.partitions().contains(group)) {
       return Steps.failed("no leader answers for " + group);
     }
     if (!survey.groups().contains(group)) {
-      return isSourceSilent
-          ? Steps.failed("no process answers that has " + group)
-          : CompletableFuture.completedFuture(Done.done()); // it was deleted
+      return keepVanished(group);
     }
     return carryOver(group)
         .thenApply(
             outcome -> {
               notes.add(group + " does not run, and " + outcome);
               return Done.done();
+            });
+  }
+
+  /**
+   * A group of the last set that no process has may have lost its disks. It leaves the sets only if
+   * it is known to be deleted, or if the last set stays because it is of another history.
+   */
+  private CompletionStage<Done> keepVanished(String group) {
+    BackupSet last = lastSet().orElseThrow();
+    if (survey.hasReplaced(last)) {
+      notes.add("%s is left out: %s has it, but no process".formatted(group, last.directory()));
+      return CompletableFuture.completedFuture(Done.done());
+    }
+    String advice = ". If it is no longer needed, call PekkoRaft.delete for it on any node";
+    return run.wasDeleted(group, survey.processes())
+        .thenCompose(
+            isDeleted -> {
+              if (isDeleted) {
+                return CompletableFuture.completedFuture(Done.done());
+              }
+              if (!survey.answers(earlier(group).orElseThrow().source())) {
+                return Steps.failed("no process answers that has " + group + advice);
+              }
+              return carryOver(group)
+                  .thenApply(
+                      outcome -> {
+                        trouble("no process has %s, which %s%s".formatted(group, outcome, advice));
+                        return Done.done();
+                      });
             });
   }
 

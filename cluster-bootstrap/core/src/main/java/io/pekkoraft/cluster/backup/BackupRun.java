@@ -11,6 +11,7 @@ import io.pekkoraft.time.TimeAndChance;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +19,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.Cancellable;
@@ -76,6 +78,24 @@ final class BackupRun {
                       : "it is still starting";
               return Steps.failed("%s at %s: %s".formatted(member.group(), member.node(), why));
             });
+  }
+
+  /** Whether one of the processes says that the application has deleted the group there. */
+  CompletionStage<Boolean> wasDeleted(String group, Collection<String> processes) {
+    var question = new RemoteQuestion.Backup(Step.DELETED, id, 0, group, 0, 0);
+    AtomicBoolean isDeleted = new AtomicBoolean();
+    return Steps.forAll(
+            processes,
+            process ->
+                admin
+                    .ask(process, question, TIMEOUT)
+                    .thenAccept(
+                        answer -> {
+                          if (answer instanceof RemoteAnswer.Backup said && said.index() != 0) {
+                            isDeleted.set(true);
+                          }
+                        }))
+        .handle((done, silent) -> isDeleted.get());
   }
 
   /** The index of the result is 0 if the member has not fixed the state yet. */

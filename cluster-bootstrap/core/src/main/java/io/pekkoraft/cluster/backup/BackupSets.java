@@ -206,12 +206,17 @@ public final class BackupSets {
             });
   }
 
-  /** Deletes what earlier runs of the same kind as this one have left unfinished. */
-  public void deleteUnfinished(Path own) {
+  /**
+   * Deletes what earlier runs of the same kind as this one have left unfinished.
+   *
+   * @param isWritten if false, the newest stays, because its run may still succeed
+   */
+  public void deleteUnfinished(Path own, boolean isWritten) {
     unfinished.stream()
         .filter(
             set ->
                 isManual(set) == isManual(own) && Files.notExists(set.resolve(BackupSet.MANIFEST)))
+        .skip(isWritten ? 0 : 1)
         .forEach(BackupSets::delete);
   }
 

@@ -57,6 +57,9 @@ public final class BackupSource implements RemoteAdmin.Source {
     /** Returns the names of the groups in the data directory. */
     List<String> stored();
 
+    /** Blocks. */
+    boolean wasDeleted(String group);
+
     List<String> partitions();
 
     /** Says why the member's state is unfit for a backup, or gives an empty string. */
@@ -164,6 +167,8 @@ public final class BackupSource implements RemoteAdmin.Source {
         close(export(session, asked));
         Objects.requireNonNull(session).exports.remove(asked.group());
       }
+      case DELETED ->
+          index = Steps.blocking(mayBlock, () -> groups.wasDeleted(asked.group()) ? 1L : 0L);
       case KEEP -> {}
       case END -> end(asked.run());
     }

@@ -9,6 +9,7 @@ import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +33,7 @@ final class BackupSurvey {
 
   private final Set<String> asked = new TreeSet<>();
   private final Set<String> older = new TreeSet<>();
-  private final Set<NodeId> nodes = new TreeSet<>();
+  private final Map<NodeId, String> nodes = new TreeMap<>();
   private final Set<String> partitions = new TreeSet<>();
   private final Set<String> idle = new TreeSet<>();
   private final Map<String, List<Holder>> holders = new TreeMap<>();
@@ -72,7 +73,7 @@ final class BackupSurvey {
       }
       cluster = named;
     }
-    nodes.add(inventory.node());
+    nodes.put(inventory.node(), process);
     partitions.addAll(inventory.partitions());
     idle.addAll(inventory.idle());
     for (Replica replica : inventory.replicas()) {
@@ -101,7 +102,35 @@ final class BackupSurvey {
   }
 
   boolean answers(NodeId node) {
-    return nodes.contains(node);
+    return nodes.containsKey(node);
+  }
+
+  /** Returns the processes that have answered. */
+  Collection<String> processes() {
+    return nodes.values();
+  }
+
+  /** Whether a restore, a recovery or a new formation has replaced all groups of a set. */
+  boolean hasReplaced(BackupSet set) {
+    Map<String, GroupIdentity> running = identities();
+    return set.groups().keySet().stream().anyMatch(running::containsKey)
+        && set.groups().values().stream().noneMatch(entry -> running.containsValue(entry.group()));
+  }
+
+  /** Whether a set is of this very journal, as far as the running partitions tell. */
+  boolean isOfThisJournal(BackupSet set) {
+    Map<String, GroupIdentity> running = identities();
+    List<GroupIdentity> stored =
+        set.groups().values().stream()
+            .map(BackupSet.Entry::group)
+            .filter(group -> partitions.contains(group.group()))
+            .toList();
+    return !stored.isEmpty()
+        && stored.stream()
+            .allMatch(
+                group ->
+                    group.cluster().equals(cluster)
+                        && running.getOrDefault(group.group(), group).equals(group));
   }
 
   /** Leaves out the members of a group that a restore or a recovery has replaced. */

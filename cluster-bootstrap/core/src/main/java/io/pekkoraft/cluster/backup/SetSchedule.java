@@ -85,6 +85,7 @@ final class SetSchedule {
               .whenComplete(
                   (done, failure) -> {
                     if (failure != null) {
+                      age.due(SETS, BackupDriver.now(system)); // so that the alert can fire
                       LOG.debug("the backup schedule could not ask its own process", failure);
                     }
                     isLooking.set(false);
@@ -97,25 +98,14 @@ final class SetSchedule {
       separate.rest();
       return rest();
     }
-    List<BackupSet> sets = readSets();
-    BackupSet newest = sets.stream().filter(BackupSet::isComplete).findFirst().orElse(null);
-    if (newest != null && isRecent(newest)) {
-      separate.rest();
-      if (!newest.directory().equals(ownSet)) {
-        var unused = rest();
-      }
-      age.written(SETS, newest.time());
-      return CompletableFuture.completedFuture(Done.done());
-    }
-    return BackupSurvey.from(RemoteAdmin.of(system), self)
-        .thenComposeAsync(
-            survey -> act(survey, newest, sets.stream().anyMatch(this::isRecent)), mayBlock);
+    return BackupSurvey.from(RemoteAdmin.of(system), self).thenComposeAsync(this::act, mayBlock);
   }
 
-  private List<BackupSet> readSets() {
+  /** The sets of another cluster or of a replaced journal protect nothing that is written now. */
+  private List<BackupSet> readSets(BackupSurvey survey) {
     try {
       return BackupSets.in(settings.directory()).finished().stream()
-          .filter(set -> !BackupSets.isManual(set.directory()))
+          .filter(set -> !BackupSets.isManual(set.directory()) && survey.isOfThisJournal(set))
           .toList();
     } catch (IOException unreadable) {
       return List.of(); // the driver reports it
@@ -136,8 +126,7 @@ final class SetSchedule {
     return CompletableFuture.completedFuture(Done.done());
   }
 
-  private CompletionStage<?> act(
-      BackupSurvey survey, @Nullable BackupSet newest, boolean hasRecentSet) {
+  private CompletionStage<?> act(BackupSurvey survey) {
     Optional<String> obstacle = survey.obstacle();
     if (!survey.older().isEmpty()) {
       return rest()
@@ -155,6 +144,15 @@ final class SetSchedule {
     if (driver == null || !driver.process().equals(self)) {
       return rest();
     }
+    List<BackupSet> sets = readSets(survey);
+    BackupSet newest = sets.stream().filter(BackupSet::isComplete).findFirst().orElse(null);
+    if (newest != null && isRecent(newest)) {
+      if (!newest.directory().equals(ownSet)) {
+        var unused = rest();
+      }
+      age.written(SETS, newest.time());
+      return CompletableFuture.completedFuture(Done.done());
+    }
     if (newest == null) {
       age.due(SETS, BackupDriver.now(system));
     } else {
@@ -165,7 +163,7 @@ final class SetSchedule {
     failingSinceNanos = since;
     // An incomplete set is better than none, but not worth writing during an election.
     boolean takesAny =
-        !hasRecentSet
+        sets.stream().noneMatch(this::isRecent)
             && survey.partitions().stream()
                 .anyMatch(group -> survey.fullest(group).isPresent() || newest != null)
             && Duration.ofNanos(now - since).compareTo(settings.every().dividedBy(2)) >= 0;

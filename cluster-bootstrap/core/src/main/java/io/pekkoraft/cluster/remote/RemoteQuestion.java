@@ -49,7 +49,9 @@ public sealed interface RemoteQuestion {
       /** The run goes on, so keep its backups. */
       KEEP,
       /** The run is over. */
-      END
+      END,
+      /** Answer with 1 if the application has ever deleted the group there, and otherwise 0. */
+      DELETED
     }
   }
 

@@ -166,7 +166,7 @@ public final class BackupCommand extends GroupCommand {
       if (!isFinished) {
         BackupSets.delete(directory);
       }
-      sets.deleteUnfinished(directory);
+      sets.deleteUnfinished(directory, isFinished);
     }
   }
 

@@ -1,0 +1,146 @@
+package io.pekkoraft.journal.entities;
+
+import static io.pekkoraft.journal.entities.BackupScenes.lead;
+import static io.pekkoraft.journal.entities.BackupScenes.leader;
+import static io.pekkoraft.journal.entities.BackupScenes.member;
+import static io.pekkoraft.journal.entities.BackupScenes.schedule;
+import static io.pekkoraft.journal.entities.BackupScenes.setsIn;
+import static io.pekkoraft.journal.entities.SimulatedEntities.KIT;
+import static io.pekkoraft.journal.entities.SimulatedEntities.LIMIT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.cluster.backup.BackupSet;
+import io.pekkoraft.journal.placement.PlacementMachine;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a set has of a group that does not run. */
+@ExtendWith(QuietLog.class)
+@Tag("slow")
+class AbsentGroupsInSetsTest {
+  @TempDir Path backups;
+  @TempDir Path work;
+
+  private List<BackupSet> sets() {
+    return setsIn(backups);
+  }
+
+  private static void startTable(ApplicationCluster cluster) {
+    cluster
+        .names()
+        .forEach(
+            id ->
+                cluster.on(
+                    id, system -> PekkoRaft.get(system).start("table", new PlacementMachine())));
+  }
+
+  private static void stopTable(SimulatedEntities entities) {
+    ApplicationCluster cluster = entities.cluster();
+    cluster
+        .names()
+        .forEach(
+            id -> entities.await(cluster.on(id, system -> member(system, "table").stop(LIMIT))));
+  }
+
+  private static void deleteTable(SimulatedEntities entities, String id) {
+    entities.await(
+        entities.cluster().on(id, system -> PekkoRaft.get(system).delete("table", LIMIT)));
+  }
+
+  @Test
+  void a_group_that_does_not_run_keeps_its_last_backup_and_a_deleted_one_does_not() {
+    try (SimulatedEntities entities =
+        SimulatedEntities.start(KIT.config(schedule(backups, "1 s")))) {
+      ApplicationCluster cluster = entities.cluster();
+      startTable(cluster);
+      cluster.await(
+          "its backup",
+          LIMIT,
+          () -> sets().stream().anyMatch(set -> set.groups().containsKey("table")));
+
+      stopTable(entities);
+      cluster.elapse(Duration.ofSeconds(8));
+      assertThat(sets())
+          .hasSize(2)
+          .allMatch(set -> set.isComplete() && set.groups().containsKey("table"));
+      assertThat(sets().get(0).notes())
+          .singleElement()
+          .asString()
+          .startsWith("table does not run, and has its backup of");
+
+      cluster.names().forEach(id -> deleteTable(entities, id));
+      cluster.elapse(Duration.ofSeconds(2));
+      assertThat(sets().get(0).groups()).containsOnlyKeys("journal");
+    }
+  }
+
+  @Test
+  void a_group_whose_disks_are_all_lost_keeps_its_last_backup_until_it_is_deleted() {
+    try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
+      ApplicationCluster cluster = entities.cluster();
+      OfflineTools tools = new OfflineTools(cluster, work);
+      startTable(cluster);
+      leader(cluster, "table");
+      entities.awaitReady("a");
+      tools.set("a", backups);
+      for (String id : cluster.names()) {
+        cluster.crash(id);
+        cluster.machine(id).disk().wipe();
+        cluster.start(id);
+        entities.awaitReady(id);
+        cluster.elapse(Duration.ofSeconds(3));
+      }
+
+      BackupSet set = tools.set("a", backups);
+      assertThat(set.groups()).containsKey("table");
+      assertThat(set.notes()).singleElement().asString().contains("no process has table");
+      deleteTable(entities, "b");
+      assertThat(tools.set("a", backups).groups()).containsOnlyKeys("journal");
+    }
+  }
+
+  @Test
+  void a_deleted_group_is_no_obstacle_when_the_node_that_gave_its_backup_is_gone() {
+    try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
+      ApplicationCluster cluster = entities.cluster();
+      OfflineTools tools = new OfflineTools(cluster, work);
+      startTable(cluster);
+      lead(entities, "table", "c");
+      lead(entities, "journal", "a");
+      tools.set("a", backups);
+      stopTable(entities);
+      cluster.names().forEach(id -> deleteTable(entities, id));
+      cluster.crash("c");
+
+      assertThat(tools.set("a", backups).groups()).containsOnlyKeys("journal");
+    }
+  }
+
+  @Test
+  void a_group_that_is_younger_than_the_restored_set_is_not_missed() throws IOException {
+    try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
+      ApplicationCluster cluster = entities.cluster();
+      OfflineTools tools = new OfflineTools(cluster, work);
+      entities.awaitReady("a");
+      BackupSet before = tools.set("a", backups);
+      startTable(cluster);
+      lead(entities, "table", "c");
+      tools.set("a", backups);
+      cluster.names().forEach(cluster::crash);
+      tools.restore("a", before.directory());
+      cluster.start("a");
+      entities.awaitReady("a");
+
+      assertThat(tools.set("a", backups).groups()).containsOnlyKeys("journal");
+    }
+  }
+}

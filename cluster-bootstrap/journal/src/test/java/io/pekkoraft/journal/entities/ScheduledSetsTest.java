@@ -1,0 +1,193 @@
+package io.pekkoraft.journal.entities;
+
+import static io.pekkoraft.journal.entities.BackupScenes.FOUR;
+import static io.pekkoraft.journal.entities.BackupScenes.GROUPS;
+import static io.pekkoraft.journal.entities.BackupScenes.member;
+import static io.pekkoraft.journal.entities.BackupScenes.reasons;
+import static io.pekkoraft.journal.entities.BackupScenes.schedule;
+import static io.pekkoraft.journal.entities.BackupScenes.setsIn;
+import static io.pekkoraft.journal.entities.PlacedJournal.each;
+import static io.pekkoraft.journal.entities.SimulatedEntities.KIT;
+import static io.pekkoraft.journal.entities.SimulatedEntities.LIMIT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.pekkoraft.cluster.BackedUpGroups;
+import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.cluster.backup.BackupAge;
+import io.pekkoraft.cluster.backup.BackupSet;
+import io.pekkoraft.cluster.backup.StoredBackup;
+import io.pekkoraft.cluster.remote.RemoteAdmin;
+import io.pekkoraft.journal.client.JournalClient;
+import io.pekkoraft.journal.group.JournalGroup;
+import io.pekkoraft.journal.protocol.MigrationLock;
+import io.pekkoraft.journal.protocol.MigrationOperation;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** When the schedule writes a set, and what it reports otherwise. */
+@ExtendWith(QuietLog.class)
+@Tag("slow")
+class ScheduledSetsTest {
+  @TempDir Path backups;
+  @TempDir Path work;
+
+  private List<BackupSet> sets() {
+    return setsIn(backups);
+  }
+
+  @Test
+  void a_journal_is_not_backed_up_while_it_is_being_imported() throws IOException {
+    try (SimulatedEntities entities =
+        SimulatedEntities.start(KIT.config(schedule(backups, "2 s")))) {
+      ApplicationCluster cluster = entities.cluster();
+      entities.awaitReady("a");
+      JournalClient client = JournalGroup.of(cluster.system("a")).clients().all().get(0);
+      entities.await(
+          cluster.on(
+              "a",
+              system ->
+                  client.migrate(
+                      new MigrationOperation.ChangeLock(0, MigrationLock.Mode.IMPORT, "jdbc"))));
+      cluster.elapse(Duration.ofMillis(500));
+      List<BackupSet> before = sets();
+
+      cluster.elapse(Duration.ofSeconds(6));
+      assertThat(sets()).isEqualTo(before);
+      assertThat(reasons(entities)).contains("is being imported");
+      assertThat(BackupAge.of(cluster.system(entities.leader())).seconds()).isGreaterThan(5);
+      assertThatThrownBy(() -> new OfflineTools(cluster, work).set("b", work))
+          .hasStackTraceContaining("is being imported");
+
+      entities.await(
+          cluster.on(
+              "a",
+              system ->
+                  client.migrate(
+                      new MigrationOperation.ChangeLock(1, MigrationLock.Mode.OPEN, ""))));
+      cluster.elapse(Duration.ofSeconds(1));
+      assertThat(sets()).hasSize(before.size() + 1);
+      assertThat(reasons(entities)).isEmpty();
+    }
+  }
+
+  @Test
+  void while_a_partition_has_no_leader_the_sets_are_incomplete_and_the_last_complete_one_stays()
+      throws IOException {
+    try (SimulatedEntities entities =
+        SimulatedEntities.start(FOUR.config(schedule(backups, "2 s")))) {
+      ApplicationCluster cluster = entities.cluster();
+      cluster.await("a set", LIMIT, () -> !sets().isEmpty());
+      for (String id : each("bc")) {
+        entities.await(cluster.on(id, system -> member(system, GROUPS.get(0)).stop(LIMIT)));
+      }
+      BackupSet complete = sets().get(0);
+
+      cluster.elapse(Duration.ofSeconds(25));
+      assertThat(sets()).extracting(BackupSet::isComplete).containsExactly(false, false, true);
+      assertThat(sets().get(0).groups()).containsKeys(GROUPS.toArray(String[]::new));
+      assertThat(reasons(entities)).contains("no leader answers for " + GROUPS.get(0));
+      List<String> passedOver = new ArrayList<>();
+      assertThat(BackedUpGroups.of(List.of(backups), passedOver::add).describe())
+          .allMatch(line -> line.contains(complete.directory().toString()));
+      assertThat(passedOver)
+          .hasSize(2)
+          .allMatch(why -> why.contains("is incomplete") && why.contains(GROUPS.get(0)));
+      assertThat(BackedUpGroups.of(List.of(sets().get(0).directory()), Assertions::fail).describe())
+          .anyMatch(line -> line.startsWith("warning: the partitions are not of one moment"));
+    }
+  }
+
+  @Test
+  @SuppressWarnings("NullAway") // without a source, a process answers as release 0.3.0 does
+  void beside_an_older_process_each_leader_writes_single_files() throws IOException {
+    try (SimulatedEntities entities =
+        SimulatedEntities.start(FOUR.config(schedule(backups, "2 s")))) {
+      ApplicationCluster cluster = entities.cluster();
+      cluster.await("a set", LIMIT, () -> !sets().isEmpty());
+      RemoteAdmin.of(cluster.system("c")).answerFor((RemoteAdmin.Source) null);
+      cluster.elapse(Duration.ofSeconds(3));
+
+      assertThat(sets()).hasSize(1);
+      assertThat(StoredBackup.in(backups, name -> true, Assertions::fail))
+          .extracting(backup -> backup.group().group())
+          .containsAll(GROUPS);
+      assertThatThrownBy(() -> new OfflineTools(cluster, work).set("a", work))
+          .hasStackTraceContaining("these are older");
+      assertThatThrownBy(() -> BackedUpGroups.of(List.of(backups), why -> {}))
+          .hasMessageContaining("is newer than the set");
+
+      cluster.crash("c");
+      cluster.start("c");
+      cluster.await("another set", LIMIT, () -> sets().size() == 2);
+      assertThat(BackedUpGroups.of(List.of(backups), Assertions::fail).describe())
+          .allMatch(line -> line.contains(sets().get(0).directory().toString()));
+    }
+  }
+
+  @Test
+  void a_journal_that_was_formed_again_writes_no_set_beside_those_of_the_lost_one() {
+    try (SimulatedEntities entities =
+        SimulatedEntities.start(KIT.config(schedule(backups, "1 s")))) {
+      ApplicationCluster cluster = entities.cluster();
+      cluster.await("two sets", LIMIT, () -> sets().size() == 2);
+      cluster.names().forEach(cluster::crash);
+      List<BackupSet> before = sets();
+      cluster.names().forEach(id -> cluster.machine(id).disk().wipe());
+      cluster.names().forEach(cluster::start);
+      cluster.elapse(Duration.ofSeconds(3));
+      entities.await(cluster.on("a", system -> PekkoRaft.get(system).form(LIMIT)));
+
+      cluster.elapse(Duration.ofSeconds(4));
+      assertThat(sets()).isEqualTo(before);
+      assertThat(reasons(entities)).contains("another group of this name");
+    }
+  }
+
+  @Test
+  void after_a_restore_the_next_set_does_not_wait_for_those_of_the_abandoned_history()
+      throws IOException {
+    try (SimulatedEntities entities =
+        SimulatedEntities.start(KIT.config(schedule(backups, "1 m")))) {
+      ApplicationCluster cluster = entities.cluster();
+      OfflineTools tools = new OfflineTools(cluster, work);
+      entities.awaitReady("a");
+      BackupSet good = tools.set("a", backups);
+      cluster.await("a scheduled set", LIMIT, () -> sets().size() == 2);
+      cluster.names().forEach(cluster::crash);
+      tools.restore("a", good.directory());
+      cluster.start("a");
+
+      cluster.await("a set of the new history", Duration.ofSeconds(15), () -> sets().size() == 3);
+    }
+  }
+
+  @Test
+  void the_recent_set_of_another_cluster_does_not_count_as_a_backup() throws IOException {
+    ApplicationTestKit kit = KIT.config(schedule(backups, "1 m"));
+    try (SimulatedEntities other =
+        SimulatedEntities.start(kit.config("pekko-raft.node.cluster = other"))) {
+      other.cluster().await("a set", LIMIT, () -> !sets().isEmpty());
+    }
+    Path set = sets().get(0).directory();
+    Path aside = Files.move(set, work.resolve("aside"));
+    try (SimulatedEntities entities = SimulatedEntities.start(kit)) {
+      entities.awaitReady("a");
+      Files.move(aside, set);
+      entities.cluster().elapse(Duration.ofSeconds(20));
+      assertThat(reasons(entities)).contains("the backups of the cluster 'other'");
+    }
+  }
+}
