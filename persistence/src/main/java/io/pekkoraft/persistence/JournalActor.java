@@ -13,15 +13,12 @@ import io.pekkoraft.persistence.snapshot.SnapshotDamagedException;
 import io.pekkoraft.persistence.wal.WalStores;
 import io.pekkoraft.persistence.wal.format.WalDamagedException;
 import io.pekkoraft.persistence.wal.store.EventsLostException;
-import io.pekkoraft.persistence.wal.store.WalFullException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.ReceiveTimeout;
 import org.apache.pekko.persistence.AbstractPersistentActor;
-import org.apache.pekko.persistence.AtomicWrite;
 import org.apache.pekko.persistence.DeleteMessagesFailure;
 import org.apache.pekko.persistence.DeleteMessagesSuccess;
 import org.apache.pekko.persistence.DeleteSnapshotsFailure;
@@ -30,10 +27,7 @@ import org.apache.pekko.persistence.JournalProtocol.RecoverySuccess;
 import org.apache.pekko.persistence.JournalProtocol.ReplayMessages;
 import org.apache.pekko.persistence.JournalProtocol.ReplayMessagesFailure;
 import org.apache.pekko.persistence.JournalProtocol.ReplayedMessage;
-import org.apache.pekko.persistence.JournalProtocol.WriteMessageFailure;
-import org.apache.pekko.persistence.JournalProtocol.WriteMessages;
 import org.apache.pekko.persistence.Persistence;
-import org.apache.pekko.persistence.PersistentEnvelope;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.Recovery;
 import org.apache.pekko.persistence.RecoveryCompleted;
@@ -47,7 +41,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 import scala.PartialFunction;
-import scala.jdk.javaapi.CollectionConverters;
 import scala.runtime.BoxedUnit;
 
 /**
@@ -74,8 +67,6 @@ class JournalActor extends AbstractPersistentActor {
   /** While commands are unloaded, and at first: an event may name a large snapshot. */
   private static final int SMALL_PAGE = 32;
 
-  private static final Duration WRITE_AGAIN_AFTER = Duration.ofMillis(500);
-
   /** Asks to write a batch. */
   record Write(long ticket, LogBatch batch) implements NoSerializationVerificationNeeded {}
 
@@ -88,9 +79,6 @@ class JournalActor extends AbstractPersistentActor {
 
   /** The shared log was damaged, and events of this journal may be lost. */
   private record Lost(RuntimeException cause) implements NoSerializationVerificationNeeded {}
-
-  private record WriteAgain(WriteMessageFailure refused)
-      implements NoSerializationVerificationNeeded {}
 
   /** A descriptor on its way to the snapshot store, and the sequence number it is saved at. */
   private record Saving(Compact asked, long sequenceNr) {}
@@ -316,34 +304,9 @@ class JournalActor extends AbstractPersistentActor {
     }
   }
 
-  /**
-   * A full log has stored nothing of the write, so the same event can be sent again. Pekko would
-   * stop this actor instead. The retry comes from here and not from the plug-in, so that no write
-   * outlives its member.
-   */
   @Override
   public void aroundReceive(PartialFunction<Object, BoxedUnit> receive, Object message) {
-    if (message instanceof WriteMessageFailure refused
-        && refused.cause() instanceof WalFullException) {
-      getContext()
-          .getSystem()
-          .scheduler()
-          .scheduleOnce(
-              WRITE_AGAIN_AFTER,
-              getSelf(),
-              new WriteAgain(refused),
-              getContext().getDispatcher(),
-              ActorRef.noSender());
-    } else if (message instanceof WriteAgain again) {
-      List<PersistentEnvelope> write = List.of(AtomicWrite.apply(again.refused().message()));
-      journal()
-          .tell(
-              new WriteMessages(
-                  CollectionConverters.asScala(write).toList(),
-                  getSelf(),
-                  again.refused().actorInstanceId()),
-              getSelf());
-    } else {
+    if (!FullLogRetry.takes(message, getContext(), this::journal)) {
       super.aroundReceive(receive, message);
     }
   }

@@ -134,9 +134,12 @@ public final class FormationActor
         context ->
             OwnRecoveryPermit.around(
                 context,
-                Behaviors.withTimers(
-                    timers ->
-                        new FormationActor(settings, listener, sleep, mayRun, context, timers))));
+                WaitForRoom.around(
+                    settings.journalPlugin(),
+                    Behaviors.withTimers(
+                        timers ->
+                            new FormationActor(
+                                settings, listener, sleep, mayRun, context, timers)))));
   }
 
   /**

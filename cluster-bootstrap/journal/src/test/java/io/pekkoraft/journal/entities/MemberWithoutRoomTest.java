@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member whose disk was full goes on without a restart. */
 @Tag("pekko-internals")
-class FullDiskTest {
+class MemberWithoutRoomTest {
   private static final Duration A_WHILE = Duration.ofSeconds(8);
 
   @Test
@@ -56,6 +56,23 @@ class FullDiskTest {
 
       disk.heal();
       assertThat(entities.await(written)).isEqualTo("12");
+    }
+  }
+
+  @Test
+  void the_journal_is_formed_when_the_log_of_a_founder_has_room() {
+    try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
+      ApplicationCluster cluster = entities.cluster();
+      cluster.crash("b");
+      cluster.elapse(Duration.ofSeconds(2));
+      Disk disk = fill(cluster, "a");
+      cluster.start("b");
+      cluster.elapse(A_WHILE);
+      assertThat(disk.refusedWrites()).isPositive();
+
+      disk.heal();
+      entities.awaitReady("a");
+      assertThat(entities.await(entities.diary("a", "1").append("x"))).isEqualTo("x");
     }
   }
 
@@ -107,6 +124,7 @@ class FullDiskTest {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
       entities.awaitReady("a");
       entities.cluster().machine("a").disk().setUsable(3L << 30);
+      entities.cluster().elapse(Duration.ofSeconds(1)); // a reading is used for so long
 
       assertThat(why(entities, "a").reason()).contains("low on space", "5120 MiB should be");
       var health = entities.cluster().on("a", system -> PekkoRaft.get(system).health());
