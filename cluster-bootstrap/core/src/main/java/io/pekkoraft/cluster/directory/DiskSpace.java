@@ -12,15 +12,19 @@ import org.slf4j.LoggerFactory;
  * Says whether the volume of a node's data directory is low on space. Safe to use from any thread.
  * Its methods ask the file system, and so may block.
  *
- * <p>The disk is low when the free space above the reserve falls below a margin, which is the
- * lesser of its setting and a tenth of the volume. It has room again at a quarter more, so that the
- * answer does not change with every file.
+ * <p>The disk is low when the free space above the reserve falls below a margin. That is a tenth of
+ * the volume, or what a purge of the replicated journal needs if that is more, and at most its
+ * setting. The disk has room again at a quarter more, so that the answer does not change with every
+ * file.
  */
 public final class DiskSpace {
   private static final Logger LOG = LoggerFactory.getLogger(DiskSpace.class);
   private static final String RESERVE = "pekko-raft.persistence.journal.free-space-reserve";
   private static final String MARGIN = "pekko-raft.persistence.journal.free-space-margin";
   private static final long RECENT_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /** A purge copies so much at once, or the whole store if that is smaller. */
+  private static final long PURGE_BYTES = 1L << 30;
 
   /**
    * One look at the disk.
@@ -74,7 +78,9 @@ public final class DiskSpace {
     readNanos = monotonicNanos.getAsLong();
     boolean wasLow = last.isLow();
     try {
-      long margin = Math.min(largestMarginBytes, files.totalBytes() / 10);
+      long total = files.totalBytes();
+      long forPurge = Math.min(PURGE_BYTES, total / 2) - reserveBytes;
+      long margin = Math.min(largestMarginBytes, Math.max(total / 10, forPurge));
       long usable = files.usableBytes();
       long higher = reserveBytes + margin + margin / 4;
       boolean isLow = usable < (wasLow ? higher : reserveBytes + margin);

@@ -22,11 +22,27 @@ class DiskSpaceTest {
           () -> 0);
 
   @Test
-  void a_small_volume_is_low_with_less_than_a_tenth_above_the_reserve() {
+  void a_volume_is_low_with_less_than_a_tenth_above_the_reserve() {
+    volume.total = 10_000 * MIB;
+
+    assertThat(isLowWith(1256 * MIB)).isFalse();
+    assertThat(isLowWith(1256 * MIB - 1)).isTrue();
+  }
+
+  @Test
+  void a_small_volume_is_low_before_it_lacks_the_room_for_a_purge() {
+    volume.total = 4 * GIB;
+
+    assertThat(isLowWith(GIB)).isFalse();
+    assertThat(isLowWith(GIB - 1)).isTrue();
+  }
+
+  @Test
+  void a_tiny_volume_is_low_when_half_of_it_is_used() {
     volume.total = 1000 * MIB;
 
-    assertThat(isLowWith(356 * MIB)).isFalse();
-    assertThat(isLowWith(356 * MIB - 1)).isTrue();
+    assertThat(isLowWith(500 * MIB)).isFalse();
+    assertThat(isLowWith(500 * MIB - 1)).isTrue();
   }
 
   @Test
@@ -39,12 +55,12 @@ class DiskSpaceTest {
 
   @Test
   void a_low_disk_has_room_again_only_at_a_quarter_more() {
-    volume.total = 1000 * MIB;
+    volume.total = 10_000 * MIB;
     assertThat(isLowWith(0)).isTrue();
 
-    assertThat(isLowWith(381 * MIB - 1)).isTrue();
-    assertThat(isLowWith(381 * MIB)).isFalse();
-    assertThat(isLowWith(356 * MIB)).isFalse();
+    assertThat(isLowWith(1506 * MIB - 1)).isTrue();
+    assertThat(isLowWith(1506 * MIB)).isFalse();
+    assertThat(isLowWith(1256 * MIB)).isFalse();
   }
 
   private boolean isLowWith(long freeBytes) {
