@@ -131,6 +131,7 @@ final class RocksDatabase implements AutoCloseable {
   void writeCheckpoint(RocksCheckpoint checkpoint, Path directory) {
     run(() -> checkpoint.writeTo(directory));
     verifyCheckpoint(directory);
+    run(() -> LastLevel.fillIfNeeded(rocks));
   }
 
   /** A commit replaces the previous one and a part of the log, so it must be one that opens. */

@@ -217,20 +217,24 @@ class RocksStoreTest {
     assertThatThrownBy(interrupted::join).hasCauseInstanceOf(StoreException.class);
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
   @Tag("slow")
   @Timeout(120)
-  void deleted_values_leave_by_themselves() throws Exception {
+  void deleted_values_leave_by_themselves(boolean wasCompacted) throws Exception {
     close();
     store =
         RocksStore.open(
             directory, new RocksStore.Settings(1 << 20, 1 << 20, Duration.ofSeconds(1)));
     byte[] marker = putMarker("a");
     store.commit(PLACE);
-    store.purge(Stores.NO_COMMIT).toCompletableFuture().join(); // puts it into the last level
+    if (wasCompacted) {
+      store.purge(Stores.NO_COMMIT).toCompletableFuture().join(); // puts it into the last level
+    }
     store.delete(bytes("a"));
     // Nothing more is written, so only the age of the files can cause a compaction.
     while (!filesWith(marker).isEmpty()) {
+      assertThat(Thread.interrupted()).as("the time is over").isFalse();
       store.commit(PLACE);
     }
     assertThat(store.get(bytes("a"))).isNull();

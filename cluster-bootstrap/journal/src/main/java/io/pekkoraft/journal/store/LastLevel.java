@@ -1,0 +1,40 @@
+package io.pekkoraft.journal.store;
+
+import java.util.Comparator;
+import java.util.List;
+import org.rocksdb.CompactionOptions;
+import org.rocksdb.CompressionType;
+import org.rocksdb.LiveFileMetaData;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * RocksDB merges an old file into the next level only if a deeper level is in use. While a young
+ * store has only level 0, it rewrites each file by itself, and no deletion meets its value.
+ */
+final class LastLevel {
+  private static final Logger LOG = LoggerFactory.getLogger(LastLevel.class);
+
+  private LastLevel() {}
+
+  /** Moves the oldest file to the last level, if that is all that keeps deletions from working. */
+  static void fillIfNeeded(RocksDB rocks) {
+    List<LiveFileMetaData> tables = rocks.getLiveFilesMetaData();
+    if (tables.stream().anyMatch(table -> table.level() > 0 || table.beingCompacted())
+        || tables.stream().allMatch(table -> table.numDeletions() == 0)) {
+      return;
+    }
+    LiveFileMetaData oldest =
+        tables.stream().min(Comparator.comparingLong(LiveFileMetaData::largestSeqno)).orElseThrow();
+    try (CompactionOptions options = new CompactionOptions()) {
+      options.setCompression(CompressionType.LZ4_COMPRESSION);
+      options.setOutputFileSizeLimit(RocksOptions.TABLE_BYTES);
+      rocks.compactFiles(options, List.of(oldest.fileName()), rocks.numberLevels() - 1, 0, null);
+    } catch (RocksDBException e) {
+      // Another compaction was first, or the store has a trouble that its next write reports.
+      LOG.debug("The file {} stays in level 0 until the next commit", oldest.fileName(), e);
+    }
+  }
+}
