@@ -13,12 +13,17 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.persistence.query.Offset;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Refuses an offset that lies in an {@link OffsetGap} of the partition which has issued it. The
- * gaps of other partitions say nothing, because this one may have gone on while they were down.
+ * Refuses an offset that lies in an {@link OffsetGap} of the partition which has issued it. The gap
+ * of another partition causes only a warning, because the issuer may have gone on while that one
+ * was down.
  */
 final class OffsetCheck<T> {
+  private static final Logger LOG = LoggerFactory.getLogger(OffsetCheck.class);
+
   private final JournalClients clients;
   private final List<JournalClient> partitions;
   private final PagedQuery<T> query;
@@ -52,7 +57,11 @@ final class OffsetCheck<T> {
         (partition, position, end, max, consistency) -> {
           var page = query.reader().read(partition, position, end, max, consistency);
           boolean isFirst = consistency instanceof ReadConsistency.Linearizable;
-          return isFirst && issuers().contains(partition)
+          boolean isIssuer = isFirst && issuers().contains(partition);
+          if (isFirst && !isIssuer && hasSlice() && start.reached() != 0) {
+            var unused = page.thenCompose(answer -> warnIfSetBack(partition));
+          }
+          return isIssuer
               ? page.thenCompose(
                   answer ->
                       partition
@@ -87,6 +96,48 @@ final class OffsetCheck<T> {
       }
     }
     return CompletableFuture.completedFuture(null);
+  }
+
+  /**
+   * The reader may have passed events that this partition has lost. It may also have passed the
+   * stamp of an unconfirmed event which the lost majority had dropped, and a recovery has kept.
+   */
+  private CompletionStage<?> warnIfSetBack(JournalClient other) {
+    long offset = Stamps.micros(start.reached());
+    return restoresOf(other)
+        .thenAccept(
+            gaps ->
+                gaps.stream()
+                    .filter(gap -> gap.contains(offset))
+                    .forEach(gap -> warnUnlessIssuedLater(other, gap)));
+  }
+
+  /** Partitions that are restored together end their gaps at different times. */
+  private void warnUnlessIssuedLater(JournalClient other, OffsetGap lost) {
+    long offset = Stamps.micros(start.reached());
+    var unused =
+        restoresOf(issuers().get(0))
+            .thenAccept(
+                gaps -> {
+                  if (gaps.stream()
+                      .noneMatch(it -> lost.contains(it.upTo()) && it.upTo() < offset)) {
+                    LOG.warn(
+                        "The query of {} continues from an offset that partition {} of the journal"
+                            + " had not reached when it was restored or recovered. The reader may"
+                            + " have got events that are lost now, and may miss unconfirmed events"
+                            + " that a recovery has kept. Check its read model, or rebuild it.",
+                        query.name(),
+                        clients.all().indexOf(other));
+                  }
+                });
+  }
+
+  private static CompletionStage<List<OffsetGap>> restoresOf(JournalClient partition) {
+    return partition
+        .condition()
+        .thenApply(
+            page ->
+                gapsOf(page).stream().filter(it -> it.cause() == OffsetGap.Cause.RESTORE).toList());
   }
 
   /** Includes the gap that the first command after a restore is going to record. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.journal.JournalVersions;
 import io.pekkoraft.journal.RaftJournal;
+import io.pekkoraft.journal.Warnings;
 import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.protocol.EntityEvent;
 import io.pekkoraft.journal.protocol.Partitioning;
@@ -95,6 +96,28 @@ class StampsAndClocksTest {
 
     assertThat(eventsAfter(timeOfDay(Duration.ofSeconds(61)))).isEmpty();
     assertThat(eventsAfter(timeOfDay(Duration.ofSeconds(-1)))).containsExactly("today");
+  }
+
+  @Test
+  void a_node_warns_once_if_its_clock_stays_ahead_by_more_than_a_minute() {
+    assertThat(warningsOfWritesWithClockAhead(Duration.ofSeconds(30))).isEmpty();
+
+    assertThat(warningsOfWritesWithClockAhead(Duration.ofHours(1)))
+        .singleElement()
+        .asString()
+        .contains("Check the clocks");
+  }
+
+  private List<String> warningsOfWritesWithClockAhead(Duration error) {
+    cluster.machine("b").setTimeOfDayError(error);
+    return Warnings.of(
+        "client.SeenClock",
+        () -> {
+          for (int i = 0; i < 6; i++) {
+            world.store(FIRST, TAG, "x");
+            cluster.elapse(Duration.ofSeconds(10));
+          }
+        });
   }
 
   @Test

@@ -7,15 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pekkoraft.client.EpochRoute;
 import io.pekkoraft.journal.JournalVersions;
 import io.pekkoraft.journal.RaftJournal;
+import io.pekkoraft.journal.Warnings;
 import io.pekkoraft.journal.client.BatchingJournalClient;
 import io.pekkoraft.journal.client.JournalClientSettings;
 import io.pekkoraft.journal.protocol.Partitioning;
-import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.pekko.persistence.query.EventEnvelope;
@@ -24,9 +23,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Offsets and stamps beside restores, absent voters and partitions that do not answer. */
+/** What a query says about its offset after a restore, and which partitions it needs for that. */
 @ExtendWith(QuietLog.class)
-class OffsetsAndClocksEdgesTest {
+class OffsetCheckTest {
   private static final Partitioning TWO = new Partitioning("journal", 2);
   private static final String FIRST = QueryCluster.idIn(TWO, "Order", 0);
   private static final String SECOND = QueryCluster.idIn(TWO, "Order", 1);
@@ -40,27 +39,6 @@ class OffsetsAndClocksEdgesTest {
     return world;
   }
 
-  /** The voters a and b have stores, and c is a witness. */
-  private static QueryCluster withWitness() {
-    ApplicationTestKit kit = QueryCluster.kit();
-    for (String name : QueryCluster.MEMBERS) {
-      kit =
-          kit.config(
-              name,
-              """
-              pekko-raft.node.members = [
-                { id = a, host = a, port = 2551 }
-                { id = b, host = b, port = 2551 }
-                { id = c, host = c, port = 2551, witness = true }
-              ]
-              """);
-    }
-    QueryCluster world = new QueryCluster(kit);
-    world.cluster.elapse(Duration.ofSeconds(3));
-    world.store(FIRST, "other", "x");
-    return world;
-  }
-
   private static List<EventEnvelope> after(QueryCluster world, Offset offset) {
     return world.all("b", world.journal("b").currentEventsByTag(TAG, offset));
   }
@@ -69,11 +47,6 @@ class OffsetsAndClocksEdgesTest {
     world.store(id, TAG, event);
     List<EventEnvelope> all = after(world, noOffset());
     return all.get(all.size() - 1).offset();
-  }
-
-  private static Offset timeOfDay(QueryCluster world, Duration later) {
-    Instant start = Instant.parse("2026-01-01T00:00:00Z");
-    return Offset.timestamp(start.plus(world.cluster.now()).plus(later));
   }
 
   private List<Path> backUp(QueryCluster world, int partitions) {
@@ -133,42 +106,31 @@ class OffsetsAndClocksEdgesTest {
   }
 
   @Test
-  void a_clock_that_was_behind_before_the_backup_does_not_move_the_restored_time()
-      throws IOException {
-    try (QueryCluster world = partitioned(1)) {
-      world.store(FIRST, "other", "x");
-      world.cluster.machine("b").setTimeOfDayError(Duration.ofDays(-365));
-      world.store(FIRST, "other", "y");
-      world.cluster.machine("b").setTimeOfDayError(Duration.ZERO);
-      restore(world, backUp(world, 1));
-      world.store(FIRST, TAG, "today");
+  void a_query_warns_if_another_partition_has_gone_back_behind_its_offset() throws IOException {
+    try (QueryCluster world = partitioned(2)) {
+      Offset ofBoth = store(world, SECOND, "kept");
+      Path older = world.backUp(1, directory);
+      world.store(SECOND, TAG, "lost");
+      Offset passed = store(world, FIRST, "kept too");
+      restore(world, List.of(world.backUp(0, directory), older));
+      Offset afterwards = store(world, FIRST, "new");
 
-      assertThat(after(world, timeOfDay(world, Duration.ofDays(300)))).isEmpty();
+      assertThat(warningsAfter(world, passed))
+          .singleElement()
+          .asString()
+          .contains("partition 1", "read model");
+      assertThat(warningsAfter(world, ofBoth)).isEmpty();
+      assertThat(warningsAfter(world, afterwards)).isEmpty();
     }
   }
 
-  @Test
-  void stamps_follow_the_time_of_day_while_one_of_two_full_members_is_away() {
-    try (QueryCluster world = withWitness()) {
-      world.cluster.crash("a");
-      world.cluster.elapse(Duration.ofSeconds(90));
-      Offset before = timeOfDay(world, Duration.ofSeconds(-10));
-      world.store(FIRST, TAG, "new");
-
-      assertThat(after(world, before)).hasSize(1);
-    }
-  }
-
-  @Test
-  void one_clock_that_is_behind_does_not_stop_the_time_beside_a_witness() {
-    try (QueryCluster world = withWitness()) {
-      world.cluster.machine("a").setTimeOfDayError(Duration.ofHours(-1));
-      world.cluster.elapse(Duration.ofSeconds(30));
-      Offset before = timeOfDay(world, Duration.ofSeconds(-10));
-      world.store(FIRST, TAG, "new");
-
-      assertThat(after(world, before)).hasSize(1);
-    }
+  private static List<String> warningsAfter(QueryCluster world, Offset offset) {
+    return Warnings.of(
+        "query.OffsetCheck",
+        () -> {
+          after(world, offset);
+          world.cluster.elapse(Duration.ofSeconds(1));
+        });
   }
 
   @Test

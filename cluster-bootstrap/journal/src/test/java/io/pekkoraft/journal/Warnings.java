@@ -1,0 +1,33 @@
+package io.pekkoraft.journal;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import java.util.List;
+import org.slf4j.LoggerFactory;
+
+/** Collects what the journal warns of. */
+public final class Warnings {
+  private Warnings() {}
+
+  /**
+   * @param type the name of the class that logs, below the package of the journal
+   */
+  public static List<String> of(String type, Runnable action) {
+    Logger logger = (Logger) LoggerFactory.getLogger("io.pekkoraft.journal." + type);
+    ListAppender<ILoggingEvent> said = new ListAppender<>();
+    said.start();
+    logger.setLevel(Level.WARN);
+    logger.setAdditive(false);
+    logger.addAppender(said);
+    try {
+      action.run();
+    } finally {
+      logger.detachAppender(said);
+      logger.setAdditive(true);
+      logger.setLevel(null);
+    }
+    return said.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+  }
+}
