@@ -34,16 +34,19 @@ class ImportGapsTest {
   private final Path directory;
   private final JdbcDatabase database;
   private final Systems systems;
+  private final String settings;
   private final ActorSystem<?> system;
 
   ImportGapsTest(@TempDir Path directory) throws Exception {
     this.directory = directory;
     database = new JdbcDatabase();
     systems = new Systems(directory, "a");
-    String settings =
-        "jdbc-journal.dao = \"%s\"\n%s.dir = \"%s\"\n"
-            .formatted(MigrationTest.OwnDao.class.getName(), LOCAL, directory.resolve("old"));
-    system = ready(systems.start("a", PATIENT + database.config() + settings));
+    settings =
+        PATIENT
+            + database.config()
+            + "jdbc-journal.dao = \"%s\"\n%s.dir = \"%s\"\n"
+                .formatted(MigrationTest.OwnDao.class.getName(), LOCAL, directory.resolve("old"));
+    system = ready(systems.start("a", settings));
   }
 
   @AfterEach
@@ -72,6 +75,24 @@ class ImportGapsTest {
     }
     Path old = Files.createDirectories(directory.resolve("old"));
     Files.write(old.resolve("snapshot-Diary%7C1-" + number + "-1000"), bytes);
+  }
+
+  @Test
+  void a_former_offset_is_refused_although_the_import_begins_as_soon_as_the_journal_is_ready()
+      throws Exception {
+    database.addEvents(2, "'Diary|1'", "n", "'.'");
+    systems.kill("a");
+    Files.move(systems.data("a"), directory.resolve("earlier"));
+    ActorSystem<?> fresh = systems.start("a", settings);
+    JournalMigration migration =
+        JournalMigration.of(fresh, "jdbc-journal", NONE, NONE).persistenceIds(List.of("Diary|1"));
+    ready(fresh);
+
+    migration.tagger((id, event) -> Set.of("t")).importAll();
+
+    var query = RaftReadJournal.get(fresh).currentEventsByTag("t", Offset.sequence(1));
+    assertThatThrownBy(() -> await(query.runWith(Sink.seq(), fresh)))
+        .hasMessageContaining("before the import");
   }
 
   /** The local store, like Cassandra's, answers with an older snapshot if it cannot load one. */

@@ -13,14 +13,15 @@ import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.cluster.ServiceContext;
 import io.pekkoraft.cluster.SystemGroup;
 import io.pekkoraft.cluster.directory.DataDirectory;
+import io.pekkoraft.cluster.directory.DiskSpace;
 import io.pekkoraft.cluster.directory.PartitionNames;
 import io.pekkoraft.cluster.member.LocalMember;
 import io.pekkoraft.cluster.member.ProcessContext;
 import io.pekkoraft.journal.client.BatchingJournalClient;
+import io.pekkoraft.journal.client.ConditionWait;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.machine.JournalMachine;
 import io.pekkoraft.journal.placement.LocalReplica;
-import io.pekkoraft.journal.protocol.JournalBatch;
 import io.pekkoraft.journal.protocol.JournalPage;
 import io.pekkoraft.journal.protocol.MigrationLock;
 import io.pekkoraft.journal.protocol.PageQuery;
@@ -38,14 +39,13 @@ import io.pekkoraft.time.TimeAndChance;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.Done;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,8 +54,6 @@ import org.jspecify.annotations.Nullable;
  * witness, asks the members of the others. With placement, the member comes and goes.
  */
 public final class JournalPartition implements SystemGroup, LocalReplica {
-  private static final Duration LONGEST_TIMER = Duration.ofDays(30);
-
   /** A step of a purge waits so long for its commit, and for a backup that uses the old files. */
   private static final Duration LONGEST_PURGE_PAUSE = Duration.ofHours(1);
 
@@ -192,14 +190,19 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
         new BatchingJournalClient(here.system(), EpochRoute.to(member), settings.client());
     TimeAndChance time = TimeAndChance.of(here.system());
     long beganNanos = time.monotonicNanos();
-    byte[] emptyBatch = new JournalBatch(1, 0, 0, 0, List.of()).encode();
+    byte[] emptyBatch = StoreCommits.emptyBatch();
     // Old files take their room for as long as a commit or a snapshot has links to them.
     OrderedStore.Committer committer =
         () -> member.removeSnapshotFiles(emptyBatch, LONGEST_PURGE_PAUSE);
     CompletableFuture<Done> purged =
-        PendingRemovals.awaitNone(here.system(), ofMember, timeout) // the member also catches up
+        ConditionWait.forRemovals(here.system(), ofMember, timeout) // the member also catches up
             .whenComplete((page, failure) -> ofMember.close())
-            .thenCompose(caughtUp -> member.removeSnapshotFiles(emptyBatch, timeout))
+            .thenCompose(
+                areRemoved ->
+                    areRemoved
+                        ? member.removeSnapshotFiles(emptyBatch, timeout)
+                        : CompletableFuture.failedFuture(
+                            new TimeoutException("deleted events are still being removed")))
             .thenCompose(committed -> store.purge(committer))
             .thenApply(nothing -> Done.done())
             .toCompletableFuture();
@@ -268,8 +271,9 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
   }
 
   private void startDuties() {
-    commitRegularly();
-    new VoterReporter(here, Objects.requireNonNull(groups.diskSpace()), this::hosted).start();
+    DiskSpace disk = Objects.requireNonNull(groups.diskSpace());
+    new StoreCommits(here, disk, this::hosted).start(settings.commitEvery());
+    new VoterReporter(here, disk, this::hosted).start();
   }
 
   private synchronized LocalMember host(UnaryOperator<RaftGroupSetup> options) {
@@ -365,20 +369,5 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
         DamagedFiles.setAside(files, files.list());
       }
     }
-  }
-
-  /** A quiet journal seldom fills its log, and files with deleted data go only at a commit. */
-  private void commitRegularly() {
-    Duration wanted = settings.commitEvery();
-    Duration every = wanted.compareTo(LONGEST_TIMER) < 0 ? wanted : LONGEST_TIMER;
-    ActorSystem<?> system = here.system();
-    var unused =
-        system
-            .scheduler()
-            .scheduleWithFixedDelay(
-                every,
-                every,
-                () -> member().ifPresent(member -> member.snapshot(every)),
-                system.executionContext());
   }
 }

@@ -4,12 +4,17 @@ import static io.pekkoraft.journal.migration.MigrationRun.mapped;
 
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.journal.JournalMigration;
+import io.pekkoraft.journal.client.ConditionWait;
+import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.migration.MigrationRun.Part;
 import io.pekkoraft.journal.protocol.MigrationLock.Mode;
+import java.time.Duration;
 import java.util.List;
 
 /** Copies the other plug-ins into an unused journal, which opens only when the copy is whole. */
 final class Import {
+  private static final Duration VERSION_WAIT = Duration.ofSeconds(10);
+
   private final MigrationRun run;
   private final MigrationPlan plan;
   private final RaftReader raft;
@@ -25,6 +30,7 @@ final class Import {
       List<Part> parts = run.parts(plan, stores, raft::states);
       run.readLock(Mode.IMPORT, plan);
       checkListedIds(parts);
+      awaitVersion2();
       run.changeLock(Mode.IMPORT, plan.plugins());
       try {
         copyAndCompare(parts);
@@ -55,6 +61,19 @@ final class Import {
               .formatted(String.join("'%n  '".formatted(), missing)));
     }
     missing.forEach(id -> run.note("The source has nothing for the listed id '" + id + "'."));
+  }
+
+  /** Only version 2 remembers that the items have got new offsets. */
+  private void awaitVersion2() {
+    for (JournalClient partition : run.clients.all()) {
+      var inForce = ConditionWait.forVersion2(plan.system(), partition, VERSION_WAIT);
+      if (!Blocking.await("read the replicated journal", inForce)) {
+        run.note(
+            "A member is down or runs 0.3.0, so queries will not refuse an offset that the import"
+                + " has made invalid.");
+        return;
+      }
+    }
   }
 
   private void copyAndCompare(List<Part> parts) {

@@ -9,8 +9,10 @@ import io.pekkoraft.journal.RaftJournal;
 import io.pekkoraft.journal.RaftReadJournal;
 import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.protocol.PartitionCondition;
+import io.pekkoraft.simulated.Backup;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A classic entity that deletes its history, while another instance takes its place. */
 @ExtendWith(QuietLog.class)
@@ -112,6 +115,24 @@ class DeletionsTest {
     cluster.elapse(Duration.ofSeconds(2));
 
     assertThat(isRemoving()).isFalse();
+  }
+
+  @Test
+  void the_removal_goes_on_after_a_restore(@TempDir Path directory) {
+    ClassicEntity entity = recover(leader, "recovered");
+    for (int part = 0; part < 6; part++) {
+      entity.run(actor -> actor.persistAll(Collections.nCopies(3_333, "x"), stored -> {}));
+    }
+    entity.run(actor -> actor.write("last"));
+    entity.expect(cluster, "stored 19999");
+    entity.run(actor -> actor.deleteMessages(Long.MAX_VALUE));
+    entity.expect(cluster, "deleted");
+    assertThat(isRemoving()).isTrue();
+    Backup backup = entities.backUp(leader, directory);
+    cluster.others(leader).forEach(cluster::crash);
+    entities.restore(backup, leader);
+
+    entities.await(cluster.on(leader, system -> RaftJournal.get(system).purge(LIMIT)));
   }
 
   @Test

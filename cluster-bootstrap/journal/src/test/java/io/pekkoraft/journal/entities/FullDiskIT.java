@@ -67,7 +67,7 @@ class FullDiskIT {
       await(new Diary(a, "2").append("waits in the heap"));
       CompletableFuture<String> read = new Diary(a, "2").read().toCompletableFuture();
       Systems.await("the member stops applying", () -> reason(a).contains("goes on by itself"));
-      assertThat(reason(a)).contains("low on space");
+      Systems.await("the disk is low", () -> reason(a).contains("low on space"));
       Files.delete(other);
       assertThat(await(read)).isEqualTo("waits in the heap");
       await(member(a).snapshot(LIMIT));

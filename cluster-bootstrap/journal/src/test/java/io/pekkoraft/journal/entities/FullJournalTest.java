@@ -9,26 +9,21 @@ import io.pekkoraft.journal.RaftJournal;
 import io.pekkoraft.journal.RaftReadJournal;
 import io.pekkoraft.journal.client.JournalRequestException.Reason;
 import io.pekkoraft.journal.group.JournalGroup;
+import io.pekkoraft.journal.protocol.SerializedValue;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;
 import java.util.List;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The disks of a journal's members come close to being full. */
+/** The disks of the members are low, so the journal refuses new data before any write fails. */
 @ExtendWith(QuietLog.class)
-class LowDisksTest {
+class FullJournalTest {
   private final SimulatedEntities entities = SimulatedEntities.start(KIT);
   private final ApplicationCluster cluster = entities.cluster();
-
-  @BeforeEach
-  void awaitVersion2() {
-    JournalVersions.awaitSecond(cluster);
-  }
 
   @AfterEach
   void stop() {
@@ -50,6 +45,7 @@ class LowDisksTest {
 
   @Test
   void a_full_journal_serves_all_but_new_data_and_goes_on_when_there_is_room() {
+    JournalVersions.awaitSecond(cluster);
     entities.await(entities.diary("a", "1").append("x"));
     ClassicEntity classic = cluster.on("b", ClassicEntity::new);
     classic.run(actor -> actor.write("old"));
@@ -76,6 +72,7 @@ class LowDisksTest {
 
   @Test
   void one_low_disk_stops_the_writes_only_when_another_member_is_gone() {
+    JournalVersions.awaitSecond(cluster);
     leaveLittleRoom("b");
     assertThat(entities.await(entities.diary("a", "1").append("x"))).isEqualTo("x");
 
@@ -83,5 +80,39 @@ class LowDisksTest {
     cluster.elapse(Duration.ofSeconds(110));
 
     requireRefusedWrite();
+  }
+
+  @Test
+  void one_low_disk_refuses_no_write_when_version_2_comes_into_force() {
+    cluster.machine("b").disk().setUsable(1L << 30);
+    entities.awaitReady("a");
+    var client = JournalGroup.of(cluster.system("a")).clients().all().get(0);
+    SerializedValue value = new SerializedValue(4, "", new byte[1]);
+    for (int i = 0; i < 150; i++) {
+      String id = "Note|" + i;
+      var unused = cluster.on("a", system -> client.upsertState(id, 1, value, ""));
+      cluster.elapse(Duration.ofMillis(20));
+    }
+
+    assertThat(client.failures(Reason.FULL)).isZero();
+  }
+
+  /** Only a commit frees the files that RocksDB has rewritten. */
+  @Test
+  void a_quiet_member_commits_whenever_half_of_its_room_has_gone() {
+    JournalVersions.awaitSecond(cluster);
+    long first = lastCommitWithRoom(100);
+
+    assertThat(lastCommitWithRoom(70)).isEqualTo(first);
+    long second = lastCommitWithRoom(50);
+    assertThat(second).isGreaterThan(first);
+    assertThat(lastCommitWithRoom(100)).isEqualTo(second);
+    assertThat(lastCommitWithRoom(50)).isGreaterThan(second);
+  }
+
+  private long lastCommitWithRoom(long gibibytes) {
+    cluster.machine("b").disk().setUsable(gibibytes << 30);
+    cluster.elapse(Duration.ofSeconds(3));
+    return entities.await(cluster.on("b", it -> entities.member("b").status())).snapshotIndex();
   }
 }
