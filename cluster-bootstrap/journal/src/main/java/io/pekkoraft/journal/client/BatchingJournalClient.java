@@ -147,6 +147,7 @@ public final class BatchingJournalClient implements JournalClient {
               ? new JournalOperation.AddPart(id, count, part, bytes)
               : new JournalOperation.SaveSnapshot(id, count, sequenceNr, timestamp, part, bytes);
         };
+    endOwnership(id);
     return sender.submit(Kind.SNAPSHOTS, id, 0, content.length, parts).thenAccept(value -> {});
   }
 
@@ -160,12 +161,28 @@ public final class BatchingJournalClient implements JournalClient {
 
   @Override
   public CompletionStage<Void> deleteSnapshots(String id, SnapshotCriteria criteria) {
+    endOwnership(id);
     return change(
         Kind.SNAPSHOTS,
         id,
         criteria.maxSequenceNr(),
         (count, max) ->
             new JournalOperation.DeleteSnapshots(id, count, criteria.withMaxSequenceNr(max)));
+  }
+
+  /**
+   * An owner from the time of {@code fence-by-recovery} would refuse the next change of snapshots,
+   * which cannot say that it respects no owner. A deletion of no events says it instead.
+   */
+  private void endOwnership(String id) {
+    if (!settings.fenceByRecovery()) {
+      var unused =
+          change(
+              Kind.SNAPSHOTS,
+              id,
+              0,
+              (count, none) -> new JournalOperation.DeleteEvents(id, false, 0));
+    }
   }
 
   @Override

@@ -142,6 +142,15 @@ final class EventTable {
     }
   }
 
+  /** Lets any process change the id, until the next open. */
+  void disown(String id) {
+    EntityHead head = heads.get(id);
+    if (head.owner != 0) {
+      head.disown();
+      heads.put(id, head);
+    }
+  }
+
   /**
    * @param isAtomic false for version 1, which leaves what exceeds the budget to further commands
    */

@@ -125,6 +125,9 @@ final class JournalChanges {
     } else if (operation instanceof JournalOperation.Open open) {
       return events.open(batch.bootId(), open, isVersion2 ? migration.generation() : -1);
     } else if (operation instanceof JournalOperation.DeleteEvents deletion) {
+      if (isVersion2 && !deletion.asOwner() && deletion.to() == 0) {
+        events.disown(deletion.persistenceId()); // a change of snapshots follows
+      }
       return events.delete(batch, deletion, budget, isVersion2);
     } else if (operation instanceof JournalOperation.PutState put) {
       return states.put(batch, put, isFull);

@@ -6,6 +6,7 @@ import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.FileBackedState;
 import io.pekkoraft.api.PreparedCommit;
 import io.pekkoraft.journal.protocol.JournalBatch;
+import io.pekkoraft.journal.protocol.JournalOperation;
 import io.pekkoraft.journal.protocol.OperationResult;
 import io.pekkoraft.journal.protocol.PageQuery;
 import io.pekkoraft.journal.store.OrderedStore;
@@ -102,12 +103,7 @@ public final class JournalMachine
 
   @Override
   public byte[] apply(CommandContext context, byte[] command) {
-    boolean hadTimer = !changes.removals.isEmpty();
-    byte[] result = apply(context.index(), command);
-    if (!hadTimer) {
-      removeLater(context);
-    }
-    return result;
+    return apply(context.index(), command, () -> removeLater(context));
   }
 
   @Override
@@ -127,6 +123,10 @@ public final class JournalMachine
 
   @Override
   public byte[] apply(long index, byte[] command) {
+    return apply(index, command, () -> {});
+  }
+
+  private byte[] apply(long index, byte[] command, Runnable removeLater) {
     requireWhole();
     JournalBatch batch;
     try {
@@ -135,9 +135,17 @@ public final class JournalMachine
       requireOwnLog(malformed);
       return OperationResult.malformed();
     }
+    // A skipped command takes the timer with it, so reports start it again. If every command did,
+    // it would never be due in a busy journal.
+    boolean startsTimer =
+        changes.removals.isEmpty()
+            || batch.operations().stream().anyMatch(JournalOperation.Report.class::isInstance);
     isWhole = false;
     List<OperationResult> results = changes.apply(index, batch);
     isWhole = true;
+    if (startsTimer) {
+      removeLater.run();
+    }
     return OperationResult.encode(results);
   }
 

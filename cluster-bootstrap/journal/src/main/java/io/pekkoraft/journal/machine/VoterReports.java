@@ -57,8 +57,10 @@ final class VoterReports {
     long[] times = latest.stream().mapToLong(Report::micros).sorted().toArray();
     long withRoom = latest.stream().filter(report -> !report.isDiskLow()).count();
     epoch = last.epoch();
-    // Of two reports the later one counts, because the other may be from a voter that is gone.
-    latestMicros = times[times.length / 2] + JournalLimits.LEAD_MICROS;
+    // Of two reports the earlier one counts, because the journal's time never goes back. But if two
+    // voters are all, one can go on beside a witness, and the other's report then stands still.
+    int median = times.length == 2 && last.voters() > 2 ? 0 : times.length / 2;
+    latestMicros = times[median] + JournalLimits.LEAD_MICROS;
     earliestMicros = times[(times.length - 1) / 2];
     boolean hasHeardAll = recent.size() == ROUNDS * last.voters();
     long unheard = hasHeardAll ? 0 : Math.max(0, last.voters() - latest.size());

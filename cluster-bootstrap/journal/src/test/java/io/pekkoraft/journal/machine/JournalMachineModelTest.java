@@ -231,6 +231,9 @@ class JournalMachineModelTest {
         } else if (operation instanceof JournalOperation.PutState put) {
           assertThat(result).isEqualTo(withClock(model.put(batch.bootId(), put)));
         } else if (operation instanceof JournalOperation.DeleteEvents deletion) {
+          if (isVersion2() && !deletion.asOwner() && deletion.to() == 0) {
+            model.disown(deletion.persistenceId());
+          }
           if (model.mayDelete(batch.bootId(), deletion)) {
             deleted(deletion.persistenceId(), deletion.to(), result);
           } else {

@@ -87,6 +87,10 @@ final class JournalModel {
     return OperationResult.DONE;
   }
 
+  void disown(String id) {
+    owners.remove(id);
+  }
+
   boolean mayDelete(long bootId, JournalOperation.DeleteEvents deletion) {
     Request owner = owners.get(deletion.persistenceId());
     return !deletion.asOwner() || owner == null || owner.bootId == bootId;

@@ -36,7 +36,7 @@ final class MachineUnderTest {
 
   final OrderedStore store;
   final JournalMachine machine;
-  private final Timers timers = new Timers();
+  final Timers timers = new Timers();
 
   /** The time of day, the epoch and the epoch count of the next commands. */
   long micros = 1000;

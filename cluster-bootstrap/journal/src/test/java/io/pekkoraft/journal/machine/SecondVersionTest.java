@@ -92,8 +92,13 @@ class SecondVersionTest {
   }
 
   private byte[] report(String node, long micros, boolean isLow) {
-    Report report = new Report(node, journal.epoch, micros, isLow, 3, 2);
-    return journal.machine.apply(1, new JournalBatch(1, 0, 0, 0, List.of(report)).encode());
+    return report(node, micros, isLow, 3);
+  }
+
+  private byte[] report(String node, long micros, boolean isLow, int voters) {
+    Report report = new Report(node, journal.epoch, micros, isLow, voters, voters / 2 + 1);
+    return journal.machine.apply(
+        journal.timers, new JournalBatch(1, 0, 0, 0, List.of(report)).encode());
   }
 
   @Test
@@ -117,6 +122,17 @@ class SecondVersionTest {
     assertThat(portions).isGreaterThan(5);
     assertThat(journal.keyKinds()).isEqualTo("ceehilttyy");
     assertThat(condition().isRemoving()).isFalse();
+  }
+
+  @Test
+  void the_removals_go_on_after_their_timer_was_skipped_together_with_a_command() {
+    journal.apply(A, write(ID, 0, 40));
+    journal.apply(A, new DeleteEvents(ID, true, 40));
+    journal.timers.isRunning = false;
+
+    report("a", NOW, false);
+
+    assertThat(journal.fireTimer()).isTrue();
   }
 
   @Test
@@ -192,6 +208,17 @@ class SecondVersionTest {
   }
 
   @Test
+  void a_clock_that_is_ahead_does_not_move_the_time_while_another_voter_is_away() {
+    for (int round = 0; round < 5; round++) {
+      report("a", NOW + YEAR, false);
+      report("b", NOW, false);
+    }
+    journal.micros = NOW + YEAR;
+
+    assertThat(journal.apply(A, write(ID, 0, 1)).value()).isEqualTo(NOW + MINUTE + 1);
+  }
+
+  @Test
   void a_full_partition_refuses_only_new_data() {
     Append stored = write(ID, 0, 2);
     journal.applyAll(A, stored, snapshot(2), new PutState("note|1", ++count, 1, value("x"), "", 0));
@@ -238,6 +265,24 @@ class SecondVersionTest {
   }
 
   @Test
+  void one_low_disk_refuses_nothing_while_the_first_reports_arrive() {
+    report("a", NOW, false);
+    report("b", NOW, true);
+
+    assertThat(code(A, write(ID, 0, 1))).isEqualTo(Code.DONE);
+  }
+
+  @Test
+  void one_low_disk_refuses_nothing_while_a_voter_is_added() {
+    report("a", NOW, false);
+    report("b", NOW, true);
+    report("c", NOW, false);
+    report("a", NOW, false, 4);
+
+    assertThat(code(A, write(ID, 0, 1))).isEqualTo(Code.DONE);
+  }
+
+  @Test
   void the_reports_in_a_backup_do_not_judge_the_restored_partition() {
     journal.apply(A, new Open(ID, ++count));
     List.of("a", "b", "c").forEach(node -> report(node, NOW, true));
@@ -279,6 +324,19 @@ class SecondVersionTest {
     }
 
     assertThat(condition().gaps()).containsExactly(new OffsetGap(Cause.IMPORTED_EVENTS, 0, NOW));
+  }
+
+  @Test
+  void the_gap_of_an_import_that_began_in_version_1_contains_no_imported_event() {
+    journal.machine.useVersion(1);
+    journal.apply(A, new ChangeLock(0, Mode.IMPORT, ""));
+    journal.apply(A, new ImportEvents(List.of(new StampedEvent(ID, 0, event(1)))));
+    journal.machine.useVersion(2);
+    journal.apply(A, new ImportEvents(List.of(new StampedEvent(ID, 0, event(2)))));
+    journal.apply(A, new ChangeLock(1, Mode.OPEN, ""));
+
+    long first = Stamps.micros(journal.eventsOf(ID, 9).get(0).stamp());
+    assertThat(condition().gaps()).noneMatch(gap -> gap.contains(first));
   }
 
   @Test

@@ -1,0 +1,27 @@
+package io.pekkoraft.journal.entities;
+
+import static io.pekkoraft.journal.entities.SimulatedEntities.KIT;
+
+import io.pekkoraft.journal.JournalVersions;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import org.junit.jupiter.api.Test;
+
+/** The node c has turned {@code fence-by-recovery} off. */
+class WithoutFenceTest {
+  @Test
+  void an_entity_saves_a_snapshot_although_its_id_still_has_an_owner() {
+    try (SimulatedEntities entities =
+        SimulatedEntities.start(KIT.config("c", "pekko-raft.journal.fence-by-recovery = off"))) {
+      ApplicationCluster cluster = entities.cluster();
+      JournalVersions.awaitSecond(cluster);
+      ClassicEntity owner = cluster.on("a", ClassicEntity::new);
+      owner.run(actor -> actor.write("one"));
+      owner.expect(cluster, "recovered", "stored 1");
+
+      ClassicEntity later = cluster.on("c", ClassicEntity::new);
+      later.run(actor -> actor.saveSnapshot("state"));
+
+      later.expect(cluster, "1: one", "recovered", "saved");
+    }
+  }
+}
