@@ -193,8 +193,20 @@ public final class LostMajority implements AutoCloseable {
     if (kept != null) {
       return lines;
     }
-    for (String group :
-        PartitionNames.missingBeside(groups.stream().map(LostGroup::name).toList())) {
+    List<String> names = groups.stream().map(LostGroup::name).toList();
+    for (String name : names) {
+      String whole = name.substring(0, Math.max(0, name.lastIndexOf('-')));
+      if (name.equals(PartitionNames.placementGroupOf(whole))
+          && names.stream()
+              .noneMatch(other -> PartitionNames.ofGroup(other).whole().equals(whole))) {
+        lines.add(
+            "lost: all partitions of '"
+                + whole
+                + "'. Name directories that have them too. Otherwise restore them afterwards with"
+                + " --group, or give them up with --empty");
+      }
+    }
+    for (String group : PartitionNames.missingBeside(names)) {
       lines.add(
           "lost: all of the partition '"
               + group
