@@ -45,9 +45,6 @@ final class AppProcess {
   /** The application has stopped the ledger's group here, so no service of it is expected. */
   boolean isLedgerStopped;
 
-  /** A full disk may fail a member until its process restarts. */
-  boolean hadFullDisk;
-
   private final Run run;
   private final Machine machine;
   private final @Nullable RaftStructures structures;

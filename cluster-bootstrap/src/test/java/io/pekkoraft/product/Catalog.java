@@ -62,6 +62,7 @@ final class Catalog {
           new RecoveryOperation(),
           new ReplacedMembersOperation(),
           new RestoreOperation(),
+          new RepairOperation(),
           new SecondFormationOperation(),
           new PoisonOperation(),
           new ExtremeValuesOperation(),

@@ -148,6 +148,7 @@ final class Deployment {
   void startWithoutWorkloads(Node node) {
     ActorSystem<Void> system = node.machine.start(Behaviors.empty(), configs.of(node));
     node.machine.run(() -> node.newestProcess = new AppProcess(run, node, system));
+    run.oldRelease.started(node);
   }
 
   /** To be called when the founders have started new groups. */
@@ -223,6 +224,7 @@ final class Deployment {
    */
   void stopAllMembers() {
     members().forEach(this::kill);
+    run.oldRelease.upgradeAtNextStart(); // the first member of a new group cannot be an old one
     run.story.tell("all members are killed");
     run.elapse(AppProcess.TIME_TO_LIVE.toMillis() + 500);
   }

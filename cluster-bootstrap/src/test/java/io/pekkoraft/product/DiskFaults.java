@@ -28,7 +28,6 @@ final class DiskFaults {
 
   private static Runnable fill(Node victim) {
     victim.machine.disk().setUsable(0);
-    victim.process().hadFullDisk = true;
     return victim.machine.disk()::heal;
   }
 }

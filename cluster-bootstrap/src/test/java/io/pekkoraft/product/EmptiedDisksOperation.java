@@ -1,6 +1,7 @@
 package io.pekkoraft.product;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -42,8 +43,20 @@ final class EmptiedDisksOperation implements Operation {
       RestoreOperation.restoreAfter(run, () -> empty(run, emptied));
     } else {
       empty(run, emptied);
-      RecoveryOperation.recover(run, survivors, plan -> {});
+      RecoveryOperation.recover(run, withEmptyDisks(run, survivors, emptied), plan -> {});
     }
+  }
+
+  /** The operator may not know which disks are empty, and name those too, in any order. */
+  private static List<Node> withEmptyDisks(Run run, List<Node> survivors, List<Node> emptied) {
+    List<Node> named = new ArrayList<>(survivors);
+    for (Node node : emptied) {
+      if (node.kind == Node.Kind.FULL && run.chance(0.7)) {
+        named.add(run.random.nextInt(named.size() + 1), node);
+        run.story.reached(Situation.RECOVERED_BESIDE_EMPTY_DISKS);
+      }
+    }
+    return named;
   }
 
   private static void empty(Run run, List<Node> emptied) {

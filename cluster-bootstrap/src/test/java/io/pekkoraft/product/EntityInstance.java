@@ -15,6 +15,7 @@ import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.persistence.typed.DeleteEventsCompleted;
 import org.apache.pekko.persistence.typed.PersistenceId;
 import org.apache.pekko.persistence.typed.RecoveryCompleted;
 import org.apache.pekko.persistence.typed.SnapshotCompleted;
@@ -163,7 +164,7 @@ final class EntityInstance {
 
   private void confirmed(int eraOfWrite, long state) {
     if (eraOfWrite == history.era()) {
-      history.saw(kind.id, history.event(state));
+      history.confirmed(process, kind.id, history.event(state));
       onConfirmed.accept(stepBegan);
     }
     step.complete(true);
@@ -239,6 +240,13 @@ final class EntityInstance {
               (state, saved) -> {
                 if (kind.deletes) {
                   history.allowDeletion(kind.id, saved.metadata().sequenceNr() - SNAPSHOT_EVERY);
+                }
+              })
+          .onSignal(
+              DeleteEventsCompleted.class,
+              (state, deletion) -> {
+                if (era == history.era()) {
+                  history.deleted(kind.id, deletion.toSequenceNr());
                 }
               })
           .build();

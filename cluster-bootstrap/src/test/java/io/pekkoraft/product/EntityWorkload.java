@@ -8,8 +8,9 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Event-sourced entities on the replicated journal, with clocks that are an hour apart. Each
- * process runs an entity of its own, and now and then starts two that all processes compete for.
+ * Event-sourced entities on the replicated journal, in half of the runs with clocks that are an
+ * hour apart. Each process runs an entity of its own, and now and then starts two that all
+ * processes compete for.
  */
 final class EntityWorkload implements Workload {
 
@@ -24,12 +25,16 @@ final class EntityWorkload implements Workload {
   /** When the newest confirmed write of each contested entity began. */
   private final Map<EntityInstance.Kind, Long> served = new HashMap<>();
 
+  private final ClassicEntity classic;
+
   EntityWorkload(Run run) {
     this.run = run;
+    this.classic = new ClassicEntity(run);
   }
 
   static boolean setsClocksWrong(Run run) {
-    return run.workloads.stream().anyMatch(EntityWorkload.class::isInstance);
+    return run.workloads.stream().anyMatch(EntityWorkload.class::isInstance)
+        && run.mix.stream("wrong clocks").nextBoolean();
   }
 
   /** The short one is shorter than many faults, so that outcomes stay unknown. */
@@ -47,7 +52,10 @@ final class EntityWorkload implements Workload {
 
   @Override
   public void start(AppProcess process) {
-    process.node.machine.setTimeOfDayError(Duration.ofHours(run.random.nextInt(-1, 2)));
+    if (setsClocksWrong(run)) {
+      process.node.machine.setTimeOfDayError(Duration.ofHours(run.random.nextInt(-1, 2)));
+    }
+    classic.start(process);
     process.expect(Group.JOURNAL, KIND);
     var own = new EntityInstance.Kind(ownId(run.mix, process.node), run.chance(0.3), false);
     process.every(250, new Slot(process, own, began -> process.served(KIND, began))::act);

@@ -1,10 +1,11 @@
 package io.pekkoraft.product;
 
-import io.pekkoraft.journal.JournalQueryException;
 import io.pekkoraft.journal.RaftReadJournal;
-import io.pekkoraft.journal.plugin.ScalaFutures;
+import io.pekkoraft.product.JournalHistory.Stored;
 import io.pekkoraft.product.JournalHistory.Written;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -33,6 +34,7 @@ final class EventQueryWorkload implements Workload {
   private final boolean isByTag;
   private final String name;
   private final Map<Node, ReadModel> models = new HashMap<>();
+  private final Map<Node, List<FormerOffset>> formerOffsets = new HashMap<>();
 
   private EventQueryWorkload(Run run, boolean isByTag) {
     this.run = run;
@@ -55,7 +57,7 @@ final class EventQueryWorkload implements Workload {
     final int era;
     final Map<String, Written> handled = new HashMap<>();
     Offset offset = Offset.noOffset();
-    String idOfOffset = "";
+    @Nullable Stored ofOffset;
 
     ReadModel(int era) {
       this.era = era;
@@ -93,12 +95,17 @@ final class EventQueryWorkload implements Workload {
       Query running = query;
       if (running == null || running.hasEnded) {
         ReadModel model = models.get(process.node);
+        List<FormerOffset> former =
+            formerOffsets.computeIfAbsent(process.node, none -> new ArrayList<>());
         if (model == null || model.era != history.era()) {
-          if (model != null && !model.handled.isEmpty()) {
-            tryOffsetOf(model);
+          if (model != null && model.ofOffset != null) {
+            former.add(new FormerOffset(run, model.era, model.offset, model.ofOffset));
           }
+          former.forEach(this::continueFrom);
           model = new ReadModel(history.era());
           models.put(process.node, model);
+        } else if (!former.isEmpty() && run.chance(0.2)) {
+          continueFrom(run.any(former));
         }
         query = new Query(this, model, run.chance(0.4));
       } else if (run.chance(0.2)) {
@@ -106,39 +113,8 @@ final class EventQueryWorkload implements Workload {
       }
     }
 
-    /** Continues from the offset of an earlier era, which is refused only if its event is lost. */
-    private void tryOffsetOf(ReadModel old) {
-      int era = history.era();
-      process.then(
-          source(old.offset, false)
-              .runWith(Sink.headOption(), process.system)
-              .handleAsync(
-                  (first, failure) ->
-                      failure != null
-                          && ScalaFutures.cause(failure) instanceof JournalQueryException refusal
-                          && refusal.lastKeptOffset().isPresent(),
-                  Runnable::run),
-          isRefused -> {
-            if (isRefused) {
-              run.story.reached(Situation.LOST_OFFSET_REFUSED);
-              requireLost(old, era);
-            }
-          });
-    }
-
-    private void requireLost(ReadModel old, int era) {
-      long number = old.handled.getOrDefault(old.idOfOffset, Written.NONE).sequenceNr;
-      process.then(
-          journal
-              .currentEventsByPersistenceId(old.idOfOffset, number, number)
-              .filter(stored -> stored.offset().equals(old.offset))
-              .runWith(Sink.headOption(), process.system)
-              .handleAsync((kept, failure) -> failure == null && kept.isPresent(), Runnable::run),
-          isKept ->
-              run.require(
-                  !isKept || era != history.era(),
-                  Invariant.KEPT_OFFSETS_STAY,
-                  () -> name + " at " + process.node + " is refused " + old.offset));
+    private void continueFrom(FormerOffset former) {
+      former.tryAt(process, source(former.offset(), false));
     }
 
     Source<Delivery, NotUsed> source(Offset after, boolean isLive) {
@@ -164,6 +140,7 @@ final class EventQueryWorkload implements Workload {
     private final ReadModel model;
     private final boolean isLive;
     private final Map<String, Written> storedAtStart = history.stored();
+    private final Map<String, Long> deletedAtStart = history.deleted();
     private final long beganNanos = run.now();
     private final UniqueKillSwitch killSwitch;
     private boolean hasEnded;
@@ -222,9 +199,22 @@ final class EventQueryWorkload implements Workload {
           () ->
               "%s at %s delivers %s, %s, after %s"
                   .formatted(name, process.node, next, event, last));
+      run.require(
+          event.sequenceNr > deletedAtStart.getOrDefault(next.id, 0L),
+          Invariant.DELETED_EVENTS_STAY_HIDDEN,
+          () -> "%s at %s delivers %s of %s".formatted(name, process.node, event, next.id));
+      Stored ownWrite = event.past.ownWrite();
+      run.require(
+          ownWrite == null
+              || event.past.era() != model.era
+              || isHandled(ownWrite.id(), ownWrite.event()),
+          Invariant.WRITES_IN_ORDER,
+          () ->
+              "%s at %s delivers %s of %s before %s"
+                  .formatted(name, process.node, event, next.id, ownWrite));
       model.handled.put(next.id, event);
       model.offset = next.offset;
-      model.idOfOffset = next.id;
+      model.ofOffset = new Stored(next.id, event);
       if (isLive && event.writtenNanos > beganNanos) {
         process.served(name, event.writtenNanos);
       }
@@ -241,12 +231,15 @@ final class EventQueryWorkload implements Workload {
       hasEnded = true;
     }
 
+    private boolean isHandled(String id, Written stored) {
+      return !reader.selects(id)
+          || model.handled.getOrDefault(id, Written.NONE).includes(stored)
+          || history.mayBeDeleted(id, stored.sequenceNr);
+    }
+
     private void requireHandled(String id, Written stored) {
-      Written last = model.handled.getOrDefault(id, Written.NONE);
       run.require(
-          !reader.selects(id)
-              || last.includes(stored)
-              || history.mayBeDeleted(id, stored.sequenceNr),
+          isHandled(id, stored),
           Invariant.EVENTS_IN_ORDER,
           () -> "%s at %s ends before %s of %s".formatted(name, process.node, stored, id));
     }

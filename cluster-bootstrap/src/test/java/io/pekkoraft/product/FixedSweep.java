@@ -13,9 +13,9 @@ import java.util.stream.Stream;
  */
 final class FixedSweep {
   static final FixedSweep FIRST =
-      new FixedSweep(1, 2, 3, 4, 5, 6, 155, 24637, 27762, 29663, 31649, 32509, 38834);
+      new FixedSweep(1, 2, 3, 4, 5, 6, 155, 13244, 24637, 27762, 29663, 31649, 32509, 38834);
   static final FixedSweep SECOND =
-      new FixedSweep(7, 8, 9, 10, 11, 12, 8904, 10565, 14377, 21138, 30887, 33121, 39683);
+      new FixedSweep(7, 8, 9, 10, 11, 12, 8904, 10565, 14377, 21138, 30887, 33121, 39683, 40417);
   static final FixedSweep THIRD =
       new FixedSweep(
           13, 14, 15, 16, 17, 18, 66, 293, 4050, 13568, 24490, 26678, 32789, 33184, 36508);

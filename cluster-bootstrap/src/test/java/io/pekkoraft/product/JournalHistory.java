@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,12 +21,14 @@ final class JournalHistory {
    * <p>Moments are counts of {@link #nextMoment}, because virtual time has ties.
    */
   static final class Written {
-    static final Written NONE = new Written(0, null, null, 0, 0);
+    static final Written NONE =
+        new Written(0, null, null, 0, 0, new Past(-1, Map.of(), null, false));
 
     final long number;
     final long sequenceNr;
     final @Nullable Written previous;
     final long writtenNanos;
+    final Past past;
     private final @Nullable Recovered writer;
     private final long moment;
 
@@ -34,7 +37,9 @@ final class JournalHistory {
         @Nullable Written previous,
         @Nullable Recovered writer,
         long moment,
-        long nanos) {
+        long nanos,
+        Past past) {
+      this.past = past;
       this.number = number;
       this.sequenceNr = previous == null ? 0 : previous.sequenceNr + 1;
       this.previous = previous;
@@ -60,6 +65,37 @@ final class JournalHistory {
     }
   }
 
+  /** An event, with the id that it belongs to. */
+  record Stored(String id, Written event) {}
+
+  /**
+   * What was known when an event was written.
+   *
+   * @param stored the newest event of each id
+   * @param ownWrite the latest confirmed write of its process that it has to follow in queries
+   * @param isOrdered whether later writes of its process have to follow this one
+   */
+  record Past(int era, Map<String, Written> stored, @Nullable Stored ownWrite, boolean isOrdered) {}
+
+  /** What an era begins from. */
+  enum Origin {
+    /** Data of unknown age or none at all, in which the journal may record no gap. */
+    UNKNOWN(false, false),
+    /** A set that may have been written before version 2 of the state machine was in force. */
+    SCHEDULED_SET(false, true),
+    RECENT_SET(true, true),
+    /** Logs or backups of partitions that are not of one moment. */
+    RECENT_PARTS(true, false);
+
+    private final boolean isRecent;
+    private final boolean isOfOneMoment;
+
+    Origin(boolean isRecent, boolean isOfOneMoment) {
+      this.isRecent = isRecent;
+      this.isOfOneMoment = isOfOneMoment;
+    }
+  }
+
   /** A finished recovery of an entity, with the moments at which it began and ended. */
   record Recovered(AppProcess process, Written state, long began, long ended) {}
 
@@ -72,6 +108,15 @@ final class JournalHistory {
   private final Map<String, List<Recovered>> recoveries = new HashMap<>();
   private final Map<String, Long> deletable = new HashMap<>();
   private final Set<Written> behindOffsets = new HashSet<>();
+  private final Map<String, Long> deleted = new HashMap<>();
+  private final Map<AppProcess, Stored> ownWrites = new HashMap<>();
+  private Map<String, Written> onAllDisks = Map.of();
+  private Origin origin = Origin.UNKNOWN;
+  private boolean isSecondVersion;
+
+  /** The journal has to refuse the lost offsets of this era and of later ones. */
+  private int firstEraWithGaps;
+
   private long moment;
   private int era;
 
@@ -83,17 +128,84 @@ final class JournalHistory {
     return ++moment;
   }
 
-  /** Counts recoveries, restores and second formations of the journal's group. */
+  /** Counts recoveries, restores and second formations of the journal or of a partition. */
   int era() {
     return era;
   }
 
   /** Another group takes the place of the present one, and has at least these events. */
-  void beginEra(Map<String, Written> kept) {
+  void beginEra(Map<String, Written> kept, Origin from) {
     era++;
+    origin = from;
+    if (!from.isRecent || !isSecondVersion || EntityWorkload.setsClocksWrong(run)) {
+      firstEraWithGaps = era;
+    }
+    isSecondVersion = false;
     stored.clear();
     stored.putAll(kept);
+    onAllDisks = Map.of();
     recoveries.clear();
+    deleted.clear();
+    ownWrites.clear();
+  }
+
+  /** Whether version 2 of the state machine is known to be in force in all partitions. */
+  boolean isSecondVersion() {
+    return isSecondVersion;
+  }
+
+  /**
+   * All is served, and all members are ready.
+   *
+   * @param before what was stored when the faults had ended
+   */
+  void atRest(Map<String, Written> before, boolean hasSecondVersion) {
+    onAllDisks = before;
+    isSecondVersion = hasSecondVersion;
+    if (origin.isOfOneMoment) {
+      stored.forEach(this::requireCauses);
+    }
+  }
+
+  /** The events that each replica has had since the last round, and that a recovery has to keep. */
+  Map<String, Written> onAllDisks() {
+    return onAllDisks;
+  }
+
+  /** Returns the events of those partitions that pass the test. */
+  Map<String, Written> inPartitions(Map<String, Written> all, Predicate<Group> test) {
+    Map<String, Written> some = new HashMap<>(all);
+    some.keySet().removeIf(id -> !test.test(run.mix.partitionOf(id)));
+    return some;
+  }
+
+  /** A restored event must come with all that was stored before it was written. */
+  private void requireCauses(String id, Written newest) {
+    Written next = newest;
+    while (next.past.era == era && next.previous != null) {
+      next = next.previous;
+    }
+    Written restored = next;
+    if (restored.past.era == era - 1) {
+      restored.past.stored.forEach(
+          (other, cause) ->
+              run.require(
+                  !isRecovered(other) || stored(other).includes(cause),
+                  Invariant.SETS_HAVE_CAUSES,
+                  () ->
+                      "the set has %s of %s, but not %s of %s"
+                          .formatted(restored, id, cause, other)));
+    }
+  }
+
+  /** Whether {@link #stored(String)} includes all that this era has kept of the id. */
+  boolean isRecovered(String id) {
+    return recoveries.containsKey(id);
+  }
+
+  /** Whether the journal has to refuse an offset from that era if its event is lost. */
+  boolean knowsLossesSince(int eraOfOffset) {
+    return eraOfOffset >= firstEraWithGaps;
   }
 
   /**
@@ -124,7 +236,9 @@ final class JournalHistory {
   }
 
   Written newEvent(Recovered writer, Written previous) {
-    Written event = new Written(events.size(), previous, writer, nextMoment(), run.now());
+    boolean isOrdered = isSecondVersion && !run.oldRelease.runsAt(writer.process.node);
+    Past past = new Past(era, stored(), ownWrites.get(writer.process), isOrdered);
+    Written event = new Written(events.size(), previous, writer, nextMoment(), run.now(), past);
     events.add(event);
     return event;
   }
@@ -135,6 +249,24 @@ final class JournalHistory {
 
   boolean mayBeDeleted(String id, long sequenceNr) {
     return sequenceNr <= deletable.getOrDefault(id, 0L);
+  }
+
+  /** The journal has confirmed a deletion in the present era. */
+  void deleted(String id, long toSequenceNr) {
+    deleted.merge(id, toSequenceNr, Math::max);
+  }
+
+  /** The highest sequence number of each id whose deletion was confirmed in this era. */
+  Map<String, Long> deleted() {
+    return new HashMap<>(deleted);
+  }
+
+  /** The journal has confirmed a write to the process in the present era. */
+  void confirmed(AppProcess process, String id, Written event) {
+    saw(id, event);
+    if (event.past.isOrdered) {
+      ownWrites.put(process, new Stored(id, event));
+    }
   }
 
   /** The journal has confirmed, replayed or delivered this event in the present era. */

@@ -2,7 +2,7 @@ package io.pekkoraft.product;
 
 import java.util.List;
 
-/** The members store the same, so their disks come close to being full together. */
+/** The members store the same, so their disks come close to being full together, or fill up. */
 final class LowDisksOperation implements Operation {
   static final String NAME = "low disks";
 
@@ -29,6 +29,12 @@ final class LowDisksOperation implements Operation {
     members.forEach(node -> node.machine.disk().setUsable(1L << 30));
     run.elapse(1_500);
     Storm.blow(run);
+    if (run.chance(0.5)) {
+      run.story.tell("all disks are full");
+      run.story.reached(Situation.ALL_DISKS_FULL);
+      members.forEach(node -> node.machine.disk().setUsable(0));
+      run.elapse(run.random.nextInt(1_000, 4_000));
+    }
     run.story.tell("the disks have room again");
     members.forEach(node -> node.machine.disk().heal());
     run.service.await();

@@ -1,5 +1,6 @@
 package io.pekkoraft.product;
 
+import io.pekkoraft.journal.protocol.Partitioning;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -39,6 +40,8 @@ final class Mix {
     STRUCTURES(0.35),
     JOURNAL(0.45),
     PARTITIONS(0.25),
+    /** All processes begin with the journal of an {@link OldRelease}. */
+    OLD_JOURNAL(0.25),
     SLEEP(0.25),
     SPREADING(0.2),
     /** All members are set to join, and the operator forms each group. */
@@ -150,6 +153,11 @@ final class Mix {
   /** The groups that store the journal, if there is one. */
   List<Group> partitions() {
     return has(Feature.PARTITIONS) ? Group.PARTITIONS : List.of(Group.JOURNAL);
+  }
+
+  Group partitionOf(String persistenceId) {
+    List<Group> all = partitions();
+    return all.get(new Partitioning(Group.JOURNAL.id, all.size()).ofId(persistenceId));
   }
 
   List<Group> groupsAndPartitions() {

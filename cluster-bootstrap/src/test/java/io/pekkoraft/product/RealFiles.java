@@ -41,8 +41,9 @@ final class RealFiles implements AutoCloseable {
   }
 
   /** Replaces the disk of a stopped process with one that has this data directory. */
-  static void install(Path dataDirectory, Node node) throws IOException {
-    Path disk = Objects.requireNonNull(dataDirectory.getParent());
+  void install(Path dataDirectory, Node node) throws IOException {
+    // A tool may have kept the previous directory beside it.
+    Path disk = Objects.requireNonNull(Files.move(dataDirectory, newDataDirectory()).getParent());
     node.machine.disk().putBack(Disk.Copy.readFrom(disk));
   }
 

@@ -2,6 +2,7 @@ package io.pekkoraft.product;
 
 import io.pekkoraft.cluster.LostMajority;
 import io.pekkoraft.cluster.OperatorException;
+import io.pekkoraft.product.JournalHistory.Origin;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -9,11 +10,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** Most members are lost, and the operator runs {@code recover} on what is left. */
 final class RecoveryOperation implements Operation {
-  private static final PrintStream NOWHERE = new PrintStream(OutputStream.nullOutputStream());
+  static final PrintStream NOWHERE = new PrintStream(OutputStream.nullOutputStream());
 
   @Override
   public String name() {
@@ -28,11 +31,8 @@ final class RecoveryOperation implements Operation {
   @Override
   public void perform(Run run) throws IOException {
     Node first = run.any(run.deployment.full());
-    // With placement, it takes two of the four nodes to have all partitions.
     List<Node> survivors =
-        run.chance(0.5) && !run.mix.hasPlacement()
-            ? List.of(first)
-            : List.of(first, run.deployment.anyMemberBut(first));
+        run.chance(0.5) ? List.of(first) : List.of(first, run.deployment.anyMemberBut(first));
     recover(run, survivors, plan -> {});
   }
 
@@ -52,6 +52,7 @@ final class RecoveryOperation implements Operation {
   static boolean recoverOffline(Run run, List<Node> survivors, Consumer<List<String>> checkPlan)
       throws IOException {
     Node first = survivors.get(0);
+    List<Group> missing = missingPartitions(run, survivors);
     run.service.disturb();
     Runnable heal = NetworkFaults.isolate(run, first);
     run.story.tell(first + " is isolated");
@@ -67,12 +68,17 @@ final class RecoveryOperation implements Operation {
       List<String> plan = lost.describe();
       checkPlan.accept(plan);
       run.story.tell("recover from " + survivors);
+      requireListed(run, missing, plan);
       lost.recoverInto(recovered, run.random::nextLong, run.timeOfDay());
       run.history.beginEra(admitsLoss(plan) ? State.EMPTY : run.history.era().confirmed);
       if (admitsLoss(plan) && run.mix.has(Mix.Feature.PARTITIONS)) {
         run.journal.setPartitionsBack();
       }
-      run.journal.beginEra(admitsLoss(plan) ? Map.of() : run.journal.stored());
+      run.journal.beginEra(
+          run.journal.inPartitions(
+              admitsLoss(plan) ? run.journal.onAllDisks() : run.journal.stored(),
+              partition -> !missing.contains(partition)),
+          missing.isEmpty() ? Origin.RECENT_PARTS : Origin.UNKNOWN);
       run.idle.beginEra(admitsLoss(plan) ? Map.of() : run.idle.confirmed());
       run.states.beginEra(admitsLoss(plan) ? List.of() : run.states.newest());
     } catch (OperatorException refused) {
@@ -85,11 +91,41 @@ final class RecoveryOperation implements Operation {
       run.deployment.move(first);
       run.deployment.select(node -> node.kind == Node.Kind.CLIENT).forEach(run.deployment::restart);
     }
-    RealFiles.install(recovered, first);
+    if (!missing.isEmpty()) {
+      giveUp(run, missing, recovered);
+    }
+    run.files.install(recovered, first);
     // Another survivor's log may begin after the last entry of this store. The manual then has the
     // operator replace the store.
     first.store.isForeign = survivors.size() > 1 && run.mix.has(Mix.Feature.DURABLE_STATE);
     return true;
+  }
+
+  /** With placement, one of four nodes does not have all partitions. */
+  private static List<Group> missingPartitions(Run run, List<Node> survivors) {
+    return run.mix.partitions().stream()
+        .filter(partition -> run.mix.hasPlacement())
+        .filter(partition -> survivors.stream().noneMatch(node -> node.process().hosts(partition)))
+        .toList();
+  }
+
+  private static void requireListed(Run run, List<Group> missing, List<String> plan) {
+    for (Group partition : missing) {
+      run.require(
+          plan.stream().anyMatch(line -> line.matches("lost: all .*'" + partition.id + "'.*")),
+          Invariant.TRUE_ANSWERS,
+          () -> "the plan does not say that " + partition.id + " is lost: " + plan);
+    }
+  }
+
+  /** Does what {@code recover --empty} does. */
+  static void giveUp(Run run, List<Group> partitions, Path directory) throws IOException {
+    Set<String> names = partitions.stream().map(one -> one.id).collect(Collectors.toSet());
+    run.story.tell(partitions + " begin again, empty");
+    try (LostMajority lost = LostMajority.of(List.of(directory), names, true, NOWHERE)) {
+      lost.recoverInPlace(run.random::nextLong, run.timeOfDay());
+    }
+    run.story.reached(Situation.PARTITION_EMPTIED);
   }
 
   /** The plan is written for people, and this is how a person would read it. */

@@ -3,15 +3,18 @@ package io.pekkoraft.product;
 import io.pekkoraft.cluster.BackedUpGroups;
 import io.pekkoraft.cluster.backup.BackupSet;
 import io.pekkoraft.cluster.backup.BackupSets;
+import io.pekkoraft.product.JournalHistory.Origin;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
- * The operator goes back to manual or scheduled backups, perhaps after a try on another machine.
+ * The operator goes back to single files, or to a set of the schedule or of {@code raft backup},
+ * perhaps after a try on another machine.
  */
 final class RestoreOperation implements Operation {
 
@@ -39,7 +42,9 @@ final class RestoreOperation implements Operation {
     Map<String, JournalHistory.Written> keptEvents = isScheduled ? Map.of() : run.journal.stored();
     List<StateHistory.Revision> keptStates = isScheduled ? List.of() : run.states.newest();
     Map<Group, State> keptIdle = isScheduled ? Map.of() : run.idle.confirmed();
-    List<Path> paths = isScheduled ? List.of(run.files.schedule) : backUp(run);
+    Optional<Path> set = isScheduled || run.chance(0.3) ? Optional.empty() : ManualSet.fetch(run);
+    List<Path> paths =
+        isScheduled ? List.of(run.files.schedule) : set.map(List::of).orElseGet(() -> backUp(run));
     meanwhile.run();
     run.deployment.stopAllMembers();
     BackedUpGroups backups = BackedUpGroups.of(paths, run.story::tell);
@@ -54,9 +59,15 @@ final class RestoreOperation implements Operation {
     restore(run, backups, first);
     if (isScheduled) {
       run.story.reached(Situation.RESTORED_FROM_SCHEDULE);
+    } else if (set.isPresent()) {
+      run.story.reached(Situation.RESTORED_FROM_DRIVER);
     }
     run.history.beginEra(kept);
-    run.journal.beginEra(keptEvents);
+    run.journal.beginEra(
+        keptEvents,
+        isScheduled
+            ? Origin.SCHEDULED_SET
+            : set.isPresent() ? Origin.RECENT_SET : Origin.RECENT_PARTS);
     run.idle.beginEra(keptIdle);
     run.states.beginEra(keptStates);
     NewGroup.begin(run, first, stray);
@@ -101,7 +112,7 @@ final class RestoreOperation implements Operation {
     run.story.tell("restore at " + node);
     Path directory = run.files.newDataDirectory();
     backups.restore(node.id, "", directory, false, run.random::nextLong, run.timeOfDay());
-    RealFiles.install(directory, node);
+    run.files.install(directory, node);
     node.store = new StoredLedger.Store();
   }
 }

@@ -30,6 +30,7 @@ final class Run {
   final EffectReceiver effects;
   final RealFiles files;
   final Deployment deployment;
+  final OldRelease oldRelease;
   final Service service;
   final List<Workload> workloads = new ArrayList<>();
 
@@ -69,6 +70,7 @@ final class Run {
     idle = new IdleGroups(this);
     effects = new EffectReceiver(this);
     deployment = new Deployment(this);
+    oldRelease = new OldRelease(this);
     service = new Service(this);
   }
 
@@ -101,6 +103,7 @@ final class Run {
       story.tell("--- " + operation.name());
       story.count(operation.name());
       operation.perform(this);
+      oldRelease.goOnWithUpgrade();
       Storm.blow(this);
       checkAtRest();
     }
@@ -110,7 +113,9 @@ final class Run {
   }
 
   private void checkAtRest() {
+    Map<String, JournalHistory.Written> stored = journal.stored();
     service.await();
+    journal.atRest(stored, oldRelease.isSecondVersionInForce());
     idleClients.check();
     EvenLeaders.check(this);
     idle.check();

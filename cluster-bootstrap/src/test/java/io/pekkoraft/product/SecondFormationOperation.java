@@ -18,7 +18,7 @@ final class SecondFormationOperation implements Operation {
     run.deployment.stopAllMembers();
     List<Path> backups = run.files.scheduledBackups();
     run.history.beginEra(State.EMPTY);
-    run.journal.beginEra(Map.of());
+    run.journal.beginEra(Map.of(), JournalHistory.Origin.UNKNOWN);
     run.idle.beginEra(Map.of());
     run.states.beginEra(List.of());
     run.deployment.members().forEach(node -> run.deployment.wipe(node, false));

@@ -63,10 +63,10 @@ final class Service {
     return missing;
   }
 
-  /** The two cases in which the manual has the operator restart a member that has stopped. */
+  /** The manual has the operator restart a member that has stopped beside a foreign store. */
   private void supervise(Node node) {
     AppProcess process = node.process();
-    if (node.kind == Node.Kind.CLIENT || !(process.hadFullDisk || node.store.isForeign)) {
+    if (node.kind == Node.Kind.CLIENT || !node.store.isForeign) {
       return;
     }
     for (Group group : run.mix.groupsAndPartitions()) {
@@ -77,9 +77,7 @@ final class Service {
       if (node.runs(group)
           && (status.role() == RaftStatus.Role.FAILED || status.stopped() != null)) {
         run.story.tell("the operator restarts " + node + ": " + status.reason());
-        if (node.store.isForeign) {
-          node.store = new StoredLedger.Store();
-        }
+        node.store = new StoredLedger.Store();
         run.deployment.restart(node);
         return;
       }

@@ -1,7 +1,6 @@
 package io.pekkoraft.product;
 
 import io.pekkoraft.journal.RaftJournal;
-import io.pekkoraft.journal.protocol.Partitioning;
 import io.pekkoraft.product.StateHistory.Revision;
 import java.util.HashMap;
 import java.util.List;
@@ -106,11 +105,6 @@ final class StateQueryWorkload implements Workload {
             StateHistory.EMPTY);
   }
 
-  private int partitionOf(Revision state) {
-    int count = run.mix.partitions().size();
-    return new Partitioning(Group.JOURNAL.id, count).ofId(state.id());
-  }
-
   /** One stream, from its start until it ends or is cancelled. */
   private final class Query {
     private final AppProcess process;
@@ -158,7 +152,8 @@ final class StateQueryWorkload implements Workload {
       model.offset = change.offset();
       if (isLive && history.beganNanos(state) > beganNanos) {
         // Only within a partition do the stamps follow the order of the writes.
-        requireStoredStates(other -> partitionOf(other) == partitionOf(state));
+        requireStoredStates(
+            other -> run.mix.partitionOf(other.id()) == run.mix.partitionOf(state.id()));
         process.served(KIND, history.beganNanos(state));
       }
     }

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.ActorPath;
@@ -50,6 +51,7 @@ public final class Network {
   private final List<BiConsumer<Flight, Object>> arrivals = new ArrayList<>();
   private final List<Delay> delays = new ArrayList<>();
   private Predicate<Flight> holding = flight -> false;
+  private BiFunction<Flight, Object, Object> rewriting = (flight, message) -> message;
   private long leastNanos = LEAST_NANOS;
   private long mostNanos = MOST_NANOS;
   private double loss;
@@ -197,6 +199,12 @@ public final class Network {
   /** Registers a listener that sees every message when it is sent, before any fault affects it. */
   public void onSend(Consumer<Flight> listener) {
     listeners.add(listener);
+  }
+
+  /** Replaces each message on its arrival, for example with what an older release would send. */
+  @InternalApi
+  public void rewrite(BiFunction<Flight, Object, Object> replacement) {
+    rewriting = replacement;
   }
 
   /** Told of every message that arrives, and of what was made of its bytes. */
@@ -376,7 +384,7 @@ public final class Network {
       if (wire != null) {
         boolean unused = wire.carried(); // what a test has held or delayed arrives in any case
       }
-      Object message = boot.serializer().read(flight.parcel());
+      Object message = rewriting.apply(flight, boot.serializer().read(flight.parcel()));
       arrivals.forEach(listener -> listener.accept(flight, message));
       boot.serializer().deliver(flight.parcel(), message);
     } catch (RuntimeException notReadable) {

@@ -1,0 +1,52 @@
+package io.pekkoraft.product;
+
+import io.pekkoraft.journal.JournalQueryException;
+import io.pekkoraft.journal.plugin.ScalaFutures;
+import io.pekkoraft.product.JournalHistory.Stored;
+import java.util.Optional;
+import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+
+/** An offset from an earlier era, which the journal must refuse exactly if its event is lost. */
+record FormerOffset(Run run, int era, Offset offset, Stored origin) {
+
+  /**
+   * @param query continues from this offset
+   */
+  void tryAt(AppProcess process, Source<?, ?> query) {
+    int asked = run.journal.era();
+    process.then(
+        query
+            .runWith(Sink.headOption(), process.system)
+            .handleAsync((first, failure) -> Optional.ofNullable(failure), Runnable::run),
+        failure -> {
+          if (failure.isEmpty()) {
+            judge(process, asked, false);
+          } else if (ScalaFutures.cause(failure.get()) instanceof JournalQueryException refusal
+              && refusal.lastKeptOffset().isPresent()) {
+            judge(process, asked, true);
+          }
+        });
+  }
+
+  /** Waits until a recovery of the entity has shown whether the event is kept. */
+  private void judge(AppProcess process, int asked, boolean isRefused) {
+    JournalHistory history = run.journal;
+    if (asked != history.era()) {
+      return;
+    }
+    if (!history.isRecovered(origin.id())) {
+      process.after(500, () -> judge(process, asked, isRefused));
+      return;
+    }
+    String what = "%s of %s, from era %d, at %s".formatted(offset, origin, era, process.node);
+    if (history.stored(origin.id()).includes(origin.event())) {
+      run.require(!isRefused, Invariant.KEPT_OFFSETS_STAY, () -> what + " is refused");
+      run.story.reached(Situation.KEPT_OFFSET_ACCEPTED);
+    } else if (history.knowsLossesSince(era)) {
+      run.require(isRefused, Invariant.LOST_OFFSETS_FAIL, () -> what + " is accepted");
+      run.story.reached(Situation.LOST_OFFSET_REFUSED);
+    }
+  }
+}

@@ -1,0 +1,59 @@
+package io.pekkoraft.product;
+
+import io.pekkoraft.cluster.backup.BackupDriver;
+import io.pekkoraft.cluster.backup.BackupDriver.Tolerance;
+import io.pekkoraft.cluster.backup.BackupProgress;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Does what {@code raft backup DIRECTORY} does, sometimes while faults strike. */
+final class ManualSet {
+
+  private ManualSet() {}
+
+  /** Returns the directory, unless a fault has kept the driver from finishing its set. */
+  static Optional<Path> fetch(Run run) throws IOException {
+    Path directory = Files.createDirectory(run.files.newPath());
+    AppProcess driver = run.any(run.deployment.users()).process();
+    String contact = run.any(run.deployment.full()).machine.address().toString();
+    var order = new BackupDriver.Order(directory, true, Tolerance.NONE, Integer.MAX_VALUE);
+    boolean isStormy = run.chance(0.3);
+    CompletableFuture<Optional<Throwable>> end = new CompletableFuture<>();
+    run.story.tell(driver.node + " fetches a set");
+    // An operator's machine is further away, so that writes happen between the steps.
+    run.world
+        .network()
+        .delay(
+            flight ->
+                !end.isDone()
+                    && flight.from() == driver.node.machine
+                    && flight.message().getClass().getName().contains("AdminMessage"),
+            Duration.ofMillis(run.random.nextInt(60)));
+    driver.after(
+        isStormy ? run.random.nextInt(600) : 0,
+        () ->
+            driver.then(
+                BackupDriver.write(driver.system, contact, order, new BackupProgress())
+                    .handle((written, failure) -> Optional.ofNullable(failure)),
+                end::complete));
+    if (isStormy) {
+      Storm.blow(run);
+      run.service.await();
+    }
+    if (!run.await(120_000, () -> end.isDone() || !driver.isAlive())) {
+      run.fail(Invariant.DEADLINES, "the set of " + driver.node + " has not ended");
+    }
+    end.complete(Optional.of(new IOException("its driver has died")));
+    if (end.join().isEmpty()) {
+      return Optional.of(directory);
+    }
+    String why = "there is no set: " + end.join().orElseThrow();
+    run.story.tell(why);
+    run.require(isStormy, Invariant.SERVICE_RETURNS, () -> why);
+    return Optional.empty();
+  }
+}

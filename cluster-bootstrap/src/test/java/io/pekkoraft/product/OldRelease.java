@@ -1,0 +1,139 @@
+package io.pekkoraft.product;
+
+import io.pekkoraft.journal.client.JournalClient;
+import io.pekkoraft.journal.group.JournalGroup;
+import io.pekkoraft.message.NodeCommand.Envelope;
+import io.pekkoraft.message.PeerMessage.HeartbeatReply;
+import io.pekkoraft.testkit.fullstack.Flight;
+import java.lang.reflect.Field;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Lets processes treat the journal as release 0.3.0 does, whose jars cannot run in the simulation.
+ * The members are upgraded in the first two rounds, and the remote client never is.
+ *
+ * <p>An old member keeps its partitions in version 1 of the state machine, because the replies to
+ * heartbeats that it sends or gets offer no other. An old client sends no floor for the stamps, and
+ * with a single partition it does not begin an epoch with a command of its own.
+ */
+final class OldRelease {
+  private final Run run;
+
+  /** The nodes whose newest process is an old one. */
+  private final List<Node> old = new ArrayList<>();
+
+  private boolean isUpgrading;
+  private int rounds;
+
+  OldRelease(Run run) {
+    this.run = run;
+    if (run.mix.has(Mix.Feature.OLD_JOURNAL)) {
+      old.addAll(run.deployment.nodes);
+      run.world.network().rewrite(this::offerFirstVersion);
+    }
+  }
+
+  boolean runsAt(Node node) {
+    return old.contains(node);
+  }
+
+  void started(Node node) {
+    if (isUpgrading && node.kind != Node.Kind.CLIENT && old.remove(node)) {
+      run.story.tell(node + " is upgraded");
+    }
+    if (runsAt(node)) {
+      JournalGroup.of(node.process().system).clients().all().forEach(this::makeOld);
+    }
+  }
+
+  /** From now on, each member that starts has the new release. */
+  void upgradeAtNextStart() {
+    isUpgrading = true;
+  }
+
+  /** Upgrades one member in the first round, and the others in the second. */
+  void goOnWithUpgrade() {
+    List<Node> left = oldMembers();
+    boolean isFirst = ++rounds == 1;
+    // With placement, the manual has the operator upgrade all nodes in one go.
+    if (left.isEmpty() || (isFirst && run.mix.hasPlacement())) {
+      return;
+    }
+    upgradeAtNextStart();
+    (isFirst ? List.of(run.any(left)) : left).forEach(run.deployment::restart);
+  }
+
+  private List<Node> oldMembers() {
+    return old.stream().filter(node -> node.kind != Node.Kind.CLIENT).toList();
+  }
+
+  /** Asks the leaders of the partitions, which takes a moment. */
+  boolean isSecondVersionInForce() {
+    if (!run.mix.has(Mix.Feature.JOURNAL)) {
+      return false;
+    }
+    for (Group partition : run.mix.partitions()) {
+      Node leader = run.deployment.leader(partition);
+      if (leader == null) {
+        return false;
+      } else if (leader.process().status(partition).version() < 2) {
+        if (isUpgrading && !oldMembers().isEmpty()) {
+          run.story.reached(Situation.SERVED_BY_TWO_RELEASES);
+        }
+        return false;
+      }
+    }
+    if (run.mix.has(Mix.Feature.OLD_JOURNAL)) {
+      run.story.reached(Situation.JOURNAL_UPGRADED);
+    }
+    return true;
+  }
+
+  private Object offerFirstVersion(Flight flight, Object message) {
+    if (!(message instanceof Envelope envelope
+        && envelope.message() instanceof HeartbeatReply reply
+        && run.mix.partitions().stream()
+            .anyMatch(partition -> partition.id.equals(envelope.header().group().group()))
+        && old.stream()
+            .anyMatch(node -> node.machine == flight.from() || node.machine == flight.to()))) {
+      return message;
+    }
+    return new Envelope(
+        envelope.header(),
+        new HeartbeatReply(
+            reply.term(),
+            reply.sentNanos(),
+            reply.matchIndex(),
+            reply.lastIndex(),
+            reply.holdOffNanos(),
+            reply.appliedIndex(),
+            reply.awaitsStateAt(),
+            reply.snapshotIndex(),
+            reply.ownNanos(),
+            Math.min(1, reply.version()),
+            reply.resultHash(),
+            reply.differsAt()));
+  }
+
+  /** The product has no setting for this. */
+  private void makeOld(JournalClient client) {
+    try {
+      Object link = field(client, "link").get(client);
+      Object seen = field(link, "seen").get(link);
+      field(seen, "spansPartitions").set(seen, false);
+      if (!run.mix.has(Mix.Feature.PARTITIONS)) {
+        Object aligned = field(link, "group").get(link);
+        field(link, "group").set(link, field(aligned, "own").get(aligned));
+      }
+    } catch (ReflectiveOperationException renamed) {
+      throw new IllegalStateException("the journal's client has other fields now", renamed);
+    }
+  }
+
+  private static Field field(Object owner, String name) throws NoSuchFieldException {
+    Field field = owner.getClass().getDeclaredField(name);
+    field.setAccessible(true);
+    return field;
+  }
+}
