@@ -18,6 +18,7 @@ import io.pekkoraft.cluster.SystemServices;
 import io.pekkoraft.cluster.member.ProcessContext;
 import io.pekkoraft.journal.client.JournalClients;
 import io.pekkoraft.journal.placement.PlacementAgent;
+import io.pekkoraft.journal.placement.PlacementMachine;
 import io.pekkoraft.journal.placement.TableClient;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.time.TimeAndChance;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.Done;
@@ -63,11 +65,13 @@ public final class JournalGroup implements SystemService {
         awaited != null && isEmpty
             ? EarlierJournal.backup(here.system().settings().config(), journal)
             : "";
+    PlacementSettings placing = settings.placement();
+    PlacementMachine table = new PlacementMachine();
+    IntSupplier allowedVersion = placing == null ? table::newestVersion : table::version;
     this.partitions =
         settings.partitioning().groups().stream()
-            .map(name -> new JournalPartition(context, settings, name, backup))
+            .map(name -> new JournalPartition(context, settings, name, backup, allowedVersion))
             .toList();
-    PlacementSettings placing = settings.placement();
     if (placing == null) {
       PlacementGroup.requireNeverUsed(journal, heldGroups);
     }
@@ -75,7 +79,7 @@ public final class JournalGroup implements SystemService {
         placing == null
             ? null
             : new PlacementGroup(
-                here, context.groups(), journal, placing, partitions, heldGroups, backup);
+                here, context.groups(), journal, placing, table, partitions, heldGroups, backup);
     this.readiness = new JournalReadiness(partitions, placement);
   }
 

@@ -44,6 +44,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.function.IntSupplier;
 import java.util.function.UnaryOperator;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +67,7 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
   private final JournalConfiguration settings;
   private final String name;
   private final String earlierBackup;
+  private final IntSupplier allowedVersion;
 
   /** Null in a process without a member. */
   private final @Nullable AwaitedGroups awaited;
@@ -75,9 +77,15 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
 
   /**
    * @param earlierBackup see {@link EarlierJournal#backup}
+   * @param allowedVersion see {@link JournalMachine#allowedVersion}
    */
   JournalPartition(
-      ServiceContext context, JournalConfiguration settings, String name, String earlierBackup) {
+      ServiceContext context,
+      JournalConfiguration settings,
+      String name,
+      String earlierBackup,
+      IntSupplier allowedVersion) {
+    this.allowedVersion = allowedVersion;
     this.earlierBackup = earlierBackup;
     this.context = context;
     this.here = context.here();
@@ -287,7 +295,8 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
         new MemberStore(() -> open(data.store(name())), () -> setAside(data.store(name())));
     data.beforeReplacing(name(), store::release);
     GroupPolicy policy = isPlaced() ? GroupPolicy.PLACED_PARTITION : GroupPolicy.PARTITION;
-    JournalMachine machine = new JournalMachine(store, settings.partitioning().count(), policy);
+    JournalMachine machine =
+        new JournalMachine(store, settings.partitioning().count(), policy, allowedVersion);
     LocalMember member =
         groups.start(options.apply(RaftGroupSetup.of(name(), machine)), earlierBackup);
     member.remarkBy(ProjectionWatch.of(here.system())::remark);

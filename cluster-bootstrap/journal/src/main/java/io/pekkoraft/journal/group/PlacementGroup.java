@@ -54,6 +54,7 @@ final class PlacementGroup implements SystemGroup {
   private final LocalGroups groups;
   private final String journal;
   private final PlacementSettings settings;
+  private final PlacementMachine machine;
   private final List<JournalPartition> partitions;
   private final String earlierBackup;
   private final boolean hasData;
@@ -70,6 +71,7 @@ final class PlacementGroup implements SystemGroup {
       LocalGroups groups,
       String journal,
       PlacementSettings settings,
+      PlacementMachine machine,
       List<JournalPartition> partitions,
       List<String> held,
       String earlierBackup) {
@@ -78,6 +80,7 @@ final class PlacementGroup implements SystemGroup {
     this.groups = groups;
     this.journal = journal;
     this.settings = settings;
+    this.machine = machine;
     this.partitions = partitions;
     this.hasData = held.stream().anyMatch(group -> EarlierJournal.isPart(journal, group));
     this.hadTable = held.contains(name());
@@ -155,8 +158,7 @@ final class PlacementGroup implements SystemGroup {
           "the data directory " + data.path() + " cannot be used: " + failed);
     }
     NodeObservers.startsEarly(here.system(), name());
-    LocalMember member =
-        groups.start(RaftGroupSetup.of(name(), new PlacementMachine()), earlierBackup);
+    LocalMember member = groups.start(RaftGroupSetup.of(name(), machine), earlierBackup);
     var node = new PlacementTable.StorageNode(settings.zone(), settings.replicas(), false);
     PlacementAgent started = new PlacementAgent(here, member, node, founder, partitions);
     started.start();

@@ -22,6 +22,7 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +53,8 @@ public final class JournalMachine
     }
   }
 
+  public static final int NEWEST_VERSION = 2;
+
   private static final String REMOVAL_TIMER = "removals";
 
   /** Between two portions of removals, so that writes pass meanwhile. */
@@ -59,6 +62,7 @@ public final class JournalMachine
 
   private final OrderedStore store;
   private final GroupPolicy policy;
+  private final IntSupplier allowedVersion;
   private final int scannedKeys;
   private final JournalChanges changes;
 
@@ -70,18 +74,25 @@ public final class JournalMachine
     this(store, Bounds.DEFAULT);
   }
 
-  /** For one of several partitions, which divide the cached heads among them. */
-  public JournalMachine(OrderedStore store, int partitions, GroupPolicy policy) {
-    this(store, Bounds.DEFAULT.dividedAmong(partitions), policy);
+  /**
+   * For one of several partitions, which divide the cached heads among them.
+   *
+   * @param allowedVersion see {@link SystemMachine#allowedVersion}
+   */
+  public JournalMachine(
+      OrderedStore store, int partitions, GroupPolicy policy, IntSupplier allowedVersion) {
+    this(store, Bounds.DEFAULT.dividedAmong(partitions), policy, allowedVersion);
   }
 
   JournalMachine(OrderedStore store, Bounds bounds) {
-    this(store, bounds, GroupPolicy.PARTITION);
+    this(store, bounds, GroupPolicy.PARTITION, () -> NEWEST_VERSION);
   }
 
-  private JournalMachine(OrderedStore store, Bounds bounds, GroupPolicy policy) {
+  private JournalMachine(
+      OrderedStore store, Bounds bounds, GroupPolicy policy, IntSupplier allowedVersion) {
     this.store = store;
     this.policy = policy;
+    this.allowedVersion = allowedVersion;
     this.scannedKeys = bounds.scannedKeys;
     this.changes = new JournalChanges(store, bounds);
   }
@@ -93,7 +104,12 @@ public final class JournalMachine
 
   @Override
   public int newestVersion() {
-    return 2;
+    return NEWEST_VERSION;
+  }
+
+  @Override
+  public int allowedVersion() {
+    return allowedVersion.getAsInt();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.pekkoraft.journal.placement;
 
+import io.pekkoraft.journal.machine.JournalMachine;
 import io.pekkoraft.machine.GroupPolicy;
 import io.pekkoraft.machine.SystemMachine;
 import java.io.IOException;
@@ -12,9 +13,13 @@ import java.util.Arrays;
  * Holds the {@link PlacementTable}. Its only command replaces the table if that is still the
  * expected one. The rules run outside, so members of different versions cannot disagree on the
  * state.
+ *
+ * <p>Its version changes nothing here, and is that of the journal. Every storage node is a member,
+ * so it tells which version the partitions may use and still move to any node.
  */
 public final class PlacementMachine implements SystemMachine {
   private byte[] table = TableFormat.encode(PlacementTable.EMPTY);
+  private volatile int version = 1;
 
   static byte[] replace(PlacementTable expected, PlacementTable next) {
     byte[] before = TableFormat.encode(expected);
@@ -25,6 +30,21 @@ public final class PlacementMachine implements SystemMachine {
   @Override
   public GroupPolicy policy() {
     return GroupPolicy.PLACEMENT;
+  }
+
+  @Override
+  public int newestVersion() {
+    return JournalMachine.NEWEST_VERSION;
+  }
+
+  @Override
+  public void useVersion(int version) {
+    this.version = version;
+  }
+
+  /** Returns the version that is in force. Any thread may ask. */
+  public int version() {
+    return version;
   }
 
   /** Returns one byte, which is 1 if the table was replaced. */

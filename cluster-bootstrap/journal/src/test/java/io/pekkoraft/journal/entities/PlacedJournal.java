@@ -14,6 +14,7 @@ import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -44,6 +45,14 @@ final class PlacedJournal implements AutoCloseable {
    * @param ofAll further settings of all processes
    */
   PlacedJournal(int partitions, String ofFounders, String ofAll) {
+    this(partitions, ofFounders, ofAll, cluster -> {});
+  }
+
+  /**
+   * @param first is called before the journal forms
+   */
+  PlacedJournal(
+      int partitions, String ofFounders, String ofAll, Consumer<ApplicationCluster> first) {
     this.partitions = partitions;
     ApplicationTestKit kit =
         SimulatedEntities.KIT
@@ -64,6 +73,7 @@ final class PlacedJournal implements AutoCloseable {
                 CLIENT,
                 settings(CLIENT, "abc", false) + "pekko-raft.node { id = \"\", data-dir = \"\" }")
             .start();
+    first.accept(cluster);
     entities = new SimulatedEntities(cluster);
     for (String id : each("def")) {
       cluster.crash(id);

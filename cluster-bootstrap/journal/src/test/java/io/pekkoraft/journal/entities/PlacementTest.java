@@ -10,6 +10,7 @@ import io.pekkoraft.api.Explanation;
 import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.cluster.MembershipReport;
 import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.journal.FirstVersion;
 import io.pekkoraft.journal.JournalPlacement;
 import io.pekkoraft.journal.RaftJournal;
 import io.pekkoraft.journal.group.JournalGroup;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -63,6 +65,39 @@ class PlacementTest {
       }
       assertThat(journal.append(CLIENT, "2")).containsOnly("12");
     }
+  }
+
+  @Test
+  void partitions_keep_their_version_while_any_storage_node_lacks_the_next() {
+    AtomicBoolean isUpgraded = new AtomicBoolean();
+    try (PlacedJournal journal =
+        new PlacedJournal(
+            2,
+            "",
+            "",
+            cluster ->
+                cluster
+                    .network()
+                    .rewrite(
+                        (flight, message) ->
+                            isUpgraded.get()
+                                ? message
+                                : FirstVersion.offeredBy(message, "journal-placement"::equals)))) {
+      journal.add("def");
+      journal.retire("abc");
+      journal.settle();
+      assertThat(versionsAt(journal, "d")).containsExactly(1, 1);
+
+      isUpgraded.set(true);
+      journal.cluster.elapse(Duration.ofSeconds(2));
+      assertThat(versionsAt(journal, "d")).containsExactly(2, 2);
+    }
+  }
+
+  private static List<Integer> versionsAt(PlacedJournal journal, String id) {
+    return RaftJournal.get(journal.cluster.system(id)).members().stream()
+        .map(member -> journal.ask(id, any -> member.status()).version())
+        .toList();
   }
 
   private static SteadyDiaries load(ApplicationCluster cluster, String id) {
