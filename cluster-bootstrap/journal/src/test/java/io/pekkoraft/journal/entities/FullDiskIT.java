@@ -40,6 +40,12 @@ class FullDiskIT {
           pekko-raft.persistence.journal { segment-size = 2 MiB, free-space-reserve = 1 MiB }
           """;
 
+  /**
+   * A report of a low disk would make the journal refuse the writes that are to meet a full one.
+   */
+  private static final String NEVER_LOW =
+      "pekko-raft.persistence.journal { free-space-reserve = 0, free-space-margin = 0 }\n";
+
   @TempDir Path mount;
   private final SplittableRandom random = new SplittableRandom(1);
 
@@ -57,7 +63,7 @@ class FullDiskIT {
   @Test
   void the_member_goes_on_after_its_store_and_after_its_log_was_full() throws Exception {
     try (Systems systems = new Systems(mount, "a")) {
-      ActorSystem<?> a = ready(systems.start("a", SETTINGS));
+      ActorSystem<?> a = ready(systems.start("a", SETTINGS + NEVER_LOW));
       await(new Diary(a, "1").append("committed"));
       await(member(a).snapshot(LIMIT));
       await(new Diary(a, "1").append(" logged"));
@@ -67,7 +73,6 @@ class FullDiskIT {
       await(new Diary(a, "2").append("waits in the heap"));
       CompletableFuture<String> read = new Diary(a, "2").read().toCompletableFuture();
       Systems.await("the member stops applying", () -> reason(a).contains("goes on by itself"));
-      Systems.await("the disk is low", () -> reason(a).contains("low on space"));
       Files.delete(other);
       assertThat(await(read)).isEqualTo("waits in the heap");
       await(member(a).snapshot(LIMIT));
@@ -88,6 +93,10 @@ class FullDiskIT {
       for (String text : texts) {
         assertThat(await(new Diary(again, idOf(text)).read())).isEqualTo(text);
       }
+
+      fill();
+      Systems.await("the disk is low", () -> reason(again).contains("low on space"));
+      Files.delete(other);
     }
   }
 
