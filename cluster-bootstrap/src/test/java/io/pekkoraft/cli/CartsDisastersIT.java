@@ -48,7 +48,7 @@ class CartsDisastersIT {
   private static final List<String> PRODUCTS = List.of("tea", "milk", "bread", "apples", "coffee");
   private static final long VOLUME_BYTES = 2L << 30;
 
-  /** More than the reserve of 256 MiB, and less than that plus a tenth of the volume. */
+  /** More than the reserve of 256 MiB, and less than the 1 GiB at which this volume is low. */
   private static final long LITTLE_ROOM = 400L << 20;
 
   private final Path project = Path.of(System.getProperty("raft.applications"), "carts");
