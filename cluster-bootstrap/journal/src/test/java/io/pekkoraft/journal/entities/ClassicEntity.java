@@ -2,8 +2,10 @@ package io.pekkoraft.journal.entities;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.cluster.Systems;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.ActorRef;
@@ -23,7 +25,7 @@ import scala.Option;
 final class ClassicEntity {
   private record Run(Consumer<Actor> code) {}
 
-  private final List<String> notes = new ArrayList<>();
+  private final List<String> notes = Collections.synchronizedList(new ArrayList<>());
   private final ActorRef actor;
 
   ClassicEntity(ActorSystem<?> system) {
@@ -47,6 +49,12 @@ final class ClassicEntity {
         "the actor's notes", SimulatedEntities.LIMIT, () -> notes.size() >= expected.length);
     assertThat(notes).containsExactly(expected);
     notes.clear();
+  }
+
+  /** Waits in real time for the next note, and forgets it. */
+  String nextNote() {
+    Systems.await("a note of the actor", () -> !notes.isEmpty());
+    return notes.remove(0);
   }
 
   static final class Actor extends AbstractPersistentActor {

@@ -11,15 +11,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.pekkoraft.cluster.Systems;
 import io.pekkoraft.journal.RaftJournal;
 import io.pekkoraft.testing.Program;
+import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.persistence.Recovery;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -27,8 +30,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A journal of one member, with RocksDB on a small file system that another program fills. It needs
- * root: {@code mvn -pl cluster-bootstrap -am verify -Dtest=None -Dit.test=FullDiskIT}.
+ * A journal of one member, with RocksDB on a small file system that gets full. It needs root:
+ * {@code mvn -pl cluster-bootstrap -am verify -Dtest=None -Dit.test=FullDiskIT}.
  */
 @Tag("extended")
 @Tag("machine")
@@ -98,6 +101,47 @@ class FullDiskIT {
       Systems.await("the disk is low", () -> reason(again).contains("low on space"));
       Files.delete(other);
     }
+  }
+
+  @Test
+  void a_journal_that_has_filled_its_disk_goes_on_after_a_deletion_and_a_purge() throws Exception {
+    Program.of("mount", "-o", "remount,size=512m", mount).output();
+    try (Systems systems = new Systems(mount, "a")) {
+      ActorSystem<?> a =
+          ready(
+              systems.start(
+                  "a", PATIENT + "pekko-raft.persistence.journal.free-space-reserve = 16 MiB"));
+      await(new Diary(a, "1").append("kept"));
+      ClassicEntity filler = new ClassicEntity(a);
+      assertThat(filler.nextNote()).isEqualTo("recovered");
+      String note;
+      do {
+        byte[] event = new byte[500_000];
+        random.nextBytes(event);
+        filler.run(actor -> actor.write(event));
+        Waiting.letPass(Duration.ofMillis(10)); // the volume is small, so the load is too
+        note = filler.nextNote();
+      } while (note.startsWith("stored"));
+      assertThat(note).startsWith("failed");
+      assertThat(reason(a)).contains("low on space");
+      assertThat(await(new Diary(a, "1").read())).isEqualTo("kept");
+
+      ClassicEntity eraser = new ClassicEntity(a, Recovery.none());
+      assertThat(eraser.nextNote()).isEqualTo("recovered");
+      eraser.run(actor -> actor.deleteMessages(actor.lastSequenceNr()));
+      assertThat(eraser.nextNote()).isEqualTo("deleted");
+      await(RaftJournal.get(a).purge(LIMIT));
+
+      Systems.await("a write is accepted", () -> isWritten(new Diary(a, "1"), " and more"));
+      assertThat(await(new Diary(a, "1").read())).isEqualTo("kept and more");
+      assertThat(Files.getFileStore(mount).getUsableSpace()).isGreaterThan(400L << 20);
+    }
+  }
+
+  private static boolean isWritten(Diary diary, String event) {
+    CompletableFuture<String> text = diary.append(event);
+    Systems.await("an answer", () -> text.isDone() || diary.isStopped());
+    return text.isDone();
   }
 
   private String noise() {
