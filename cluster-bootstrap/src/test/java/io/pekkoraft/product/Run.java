@@ -119,6 +119,7 @@ final class Run {
     idleClients.check();
     EvenLeaders.check(this);
     idle.check();
+    world.check(); // after the last round, no time passes that would report a violation
   }
 
   private static String withoutTrace(Throwable failure) {
