@@ -1,9 +1,8 @@
 package io.pekkoraft.product;
 
+import io.pekkoraft.journal.FirstVersion;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.group.JournalGroup;
-import io.pekkoraft.message.NodeCommand.Envelope;
-import io.pekkoraft.message.PeerMessage.HeartbeatReply;
 import io.pekkoraft.testkit.fullstack.Flight;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
@@ -56,8 +55,7 @@ final class OldRelease {
   void goOnWithUpgrade() {
     List<Node> left = oldMembers();
     boolean isFirst = ++rounds == 1;
-    // With placement, the manual has the operator upgrade all nodes in one go.
-    if (left.isEmpty() || (isFirst && run.mix.hasPlacement())) {
+    if (left.isEmpty()) {
       return;
     }
     upgradeAtNextStart();
@@ -91,29 +89,14 @@ final class OldRelease {
   }
 
   private Object offerFirstVersion(Flight flight, Object message) {
-    if (!(message instanceof Envelope envelope
-        && envelope.message() instanceof HeartbeatReply reply
-        && run.mix.partitions().stream()
-            .anyMatch(partition -> partition.id.equals(envelope.header().group().group()))
-        && old.stream()
-            .anyMatch(node -> node.machine == flight.from() || node.machine == flight.to()))) {
-      return message;
-    }
-    return new Envelope(
-        envelope.header(),
-        new HeartbeatReply(
-            reply.term(),
-            reply.sentNanos(),
-            reply.matchIndex(),
-            reply.lastIndex(),
-            reply.holdOffNanos(),
-            reply.appliedIndex(),
-            reply.awaitsStateAt(),
-            reply.snapshotIndex(),
-            reply.ownNanos(),
-            Math.min(1, reply.version()),
-            reply.resultHash(),
-            reply.differsAt()));
+    boolean isOld =
+        old.stream().anyMatch(node -> node.machine == flight.from() || node.machine == flight.to());
+    return isOld ? FirstVersion.offeredBy(message, this::isOfJournal) : message;
+  }
+
+  private boolean isOfJournal(String group) {
+    return group.equals(Group.PLACEMENT.id)
+        || run.mix.partitions().stream().anyMatch(partition -> partition.id.equals(group));
   }
 
   /** The product has no setting for this. */
