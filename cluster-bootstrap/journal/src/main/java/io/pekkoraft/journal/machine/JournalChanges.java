@@ -91,7 +91,7 @@ final class JournalChanges {
       gaps.noteEpoch(batch.epoch(), counters);
     }
     if (gaps.isOpen() && now != 0) {
-      counters.jump(now, JUMP_MICROS);
+      counters.jump(reports.timeForGap(batch), JUMP_MICROS);
       // The lost stamps may have followed the clock of another partition.
       if (!batch.operations().isEmpty()
           && batch.operations().get(0) instanceof JournalOperation.Close close) {

@@ -30,6 +30,7 @@ final class VoterReports {
   private long epoch;
 
   private long latestMicros = Long.MAX_VALUE;
+  private long latestForGapMicros = Long.MAX_VALUE;
   private long earliestMicros;
   private boolean isFull;
 
@@ -46,6 +47,7 @@ final class VoterReports {
     if (recent.isEmpty()) {
       epoch = 0;
       latestMicros = Long.MAX_VALUE;
+      latestForGapMicros = Long.MAX_VALUE;
       earliestMicros = 0;
       isFull = false;
       return;
@@ -61,6 +63,7 @@ final class VoterReports {
     // voters are all, one can go on beside a witness, and the other's report then stands still.
     int median = times.length == 2 && last.voters() > 2 ? 0 : times.length / 2;
     latestMicros = times[median] + JournalLimits.LEAD_MICROS;
+    latestForGapMicros = times[times.length / 2] + JournalLimits.LEAD_MICROS;
     earliestMicros = times[(times.length - 1) / 2];
     boolean hasHeardAll = recent.size() == ROUNDS * last.voters();
     long unheard = hasHeardAll ? 0 : Math.max(0, last.voters() - latest.size());
@@ -70,6 +73,14 @@ final class VoterReports {
   /** Returns the sender's time of day, unless that is far ahead of most voters' clocks. */
   long timeOf(JournalBatch batch) {
     return concern(batch) ? Math.min(batch.micros(), latestMicros) : batch.micros();
+  }
+
+  /**
+   * Like {@link #timeOf}, but of two reports the later one counts. A gap that ended too early would
+   * let readers skip new events, which is worse than a time that is ahead.
+   */
+  long timeForGap(JournalBatch batch) {
+    return concern(batch) ? Math.min(batch.micros(), latestForGapMicros) : batch.micros();
   }
 
   /** Returns a time that most voters' clocks have passed, or 0 if none is known. */

@@ -315,6 +315,21 @@ class SecondVersionTest {
   }
 
   @Test
+  void a_clock_that_is_behind_does_not_shorten_a_gap_while_another_voter_is_away() {
+    journal.apply(A, write(ID, 0, 1));
+    long lost = NOW + 30 * MINUTE;
+
+    journal.epoch = 2;
+    journal.micros = NOW + 40 * MINUTE;
+    report("a", journal.micros, false);
+    report("b", NOW - YEAR, false);
+    journal.apply(A, new Close(0));
+
+    assertThat(condition().gaps()).singleElement().matches(gap -> gap.contains(lost));
+    assertThat(clock()).isGreaterThan(lost);
+  }
+
+  @Test
   void an_import_leaves_a_gap_only_for_the_items_that_get_new_offsets() {
     journal.apply(A, new ChangeLock(0, Mode.IMPORT, ""));
     long kept = Stamps.ofOrdering(7, "note|1");
