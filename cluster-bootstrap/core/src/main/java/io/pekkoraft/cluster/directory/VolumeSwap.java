@@ -58,7 +58,21 @@ public final class VolumeSwap {
     }
   }
 
+  /** A failure must not look as if nothing had changed, because the exchange is decided. */
   private static void finish(Path directory) throws IOException {
+    try {
+      takeRemainingSteps(directory);
+    } catch (IOException failed) {
+      throw new IOException(
+          ("the exchange of the content of %s has begun, and cannot go on (%s). Nothing is lost, so"
+                  + " delete nothing in it. Remove the cause, such as a mount point inside it. The"
+                  + " next start of the node then puts the new content in place")
+              .formatted(directory, failed),
+          failed);
+    }
+  }
+
+  private static void takeRemainingSteps(Path directory) throws IOException {
     Path leaving = directory.resolve(LEAVING);
     Path arriving = directory.resolve(ARRIVING);
     if (Files.exists(leaving)) {

@@ -141,8 +141,26 @@ class DirectoryRewriteTest {
     assertThat(names(target.resolve("kept-2"))).containsOnly("IDENTITY", "journal", "second");
   }
 
+  @Test
+  void an_exchange_that_fails_says_that_the_next_start_finishes_it() throws IOException {
+    writeWith(target, "old");
+    Path inTheWay = target.resolve(VolumeSwap.LEAVING).resolve("old");
+    DirectoryRewrite.Writing obstructed =
+        into -> {
+          writeWith(into, "new");
+          Files.createDirectories(inTheWay);
+        };
+    assertThatThrownBy(() -> new DirectoryRewrite(target, true).replace(obstructed))
+        .hasMessageContainingAll(inTheWay.toString(), "delete nothing", "next start");
+
+    Files.delete(inTheWay);
+    VolumeSwap.finishInterrupted(target);
+    assertThat(names(target)).containsOnly("IDENTITY", "journal", "lock", "new", "kept-1");
+    assertThat(names(target.resolve("kept-1"))).containsOnly("IDENTITY", "journal", "old");
+  }
+
   @ParameterizedTest
-  @ValueSource(ints = {0, 1, 3, 4, 5, 6, 8})
+  @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7, 8})
   void a_node_finishes_an_exchange_that_was_interrupted_after_some_renames(int done)
       throws IOException {
     List<String> renames =
