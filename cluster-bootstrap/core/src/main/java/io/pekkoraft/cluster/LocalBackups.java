@@ -3,6 +3,7 @@ package io.pekkoraft.cluster;
 import io.pekkoraft.cluster.backup.BackupSource;
 import io.pekkoraft.cluster.directory.DataDirectory;
 import io.pekkoraft.cluster.member.LocalMember;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -23,8 +24,8 @@ record LocalBackups(
   }
 
   @Override
-  public boolean wasDeleted(String group) {
-    return data.hasDeleted(group);
+  public boolean wasDeleted(String group, Duration within) {
+    return within.isZero() ? data.hasDeleted(group) : groups.hasDeletedWithin(group, within);
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.pekkoraft.cluster.member.Participation;
 import io.pekkoraft.cluster.member.ProcessContext;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.time.TimeAndChance;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -166,6 +167,10 @@ public final class LocalGroups {
 
   private synchronized void deletionEnded(String group) {
     beingDeleted.remove(group);
+  }
+
+  boolean hasDeletedWithin(String group, Duration time) {
+    return deletions != null && deletions.hasDeletedWithin(group, time);
   }
 
   /** Finishes the deletions that the last process on this data directory did not. */

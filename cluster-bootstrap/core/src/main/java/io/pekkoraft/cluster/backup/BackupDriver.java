@@ -329,13 +329,15 @@ public final class BackupDriver {
       return CompletableFuture.completedFuture(Done.done());
     }
     String advice = ". If it is no longer needed, call PekkoRaft.delete for it on any node";
-    return run.wasDeleted(group, survey.processes())
+    NodeId source = earlier(group).orElseThrow().source();
+    Duration age = Duration.between(last.time(), now(system)).abs(); // a clock may be wrong
+    return run.wasDeleted(group, survey.processes(), source, age)
         .thenCompose(
             isDeleted -> {
               if (isDeleted) {
                 return CompletableFuture.completedFuture(Done.done());
               }
-              if (!survey.answers(earlier(group).orElseThrow().source())) {
+              if (!survey.answers(source)) {
                 return Steps.failed("no process answers that has " + group + advice);
               }
               return carryOver(group)

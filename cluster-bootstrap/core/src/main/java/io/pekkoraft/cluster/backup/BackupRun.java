@@ -5,14 +5,15 @@ import io.pekkoraft.cluster.remote.RemoteAdmin;
 import io.pekkoraft.cluster.remote.RemoteAnswer;
 import io.pekkoraft.cluster.remote.RemoteQuestion;
 import io.pekkoraft.cluster.remote.RemoteQuestion.Backup.Step;
+import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.snapshot.BackupHeader;
 import io.pekkoraft.persistence.snapshot.IncomingBackup;
 import io.pekkoraft.time.TimeAndChance;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -80,15 +81,31 @@ final class BackupRun {
             });
   }
 
-  /** Whether one of the processes says that the application has deleted the group there. */
-  CompletionStage<Boolean> wasDeleted(String group, Collection<String> processes) {
-    var question = new RemoteQuestion.Backup(Step.DELETED, id, 0, group, 0, 0);
+  /**
+   * Whether the application has deleted a group since its last backup. An earlier deletion may only
+   * have taken the group off one process.
+   *
+   * @param source has given that backup, so a deletion there counts whenever it was
+   * @param age the time since the last set began
+   */
+  CompletionStage<Boolean> wasDeleted(
+      String group, Map<NodeId, String> processes, NodeId source, Duration age) {
+    long seconds = age.toSeconds() + 1; // the times of sets are rounded down
     AtomicBoolean isDeleted = new AtomicBoolean();
     return Steps.forAll(
-            processes,
+            processes.entrySet(),
             process ->
                 admin
-                    .ask(process, question, TIMEOUT)
+                    .ask(
+                        process.getValue(),
+                        new RemoteQuestion.Backup(
+                            Step.DELETED,
+                            id,
+                            0,
+                            group,
+                            process.getKey().equals(source) ? 0 : seconds,
+                            0),
+                        TIMEOUT)
                     .thenAccept(
                         answer -> {
                           if (answer instanceof RemoteAnswer.Backup said && said.index() != 0) {

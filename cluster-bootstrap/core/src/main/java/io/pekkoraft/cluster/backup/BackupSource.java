@@ -57,8 +57,12 @@ public final class BackupSource implements RemoteAdmin.Source {
     /** Returns the names of the groups in the data directory. */
     List<String> stored();
 
-    /** Blocks. */
-    boolean wasDeleted(String group);
+    /**
+     * Blocks.
+     *
+     * @param within zero for any time
+     */
+    boolean wasDeleted(String group, Duration within);
 
     List<String> partitions();
 
@@ -167,8 +171,10 @@ public final class BackupSource implements RemoteAdmin.Source {
         close(export(session, asked));
         Objects.requireNonNull(session).exports.remove(asked.group());
       }
-      case DELETED ->
-          index = Steps.blocking(mayBlock, () -> groups.wasDeleted(asked.group()) ? 1L : 0L);
+      case DELETED -> {
+        Duration within = Duration.ofSeconds(asked.position());
+        index = Steps.blocking(mayBlock, () -> groups.wasDeleted(asked.group(), within) ? 1L : 0L);
+      }
       case KEEP -> {}
       case END -> end(asked.run());
     }

@@ -9,7 +9,6 @@ import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -105,9 +104,9 @@ final class BackupSurvey {
     return nodes.containsKey(node);
   }
 
-  /** Returns the processes that have answered. */
-  Collection<String> processes() {
-    return nodes.values();
+  /** Returns the processes that have answered, by their nodes. */
+  Map<NodeId, String> processes() {
+    return nodes;
   }
 
   /** Whether a restore, a recovery or a new formation has replaced all groups of a set. */

@@ -13,16 +13,19 @@ import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.observe.GroupLogs;
 import io.pekkoraft.persistence.JournalEraser;
 import io.pekkoraft.persistence.JournalSettings;
+import io.pekkoraft.time.TimeAndChance;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -45,6 +48,9 @@ public final class GroupDeletions {
 
   private final ProcessContext here;
   private final DataDirectory data;
+
+  /** When this process last deleted each group, by the monotonic clock. */
+  private final Map<String, Long> deletedAtNanos = new ConcurrentHashMap<>();
 
   /** The newest work on the disk; the next waits for it, however it ends. */
   private CompletionStage<?> last = CompletableFuture.completedFuture(Done.done());
@@ -89,9 +95,20 @@ public final class GroupDeletions {
                         requireNotGrown(group);
                       }
                       data.markDeleted(group);
+                      deletedAtNanos.put(group, nowNanos());
                       marked.run();
                       return finish(group).thenCompose(done -> prepareSuccessor(group));
                     }));
+  }
+
+  /** Knows only of the deletions since this process started. */
+  public boolean hasDeletedWithin(String group, Duration time) {
+    Long at = deletedAtNanos.get(group);
+    return at != null && Duration.ofNanos(nowNanos() - at).compareTo(time) <= 0;
+  }
+
+  private long nowNanos() {
+    return TimeAndChance.of(here.system()).monotonicNanos();
   }
 
   // --- the other processes

@@ -50,7 +50,10 @@ public sealed interface RemoteQuestion {
       KEEP,
       /** The run is over. */
       END,
-      /** Answer with 1 if the application has ever deleted the group there, and otherwise 0. */
+      /**
+       * Answer with 1 if the application has deleted the group there, and otherwise 0. A position
+       * other than 0 limits that to so many seconds ago.
+       */
       DELETED
     }
   }

@@ -8,8 +8,11 @@ import static io.pekkoraft.journal.entities.BackupScenes.setsIn;
 import static io.pekkoraft.journal.entities.SimulatedEntities.KIT;
 import static io.pekkoraft.journal.entities.SimulatedEntities.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.cluster.RaftGroupSetup;
+import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.cluster.backup.BackupSet;
 import io.pekkoraft.journal.placement.PlacementMachine;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
@@ -41,6 +44,13 @@ class AbsentGroupsInSetsTest {
             id ->
                 cluster.on(
                     id, system -> PekkoRaft.get(system).start("table", new PlacementMachine())));
+  }
+
+  private static RaftMember startTableOn(ApplicationCluster cluster, String id) {
+    var setup = RaftGroupSetup.of("table", new PlacementMachine()).formedOn(id);
+    RaftMember member = cluster.on(id, system -> PekkoRaft.get(system).start(setup));
+    cluster.await("a leader of table", LIMIT, () -> member.leadership() != null);
+    return member;
   }
 
   private static void stopTable(SimulatedEntities entities) {
@@ -121,6 +131,27 @@ class AbsentGroupsInSetsTest {
       cluster.names().forEach(id -> deleteTable(entities, id));
       cluster.crash("c");
 
+      assertThat(tools.set("a", backups).groups()).containsOnlyKeys("journal");
+    }
+  }
+
+  @Test
+  void a_deletion_before_the_last_set_does_not_explain_why_a_group_is_missing() {
+    try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
+      ApplicationCluster cluster = entities.cluster();
+      OfflineTools tools = new OfflineTools(cluster, work);
+      lead(entities, "journal", "a");
+      RaftMember former = startTableOn(cluster, "a");
+      entities.await(cluster.on("a", system -> former.stop(LIMIT)));
+      deleteTable(entities, "a");
+      startTableOn(cluster, "c");
+      cluster.elapse(Duration.ofSeconds(3));
+      assertThat(tools.set("a", backups).groups()).containsKey("table");
+      cluster.crash("c");
+
+      assertThatThrownBy(() -> tools.set("a", backups))
+          .hasStackTraceContaining("no process answers that has table");
+      deleteTable(entities, "a");
       assertThat(tools.set("a", backups).groups()).containsOnlyKeys("journal");
     }
   }
