@@ -49,12 +49,16 @@ class DeletionsTest {
   }
 
   private ClassicEntity withLongHistory() {
+    return withLongHistory(3);
+  }
+
+  private ClassicEntity withLongHistory(int parts) {
     ClassicEntity entity = recover(leader, "recovered");
-    for (int part = 0; part < 3; part++) {
+    for (int part = 0; part < parts; part++) {
       entity.run(actor -> actor.persistAll(Collections.nCopies(3_333, "x"), stored -> {}));
     }
     entity.run(actor -> actor.write("last"));
-    entity.expect(cluster, "stored 10000");
+    entity.expect(cluster, "stored " + (parts * 3_333 + 1));
     return entity;
   }
 
@@ -92,7 +96,7 @@ class DeletionsTest {
 
   @Test
   void a_purge_waits_until_the_keys_of_a_large_deletion_are_removed() {
-    ClassicEntity entity = withLongHistory();
+    ClassicEntity entity = withLongHistory(12); // so that the removal outlasts the rest of a purge
     entity.run(actor -> actor.deleteMessages(Long.MAX_VALUE));
     entity.expect(cluster, "deleted");
     assertThat(isRemoving()).isTrue();
@@ -119,12 +123,7 @@ class DeletionsTest {
 
   @Test
   void the_removal_goes_on_after_a_restore(@TempDir Path directory) {
-    ClassicEntity entity = recover(leader, "recovered");
-    for (int part = 0; part < 6; part++) {
-      entity.run(actor -> actor.persistAll(Collections.nCopies(3_333, "x"), stored -> {}));
-    }
-    entity.run(actor -> actor.write("last"));
-    entity.expect(cluster, "stored 19999");
+    ClassicEntity entity = withLongHistory(6);
     entity.run(actor -> actor.deleteMessages(Long.MAX_VALUE));
     entity.expect(cluster, "deleted");
     assertThat(isRemoving()).isTrue();
@@ -133,6 +132,7 @@ class DeletionsTest {
     entities.restore(backup, leader);
 
     entities.await(cluster.on(leader, system -> RaftJournal.get(system).purge(LIMIT)));
+    assertThat(isRemoving()).isFalse();
   }
 
   @Test
