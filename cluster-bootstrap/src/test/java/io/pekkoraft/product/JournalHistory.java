@@ -69,7 +69,7 @@ final class JournalHistory {
   record Stored(String id, Written event) {}
 
   /**
-   * What was known when an event was written.
+   * The state of the history at the moment when an event was written.
    *
    * @param stored the newest event of each id
    * @param ownWrite the latest confirmed write of its process that it has to follow in queries
