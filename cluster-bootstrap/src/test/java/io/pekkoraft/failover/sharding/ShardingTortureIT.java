@@ -121,10 +121,14 @@ class ShardingTortureIT {
   @SuppressWarnings("try") // the resource is the fault
   void a_majority_of_the_voters_that_is_lost_for_a_minute_ends_no_process() throws Exception {
     start(Downing.RAFT);
+    // The sweep waits behind all writes of this minute. At the usual pace there would be 2,400, and
+    // the time would depend on the machine's speed rather than on when the entities run again.
+    cluster.writeEvery(500);
     try (Frozen second = Frozen.of(cluster.process("b").pid())) {
       freeze("c", Duration.ofMinutes(1));
     }
     long healed = System.nanoTime();
+    cluster.writeEvery(50);
     OptionalLong answered = cluster.sweep(ids);
     assertThat(answered).as("all processes run").isPresent();
     Duration waited = Duration.ofNanos(answered.getAsLong() - healed);
