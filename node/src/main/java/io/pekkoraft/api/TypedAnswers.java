@@ -5,7 +5,8 @@ import java.util.Arrays;
 
 /**
  * What a {@link TypedStateMachine} answers to a command: a byte that says whether it could, and the
- * answer. The same on all members, so without what a codec has thrown.
+ * answer. The same on all members, so without what a codec has thrown. Members compare these bytes
+ * with those of earlier releases, so they never change.
  */
 final class TypedAnswers {
   static final byte[] UNREADABLE = {1};
@@ -32,16 +33,19 @@ final class TypedAnswers {
         return doneWithout(done.index(), "its answer cannot be read: " + e);
       }
     }
-    return Arrays.equals(result, UNREADABLE)
-        ? new TypedOutcome.Unanswered<>(
-            new Outcome.Rejected(
-                "the state machine cannot read the command; the members' logs say why, at index "
-                    + done.index()))
-        : doneWithout(
-            done.index(),
-            Arrays.equals(result, UNWRITABLE)
-                ? "the state machine cannot write its answer; the members' logs say why"
-                : "its answer is not that of a TypedStateMachine");
+    if (Arrays.equals(result, UNREADABLE)) {
+      return new TypedOutcome.Unanswered<>(
+          new Outcome.Indeterminate(
+              "the state machine cannot read the command at index "
+                  + done.index()
+                  + "; the members' logs say why. The command stays in the log, and a member with a"
+                  + " newer codec applies it. Upgrade all members before you send such commands"));
+    }
+    return doneWithout(
+        done.index(),
+        Arrays.equals(result, UNWRITABLE)
+            ? "the state machine cannot write its answer; the members' logs say why"
+            : "its answer is not that of a TypedStateMachine");
   }
 
   private static <A> TypedOutcome<A> doneWithout(long index, String why) {

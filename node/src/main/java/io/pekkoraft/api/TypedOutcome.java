@@ -65,9 +65,10 @@ public sealed interface TypedOutcome<A> {
   /**
    * There is no answer.
    *
-   * @param why what happened instead. It is also {@code Rejected} if the request could not be
-   *     serialized or deserialized, and {@code Indeterminate} if a command took effect but its
-   *     answer could not be serialized or deserialized
+   * @param why what happened instead. It is also {@code Rejected} if a query or its answer could
+   *     not be serialized or deserialized, or if the sender could not do so with a command. It is
+   *     {@code Indeterminate} if a member could not deserialize a command, or if a command took
+   *     effect but its answer could not be serialized or deserialized
    */
   record Unanswered<A>(Outcome why) implements TypedOutcome<A> {
     @Override

@@ -18,6 +18,9 @@ import org.apache.pekko.annotation.ApiMayChange;
  * names.propose("Ada", Duration.ofSeconds(5)).thenAccept(System.out::println);
  * }</pre>
  *
+ * <p>Each command is decoded once before it is sent, and is {@code Rejected} if that fails. So only
+ * a member with another codec can meet a command that it cannot read.
+ *
  * <p>A member's client does not wait for a leader, so first wait for {@link
  * RaftClient#whenReady()}. For a new state, prefer {@link io.pekkoraft.replicated.Replicated},
  * whose handle waits and retries by itself.
@@ -75,6 +78,14 @@ public final class TypedRaftClient<C, Q, A> {
     } catch (Throwable e) {
       UserCode.rethrowIfFatal(e);
       return rejected("the command cannot be written: " + e);
+    }
+    try {
+      var unused = codecs.commands().fromBytes(bytes);
+    } catch (UnsupportedOperationException writesOnly) {
+      // Earlier releases never asked a client's codec to read commands, so it need not be able to.
+    } catch (Throwable e) {
+      UserCode.rethrowIfFatal(e);
+      return rejected("the command was not sent, because its codec cannot read it back: " + e);
     }
     return propose
         .apply(bytes)

@@ -16,9 +16,10 @@ import org.slf4j.LoggerFactory;
  * codecs or other methods of {@code StateMachine}. It has a reply type for each command, and it
  * retries safely.
  *
- * <p>A command that cannot be decoded changes nothing, and its client is told so. That includes a
- * command with a class or an enum constant that the member does not know. All members must
- * therefore be able to decode the same commands: upgrade them all before a client sends new ones.
+ * <p>A member passes over a command that it cannot decode, such as one with a class or an enum
+ * constant that it does not know. The outcome is {@code Indeterminate}, because the command stays
+ * in the log, and a member with a newer codec applies it. All members must therefore be able to
+ * decode the same commands: upgrade them all before a client sends new ones.
  *
  * <p>A {@link LinkageError} or {@link VirtualMachineError} during decoding concerns only one
  * process, so that member stops applying instead, as if {@link #onCommand} had thrown the error. If
@@ -55,7 +56,11 @@ public abstract class TypedStateMachine<C, Q, A> implements StateMachine {
       read = codecs.commands().fromBytes(command);
     } catch (Throwable e) {
       rethrowIfOfThisProcess(e);
-      LOG.warn("the command at index {} cannot be read: {}", context.index(), e.toString());
+      LOG.warn(
+          "the command at index {} cannot be read, and is passed over. Take a snapshot on every"
+              + " member before an upgrade that can read it, or the members may diverge: {}",
+          context.index(),
+          e.toString());
       return TypedAnswers.UNREADABLE.clone();
     }
     A answer = onCommand(context, read);

@@ -25,6 +25,7 @@ final class FailingCodecTest {
               (proxy, method, arguments) -> 1L);
 
   private final List<String> applied = new ArrayList<>();
+  private final List<byte[]> log = new ArrayList<>();
 
   private static String raise(Error error) {
     throw error;
@@ -41,47 +42,99 @@ final class FailingCodecTest {
         Codec.of(text -> null, TEXT::fromBytes));
   }
 
-  private Outcome why(Codec<String> commands, Codec<String> answers) {
-    Codecs<String, String, String> codecs = new Codecs<>(commands, TEXT, answers);
-    StateMachine machine =
-        new TypedStateMachine<>(codecs) {
-          @Override
-          protected String onCommand(CommandContext context, String command) {
-            applied.add(command);
-            return command;
-          }
+  private StateMachine machine(Codec<String> commands, Codec<String> answers) {
+    return new TypedStateMachine<>(new Codecs<>(commands, TEXT, answers)) {
+      @Override
+      protected String onCommand(CommandContext context, String command) {
+        applied.add(command);
+        return command;
+      }
 
-          @Override
-          public void writeSnapshot(OutputStream out) {}
+      @Override
+      public void writeSnapshot(OutputStream out) {}
 
-          @Override
-          public void restore(InputStream in) {}
-        };
+      @Override
+      public void restore(InputStream in) {}
+    };
+  }
+
+  private TypedOutcome<String> propose(
+      Codec<String> commands, Codec<String> answers, StateMachine machine) {
     RaftClient client =
-        (command, timeout) ->
-            CompletableFuture.completedFuture(
-                new Outcome.Committed(1, machine.apply(CONTEXT, command)));
-    TypedOutcome<String> outcome =
-        TypedRaftClient.of(client, codecs)
-            .propose("command", Duration.ofSeconds(1))
-            .toCompletableFuture()
-            .join();
+        (command, timeout) -> {
+          log.add(command);
+          return CompletableFuture.completedFuture(
+              new Outcome.Committed(1, machine.apply(CONTEXT, command)));
+        };
+    return TypedRaftClient.of(client, new Codecs<>(commands, TEXT, answers))
+        .propose("command", Duration.ofSeconds(1))
+        .toCompletableFuture()
+        .join();
+  }
+
+  private Outcome why(Codec<String> commands, Codec<String> answers) {
+    return why(propose(commands, answers, machine(commands, answers)));
+  }
+
+  private static Outcome why(TypedOutcome<String> outcome) {
     return ((TypedOutcome.Unanswered<String>) outcome).why();
   }
 
+  private void replayWithNewerCodec() {
+    StateMachine upgraded = machine(TEXT, TEXT);
+    log.forEach(command -> upgraded.apply(CONTEXT, command));
+  }
+
   @Test
-  void a_command_that_cannot_be_written_or_read_is_rejected() {
+  void a_command_that_cannot_be_written_or_read_back_is_rejected_and_no_replay_applies_it() {
     unwritable()
         .forEach(codec -> assertThat(why(codec, TEXT)).isInstanceOf(Outcome.Rejected.class));
     assertThat(why(unreadable(new AssertionError()), TEXT)).isInstanceOf(Outcome.Rejected.class);
+    replayWithNewerCodec();
     assertThat(applied).isEmpty();
+  }
+
+  @Test
+  void a_command_that_only_its_sender_can_read_may_be_done_because_a_replay_applies_it() {
+    Outcome why = why(propose(TEXT, TEXT, machine(unreadable(new AssertionError()), TEXT)));
+    assertThat(applied).isEmpty();
+    replayWithNewerCodec();
+    assertThat(applied).containsExactly("command");
+    assertThat(why).isInstanceOf(Outcome.Indeterminate.class);
+  }
+
+  /** Members compare their results, also with those of earlier releases. */
+  @Test
+  void an_unreadable_command_has_the_result_that_it_had_in_all_releases() {
+    StateMachine machine = machine(unreadable(new AssertionError()), TEXT);
+    assertThat(machine.apply(CONTEXT, new byte[0])).containsExactly(1);
+  }
+
+  @Test
+  void a_client_whose_codec_only_writes_commands_can_send_them() {
+    Codec<String> writesOnly =
+        Codec.of(
+            TEXT::toBytes,
+            bytes -> {
+              throw new UnsupportedOperationException();
+            });
+    assertThat(propose(writesOnly, TEXT, machine(TEXT, TEXT)).answer()).isEqualTo("command");
   }
 
   @Test
   void a_command_that_other_members_may_be_able_to_read_is_not_passed_over() {
     for (Error error : List.of(new NoClassDefFoundError(), new StackOverflowError())) {
-      assertThatThrownBy(() -> why(unreadable(error), TEXT)).isSameAs(error);
+      assertThatThrownBy(() -> propose(TEXT, TEXT, machine(unreadable(error), TEXT)))
+          .isSameAs(error);
     }
+  }
+
+  /** It would stop all members, which have the same codec. */
+  @Test
+  void a_command_that_is_nested_too_deeply_to_be_read_back_is_rejected() {
+    assertThat(why(unreadable(new StackOverflowError()), TEXT))
+        .isInstanceOf(Outcome.Rejected.class);
+    assertThat(log).isEmpty();
   }
 
   @Test

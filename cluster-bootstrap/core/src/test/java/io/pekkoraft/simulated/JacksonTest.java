@@ -136,6 +136,12 @@ final class JacksonTest {
     return group.ask("a", member -> TypedRaftClient.of(member, codecs).propose(command, TIMEOUT));
   }
 
+  /** As a client does that can read the command, or that does not try to. */
+  private Outcome proposeUnchecked(Object command) {
+    byte[] bytes = codecs(group.cluster.system("a")).commands().toBytes(command);
+    return group.ask("a", member -> member.propose(bytes, TIMEOUT));
+  }
+
   private TypedOutcome<Object> read(String at, Object query) {
     Codecs<Object, Object, Object> codecs = codecs(group.cluster.system(at));
     return group.ask(
@@ -158,9 +164,10 @@ final class JacksonTest {
   }
 
   @Test
-  void an_unreadable_command_is_rejected_and_a_log_that_holds_it_is_replayed() {
+  void an_unreadable_command_is_not_sent_and_a_log_that_holds_one_is_replayed() {
     long before = sum();
     assertThat(why(propose(new Unreadable(1, 2)))).isInstanceOf(Outcome.Rejected.class);
+    assertThat(proposeUnchecked(new Unreadable(1, 2))).isInstanceOf(Outcome.Committed.class);
     assertThat(propose(new Add(5, true)).answer()).isEqualTo(new Sum(before + 5));
     group.restartAll();
     assertThat(sum()).isEqualTo(before + 5);
@@ -201,7 +208,7 @@ final class JacksonTest {
     NeedsLibrary command = new NeedsLibrary(5);
     NeedsLibrary.IS_MISSING.set(true);
     try {
-      assertThat(why(propose(command))).isInstanceOf(Outcome.Indeterminate.class);
+      assertThat(proposeUnchecked(command)).isInstanceOf(Outcome.Indeterminate.class);
       group.cluster.elapse(Duration.ofMillis(200));
       assertThat(String.valueOf(group.status("a").stopped())).contains("NoClassDefFoundError");
     } finally {

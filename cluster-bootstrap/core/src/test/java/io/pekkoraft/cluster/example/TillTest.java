@@ -138,8 +138,7 @@ class TillTest {
                 "the command cannot be written: java.lang.IllegalArgumentException: no money"));
     TypedOutcome<Long> unread =
         ask("d", system -> other.propose(new Transfer("ann", "bob", 5), SOON));
-    assertThat(why(unread).toString())
-        .contains("Rejected", "the state machine cannot read the command");
+    assertThat(why(unread).toString()).contains("Rejected", "its codec cannot read it back");
     assertThatThrownBy(unread::answer).isInstanceOf(NoSuchElementException.class);
 
     TypedOutcome<Long> done = ask("d", system -> till.propose(new Transfer("ann", "bob", 5), SOON));
