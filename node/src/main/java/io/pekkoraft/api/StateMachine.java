@@ -86,7 +86,8 @@ public interface StateMachine {
    *
    * <p>To change what commands do, raise this number by one and keep the old behaviour until {@link
    * #useVersion} is called. You can then restart the members one by one, and all of them switch at
-   * the same log entry.
+   * the same log entry. A new group switches to the newest version that all its members support
+   * before its first command.
    */
   default int newestVersion() {
     return 1;

@@ -88,7 +88,7 @@ public final class Handlers<S> {
    * gets its first handler here is new, even if an earlier handler serves its interface.
    *
    * <p>Keep the earlier handlers, because a member applies old commands again when it restarts. A
-   * new group also begins with version 1, and takes a few heartbeats to reach the newest one.
+   * new group uses the newest version that all its members know from its first command on.
    *
    * @param next 2 in the first call, 3 in the second, and so on
    * @throws IllegalArgumentException if {@code next} is any other number

@@ -11,8 +11,8 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * Holds a command back until the group uses the version that it needs. A new group begins with
- * version 1, so it would refuse its first commands, and remember those refusals under their keys.
+ * Holds a command back until the group uses the version that it needs. During an upgrade the group
+ * would refuse it, and remember that refusal under its key.
  */
 final class VersionWait {
   private final PatientClient client;

@@ -102,15 +102,24 @@ public final class Leader extends Role {
     node.observer().leaderKnown(node.self(), state().term());
     appendOwn(LogEntry.Kind.NO_OP, NOTHING);
     node.arm(Timeout.HEARTBEAT, node.settings().heartbeatInterval().toNanos());
+    if (awaitsVersion()) {
+      replication.sendHeartbeats(); // only their replies tell the members' versions
+    }
     parts.transfer.elected();
     return this;
+  }
+
+  /** Whether the group is new, and its first commands would have to wait for a newer version. */
+  public boolean awaitsVersion() {
+    return parts.first.mustWait();
   }
 
   // --- appending what clients ask for
 
   /** Requests of this node's clients, of other members' clients, and of the leader itself. */
   @Override
-  void onCommands(List<ClientRequest> requests) {
+  void onCommands(List<ClientRequest> arrived) {
+    List<ClientRequest> requests = parts.first.pass(arrived);
     if (requests.isEmpty() || parts.holds.holds(requests) || parts.transfer.holds(requests)) {
       return;
     }
@@ -198,6 +207,7 @@ public final class Leader extends Role {
     replication.onHeartbeatReply(from, reply);
     commit();
     leadership.prove();
+    duties.prepareNewGroup();
     return this;
   }
 
@@ -350,6 +360,7 @@ public final class Leader extends Role {
     String reason = "this node stopped leading in term " + state().term();
     subsystems.requests.leadershipLost(reason);
     awaitLeader(parts.holds.endAll(), reason);
+    awaitLeader(parts.first.release(), reason);
     awaitLeader(parts.reads.leave(), reason);
   }
 

@@ -49,6 +49,15 @@ final class LeaderDuties {
     propose(parts.logTime.tick());
     propose(parts.version.raise());
     propose(parts.epoch.name());
+    prepareNewGroup();
+  }
+
+  /** Its first commands wait, so a new group takes each step to its version without a heartbeat. */
+  void prepareNewGroup() {
+    if (parts.first.areToCome()) {
+      propose(parts.version.raise());
+      propose.accept(List.of()); // lets the commands go whose wait is over
+    }
   }
 
   /** The state machine has applied more. */
@@ -66,6 +75,7 @@ final class LeaderDuties {
       carryOutEffects();
     }
     parts.leadership.prove();
+    prepareNewGroup();
   }
 
   boolean hasEffects() {
@@ -76,6 +86,7 @@ final class LeaderDuties {
     subsystems.requests.forwards().forgetDone();
     subsystems.reads.forgetDone();
     parts.reads.forgetDone();
+    parts.first.forgetDone();
   }
 
   private void fetchStateFromLearners() {

@@ -11,6 +11,7 @@ import io.pekkoraft.role.leadership.PublishedLeadership;
 import io.pekkoraft.role.leadership.QuorumWatch;
 import io.pekkoraft.role.leadership.StateFromLearners;
 import io.pekkoraft.role.membership.EpochNaming;
+import io.pekkoraft.role.membership.FirstCommands;
 import io.pekkoraft.role.membership.MembershipChange;
 import io.pekkoraft.role.membership.PeerLiveness;
 import io.pekkoraft.role.membership.TrialWrite;
@@ -50,6 +51,7 @@ final class LeaderParts {
 
   final PeerLiveness liveness;
   final VersionUpgrade version;
+  final FirstCommands first;
   final EpochNaming epoch;
   final MembershipChange membership;
 
@@ -106,6 +108,7 @@ final class LeaderParts {
 
     liveness = new PeerLiveness(node, peers, replication, quorum);
     version = new VersionUpgrade(node, replication, liveness);
+    first = new FirstCommands(node, applying, version, liveness);
     epoch = new EpochNaming(node, applying, replication, liveness);
     membership =
         new MembershipChange(

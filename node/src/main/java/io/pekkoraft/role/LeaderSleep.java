@@ -100,6 +100,7 @@ final class LeaderSleep {
         && subsystems.stalls.trouble().isEmpty()
         && !parts.transfer.isUnderWay()
         && !parts.membership.isUnderWay()
+        && !parts.first.mustWait()
         && !duties.hasEffects()
         && parts.logTime.nanosUntilDue() > node.settings().electionTimeoutNanos();
   }

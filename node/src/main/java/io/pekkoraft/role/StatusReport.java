@@ -116,6 +116,9 @@ record StatusReport(Role role, Subsystems subsystems) {
               .toList();
       return "a majority to have entry " + index + " on disk; not known to have it: " + lack;
     }
+    if (parts.first.has(request)) {
+      return "the members of this new group to agree on the version of the state machine";
+    }
     if (parts.membership.isAsked(request)) {
       return "the members to change";
     }

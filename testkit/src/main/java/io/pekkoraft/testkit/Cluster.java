@@ -256,6 +256,10 @@ public final class Cluster extends MessagesInHand {
           }
           return false;
         });
+    // A test may crash a member next, which would keep a new group at its first version.
+    SimulatedMember elected = member(leader[0]);
+    simulation.await(
+        () -> !elected.awaitsVersion(), Duration.ofNanos(elected.electionTimeoutNanos()));
     return leader[0];
   }
 

@@ -407,6 +407,18 @@ final class ReplicatedStateTest {
   }
 
   @Test
+  void the_first_command_of_a_new_group_meets_the_newest_of_its_handlers() {
+    try (Processes group = new Processes(new Ledger.Upgraded())) {
+      assertThat(group.ask("a", new Add(1))).isEqualTo(2);
+    }
+    var fixed =
+        Replicated.of("fixed", 0L, Long.class, (sum, amount) -> sum - amount)
+            .fromVersion(2, Long.class, (sum, amount) -> sum + amount);
+    Cluster cluster = RaftTestKit.replicating(fixed).start();
+    assertThat(cluster.await(cluster.ref(cluster.awaitLeader(), fixed).ask(1L))).isEqualTo(1);
+  }
+
+  @Test
   void a_command_that_comes_before_its_version_is_not_sent_and_does_not_use_up_its_key() {
     try (Processes group = new Processes()) {
       group.ask("a", new Add(1));

@@ -41,7 +41,7 @@ public final class VersionUpgrade {
   }
 
   /**
-   * Called with each heartbeat.
+   * Called with each heartbeat, and sooner while {@link FirstCommands} wait.
    *
    * @return an entry to append; null if there is none to
    */
@@ -51,6 +51,24 @@ public final class VersionUpgrade {
     }
     asked = new InternalRequest(new SessionRequest.RaiseVersion(inForce + 1));
     return asked;
+  }
+
+  /**
+   * Whether a further version is about to come into force, as far as this leader knows.
+   *
+   * @param expectsSilent whether to count on the members that have not answered yet
+   */
+  boolean mayRise(boolean expectsSilent) {
+    int next = Math.max(1, inForce) + 1;
+    return expectsSilent ? noneLacks(next) : allKnow(next);
+  }
+
+  private boolean noneLacks(int version) {
+    return node.allowedVersion() >= version
+        && node.state().configuration().members().stream()
+            .filter(member -> !member.witness())
+            .mapToInt(member -> replication.version(member.id()))
+            .allMatch(known -> known == 0 || known >= version);
   }
 
   /**

@@ -10,6 +10,7 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Envelope;
+import io.pekkoraft.role.Leader;
 import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.role.Recovering;
 import io.pekkoraft.role.Role;
@@ -376,6 +377,11 @@ public final class SimulatedMember {
 
   public boolean isLeader() {
     return kind() == RaftStatus.Role.LEADER;
+  }
+
+  /** {@link Leader#awaitsVersion}; false in any other role. */
+  public boolean awaitsVersion() {
+    return role instanceof Leader leader && leader.awaitsVersion();
   }
 
   /** What the process knows; only while it runs. */

@@ -1,0 +1,176 @@
+package io.pekkoraft.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.CommandContext;
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.StateMachine;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Which version of the state machine applies the first command of a group. */
+final class NewGroupVersionTest {
+  private static final byte[] COMMAND = {1};
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration ELECTION_TIMEOUT =
+      Duration.ofNanos(RaftTestKit.SETTINGS.electionTimeoutNanos());
+
+  /** Answers each command with the version that has applied it. */
+  private record Versions(int newestVersion) implements StateMachine {
+    @Override
+    public byte[] apply(long index, byte[] command) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public byte[] apply(CommandContext context, byte[] command) {
+      return new byte[] {(byte) context.version()};
+    }
+
+    @Override
+    public void writeSnapshot(OutputStream out) {}
+
+    @Override
+    public void restore(InputStream in) {}
+  }
+
+  private static RaftTestKit knowing(int version) {
+    return RaftTestKit.of(() -> new Versions(version));
+  }
+
+  /** Unlike {@link Cluster#awaitLeader}, it returns at the moment of the election. */
+  private static String elected(Cluster cluster) {
+    cluster.await("an election", Cluster.ELECTION_LIMIT, () -> cluster.leader() != null);
+    return String.valueOf(cluster.leader());
+  }
+
+  private static Outcome outcome(Cluster cluster, Operation operation) {
+    cluster.await("an outcome", TIMEOUT, () -> operation.outcome() != null);
+    return Objects.requireNonNull(operation.outcome());
+  }
+
+  private static int version(Cluster cluster, Operation operation) {
+    Outcome outcome = outcome(cluster, operation);
+    assertThat(outcome).isInstanceOf(Outcome.Committed.class);
+    return ((Outcome.Committed) outcome).result()[0];
+  }
+
+  private static int firstVersion(Cluster cluster) {
+    return version(cluster, cluster.propose(elected(cluster), COMMAND, TIMEOUT));
+  }
+
+  private static void assertIsAppliedAtOnceBy(int version, Cluster cluster) {
+    elected(cluster);
+    Duration before = cluster.now();
+    assertThat(firstVersion(cluster)).isEqualTo(version);
+    assertThat(cluster.now().minus(before)).isLessThan(ELECTION_TIMEOUT);
+  }
+
+  @Test
+  void the_first_command_is_applied_by_the_newest_version() {
+    for (int members : List.of(1, 3, 5)) {
+      assertIsAppliedAtOnceBy(3, knowing(3).members(members).start());
+    }
+  }
+
+  @Test
+  void the_commands_that_have_waited_keep_their_order() {
+    Cluster cluster = knowing(2).start();
+    String leader = elected(cluster);
+    List<Operation> operations =
+        IntStream.range(0, 40)
+            .mapToObj(
+                number -> {
+                  cluster.elapse(1);
+                  return cluster.propose(leader, new byte[] {(byte) number}, TIMEOUT);
+                })
+            .toList();
+    assertThat(operations).allMatch(operation -> version(cluster, operation) == 2);
+    assertThat(operations).map(operation -> operation.committed().index()).isSorted();
+  }
+
+  @Test
+  void a_founder_with_older_code_decides_the_version_and_delays_nothing() {
+    for (int seed = 1; seed <= 6; seed++) {
+      int older = 1 + seed % 2;
+      Cluster cluster = knowing(3).seed(seed).start();
+      cluster.restart("c", () -> new Versions(older));
+      assertIsAppliedAtOnceBy(older, cluster);
+      cluster.awaitConverged();
+      assertThat(cluster.status("c").stopped()).isNull();
+    }
+  }
+
+  @Test
+  void the_first_command_waits_for_a_founder_that_is_late() {
+    Cluster cluster = knowing(2).start();
+    cluster.crash("c");
+    String leader = elected(cluster);
+    cluster.elapse(ELECTION_TIMEOUT);
+    String follower = cluster.others(leader, "c").get(0);
+    Operation forwarded = cluster.propose(follower, COMMAND, TIMEOUT);
+    cluster.elapse(ELECTION_TIMEOUT);
+    cluster.start("c");
+    assertThat(version(cluster, forwarded)).isEqualTo(2);
+  }
+
+  @Test
+  void a_group_begins_without_a_founder_that_stays_down_and_leaves_it_the_first_version() {
+    Cluster cluster = knowing(2).start();
+    cluster.crash("c");
+    assertThat(firstVersion(cluster)).isEqualTo(1);
+    cluster.restart("c", () -> new Versions(1));
+    cluster.awaitConverged();
+    assertThat(cluster.status("c").stopped()).isNull();
+  }
+
+  @Test
+  void a_group_with_one_version_waits_for_no_founder() {
+    Cluster cluster = knowing(1).start();
+    cluster.crash("c");
+    assertIsAppliedAtOnceBy(1, cluster);
+  }
+
+  @Test
+  void a_group_that_has_a_command_waits_for_no_member_during_an_upgrade() {
+    Cluster cluster = knowing(1).start();
+    firstVersion(cluster);
+    cluster.crash("c");
+    List.of("a", "b").forEach(member -> cluster.restart(member, () -> new Versions(2)));
+    assertIsAppliedAtOnceBy(1, cluster);
+  }
+
+  @Test
+  void the_next_leader_completes_the_switch_if_the_first_restarts_in_the_middle_of_it() {
+    for (int version = 1; version <= 3; version++) {
+      int reached = version;
+      Cluster cluster = knowing(5).seed(version).start();
+      String leader = elected(cluster);
+      cluster.await("a version", TIMEOUT, () -> cluster.status(leader).version() >= reached);
+      cluster.restart(leader);
+      assertThat(firstVersion(cluster)).isEqualTo(5);
+    }
+  }
+
+  @Test
+  void a_waiting_command_is_certainly_not_done_if_its_leader_steps_down() {
+    Cluster cluster = knowing(2).start();
+    cluster.crash("c");
+    String leader = elected(cluster);
+    Operation waiting = cluster.propose(leader, COMMAND, TIMEOUT);
+    cluster.isolate(leader);
+    assertThat(outcome(cluster, waiting)).isInstanceOf(Outcome.NoLeader.class);
+  }
+
+  @Test
+  void a_test_may_crash_the_first_leader_before_the_first_command() {
+    Cluster cluster = knowing(3).start();
+    cluster.crash(cluster.awaitLeader());
+    assertIsAppliedAtOnceBy(3, cluster);
+  }
+}
