@@ -6,6 +6,7 @@ enum Invariant {
   CONFIRMED_IS_KEPT("a confirmed write is not lost"),
   AT_MOST_ONCE("a command takes effect at most once"),
   TRUE_ANSWERS("answers are true"),
+  NEWEST_FROM_THE_START("a new group begins with the newest version"),
   DEADLINES("every request ends by its deadline"),
   USER_CODE_IS_CONTAINED("no user code fails a member"),
   CALLBACKS_DO_NOT_STALL("no callback stalls a member"),

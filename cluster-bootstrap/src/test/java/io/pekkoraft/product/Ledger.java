@@ -29,6 +29,10 @@ class Ledger implements StateMachine {
   private final History history;
   private final Era era;
   private final Duration timer;
+
+  /** The newest version of the founders. In a third of the runs it is above 1. */
+  private final int foundersVersion;
+
   private final int newestVersion;
   private int version = 1;
 
@@ -47,7 +51,8 @@ class Ledger implements StateMachine {
     this.history = history;
     this.era = era;
     this.timer = timer;
-    this.newestVersion = node.newestVersion;
+    this.foundersVersion = run.mix.stream("version of the founders").nextInt(3) == 0 ? 3 : 1;
+    this.newestVersion = foundersVersion - 1 + node.newestVersion;
   }
 
   @Override
@@ -59,6 +64,7 @@ class Ledger implements StateMachine {
   public byte[] apply(CommandContext context, byte[] bytes) {
     LedgerCommand command = LedgerCommand.of(bytes);
     checkLogTime(command, context.time());
+    checkVersion(command);
     switch (command.kind()) {
       case PLAIN -> {}
       case TIMER -> context.startTimer(command.sentNanos() + "/" + command.id(), timer);
@@ -66,10 +72,25 @@ class Ledger implements StateMachine {
           context.startTimer(Long.MAX_VALUE + "/" + command.id(), ChronoUnit.FOREVER.getDuration());
       case EFFECT -> context.effect(bytes);
       case POISON -> run.throwNow();
+      case UNREADABLE -> {
+        // A replay with a newer codec would apply it, so nobody may be told that it is not done.
+        history.apply(state, command.id(), version);
+        return new OlderCodec().apply(context, bytes);
+      }
     }
     state = history.apply(state, command.id(), version);
     era.add(state, node);
     return hash();
+  }
+
+  /** Until the first operation no fault strikes, so all founders answer the first leader. */
+  private void checkVersion(LedgerCommand command) {
+    run.require(
+        version >= foundersVersion
+            || run.mix.operations.stream()
+                .anyMatch(operation -> run.story.counts().containsKey(operation.name())),
+        Invariant.NEWEST_FROM_THE_START,
+        () -> node + " has applied " + command + " by version " + version);
   }
 
   /** A lease that a state machine measures in log time must not end early, so that never jumps. */
@@ -132,7 +153,7 @@ class Ledger implements StateMachine {
   @Override
   public void useVersion(int version) {
     this.version = version;
-    if (version > 1) {
+    if (version > foundersVersion) {
       run.story.reached(Situation.NEW_VERSION_IN_FORCE);
     }
   }

@@ -16,7 +16,9 @@ record LedgerCommand(long id, Kind kind, long sentNanos, int padding) {
     ENDLESS_TIMER,
     EFFECT,
     /** The state machine throws at it. */
-    POISON
+    POISON,
+    /** The members' codec cannot read it, but that of a later release could. */
+    UNREADABLE
   }
 
   @SuppressWarnings("EnumOrdinal") // never stored beyond a run
