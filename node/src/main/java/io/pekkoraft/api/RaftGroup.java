@@ -97,7 +97,8 @@ public interface RaftGroup extends RaftClient {
    *
    * <p>The decision is replicated as a log entry. From that entry on, the state of every member is
    * as if the command had never been applied, even on members that had applied it. A result that a
-   * client has already received for the command is therefore no longer valid.
+   * client has already received for the command is therefore no longer valid. Neither are the
+   * results and refusals of later commands, which such a member applies again to another state.
    *
    * @param index the log index of the command. {@link RaftStatus#stopped} of a member that cannot
    *     apply the command gives both the index and the chain hash
