@@ -40,7 +40,8 @@ import picocli.CommandLine.HelpCommand;
       "Run, use and administer a group of pekko-raft. See raft COMMAND --help.",
       "",
       "Commands ask the nodes that --node names, the application that --member names, or else the"
-          + " cluster that run-cluster has started. Exit codes: 0 done, 1 not done, 2 wrong use.",
+          + " cluster that run-cluster has started. Exit codes: 0 done, 1 not done or outcome"
+          + " unknown (the message says which), 2 wrong use.",
       "",
       "  PEKKO_RAFT_TOOL_NODES         the default for --node",
       "  PEKKO_RAFT_HTTP_TOKEN_FILE    a file with the token",
