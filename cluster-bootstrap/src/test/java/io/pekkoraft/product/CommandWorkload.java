@@ -8,7 +8,7 @@ import java.time.Duration;
 /** Plain commands, and now and then a typed one that the members cannot read. */
 record CommandWorkload(Run run) implements Workload {
   private static final String KIND = "a command";
-  private static final int UNREADABLE_ONE_OF = 16;
+  private static final int UNREADABLE_ONE_OF = 5;
 
   @Override
   public void start(AppProcess process) {
