@@ -7,6 +7,7 @@ import io.pekkoraft.cli.admin.NodeClient;
 import io.pekkoraft.testing.RunningProgram;
 import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -142,6 +143,34 @@ class RaftCommandIT {
       holder.awaitEnd();
       assertThat(holder.output()).contains("ends");
       assertThat(owners("held")).isEmpty();
+    }
+  }
+
+  private long waiters(String name) {
+    NodeClient node = group.client("a");
+    return node.send(node.request("/locks/" + name)).json().number("waiting");
+  }
+
+  @Test
+  void a_waiter_keeps_its_place_between_its_requests_and_leaves_the_queue_at_a_signal()
+      throws Exception {
+    NodeClient node = group.client("a");
+    String ann = "/locks/queue?owner=ann";
+    node.send(node.request(ann + "&ttl=5m").POST(BodyPublishers.noBody())).close();
+    try (RunningProgram first = lock("queue", "5m", "echo runs; exec sleep 600")) {
+      Waiting.until("the first waits", () -> waiters("queue") == 1, first::output);
+      try (RunningProgram second = lock("queue", "5m", "echo runs; exec sleep 600")) {
+        Waiting.until("the second waits", () -> waiters("queue") == 2, second::output);
+        first.awaitOutput("waiting for queue"); // its first request has ended
+        node.send(node.request(ann).DELETE()).close();
+        assertThat(owners("queue")).singleElement().asString().contains("-" + first.pid() + "-");
+
+        second.terminate();
+        assertThat(second.awaitEnd()).isEqualTo(143);
+        assertThat(waiters("queue")).isZero();
+      }
+      first.terminate();
+      first.awaitEnd();
     }
   }
 

@@ -5,6 +5,7 @@ import static io.pekkoraft.cli.MockNodes.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.cli.MockNodes.Request;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -145,6 +146,32 @@ class StoreCommandsTest {
     assertThat(nodes.requests("DELETE"))
         .extracting(request -> request.line().endsWith("&token=7"))
         .containsExactly(true, false);
+  }
+
+  @Test
+  void a_waiter_asks_for_a_place_that_outlasts_its_request_unless_the_node_is_older() {
+    String held = problem(409, "Held", "no");
+    nodes.on("POST /locks/l", held, problem(400, "Malformed", "no"), held, "200 {'token':7}");
+    nodes.on("DELETE /locks/l", "204 ");
+    raft("lock l --ttl 1h -- true").endsWith(0);
+    assertThat(nodes.requests("POST"))
+        .extracting(request -> request.line().contains("&queue=15000ms"))
+        .containsExactly(true, true, false, true, false); // the last one renews
+  }
+
+  @Test
+  void a_waiter_outlasts_an_outage_unless_it_has_a_time_limit() {
+    String[] answers = new String[9];
+    Arrays.fill(answers, problem(503, "NoLeader", "no"));
+    answers[0] = "200 {'token':7}";
+    answers[8] = "200 {'token':8}";
+    nodes.on("POST /locks/l", answers);
+    nodes.on("DELETE /locks/l", "204 ");
+    String node = "--node=" + nodes.address("a");
+    Run.raft("lock", "l", node, "--ttl=2s", "--", "true").endsWith(0);
+
+    nodes.on("POST /locks/l", answers[1]);
+    Run.raft("lock", "l", node, "--wait=0", "--", "true").endsWith(75);
   }
 
   @ParameterizedTest

@@ -24,13 +24,19 @@ final class Lock {
   /** A node lets a request wait for no more than a few seconds. */
   private static final Duration WAIT_PER_REQUEST = Duration.ofSeconds(3);
 
-  private static final Duration OUTAGE = Duration.ofSeconds(60);
+  /** The place outlasts a request, and also a change to another node after a timeout. */
+  private static final Duration PLACE_IN_QUEUE = Duration.ofSeconds(15);
+
+  /** After this long an outage is reported, and a new request is made. */
+  private static final Duration OUTAGE = Duration.ofSeconds(10);
+
   private static final Duration RELEASE_WITHIN = Duration.ofSeconds(5);
 
   private final Store store;
   private final String target;
   private final Duration timeToLive;
   private final int permits;
+  private boolean mayBeQueued;
   private volatile long token;
   private volatile Deadline renewedAt = Deadline.in(Duration.ZERO);
   private volatile String loss = "";
@@ -53,22 +59,20 @@ final class Lock {
   /**
    * Waits for the lock, and returns its fencing token.
    *
-   * @param waiting is told who has the lock meanwhile
-   * @throws RequestFailedException if it is not granted by the deadline, or no node can serve
+   * @param waiting is told who has the lock meanwhile, or why no node can serve
+   * @throws RequestFailedException if it is not granted by the deadline, or is refused for good
    */
   long acquire(Deadline deadline, Consumer<String> waiting) {
     while (true) {
-      Duration wait = Collections.min(List.of(deadline.left(), WAIT_PER_REQUEST));
-      Deadline outage = Deadline.in(Collections.min(List.of(deadline.left(), OUTAGE)));
       try {
-        store.write(outage, client -> request(client, wait), Lock::token);
+        askKeepingPlace(deadline);
         // An unknown part of the time to live has passed in the queue.
         token = renew(Deadline.in(tenths(7)));
         return token;
       } catch (RequestFailedException failed) {
         // An older node rejects the retry of a request that has left the queue meanwhile.
         boolean notGranted = failed.is("Held") || (failed.is("Rejected") && failed.mayBeDone());
-        if (!notGranted || deadline.hasPassed()) {
+        if (!(notGranted || failed.isTemporary()) || deadline.hasPassed()) {
           throw failed;
         }
         waiting.accept(failed.detail());
@@ -76,11 +80,35 @@ final class Lock {
     }
   }
 
-  private HttpRequest.Builder request(NodeClient client, Duration wait) {
+  private void askKeepingPlace(Deadline deadline) {
+    try {
+      Duration place = Collections.min(List.of(deadline.left(), PLACE_IN_QUEUE));
+      ask(deadline, place.compareTo(WAIT_PER_REQUEST) > 0 ? "&queue=" + parameter(place) : "");
+    } catch (RequestFailedException failed) {
+      if (!failed.is("Malformed")) {
+        throw failed;
+      }
+      ask(deadline, ""); // An older node does not know the parameter.
+    }
+  }
+
+  private void ask(Deadline deadline, String more) {
+    Duration wait = Collections.min(List.of(deadline.left(), WAIT_PER_REQUEST));
+    Deadline outage = Deadline.in(Collections.min(List.of(deadline.left(), OUTAGE)));
+    store.write(
+        outage,
+        client -> {
+          mayBeQueued = true;
+          return request(client, wait, more);
+        },
+        Lock::token);
+  }
+
+  private HttpRequest.Builder request(NodeClient client, Duration wait, String more) {
     return client
         .request(
-            "%s&ttl=%s&wait=%s&permits=%s"
-                .formatted(target, parameter(timeToLive), parameter(wait), permits))
+            "%s&ttl=%s&wait=%s&permits=%s%s"
+                .formatted(target, parameter(timeToLive), parameter(wait), permits, more))
         .POST(BodyPublishers.noBody());
   }
 
@@ -95,7 +123,7 @@ final class Lock {
         client -> {
           Deadline sent = Deadline.in(Duration.ZERO);
           Duration timeout = Collections.min(List.of(tenths(2), NodeClient.TIMEOUT));
-          long granted = token(client.send(request(client, Duration.ZERO).timeout(timeout)));
+          long granted = token(client.send(request(client, Duration.ZERO, "").timeout(timeout)));
           if (token == 0 || token == granted) {
             renewedAt = sent;
           }
@@ -137,7 +165,8 @@ final class Lock {
   }
 
   /**
-   * Releases whatever this owner has. Repeating that does no harm, as nobody else is this owner.
+   * Releases whatever this owner has, or leaves the queue. Repeating that does no harm, as nobody
+   * else is this owner.
    *
    * @return false if it turns out that the lock was no longer held
    */
@@ -149,7 +178,7 @@ final class Lock {
     String request = target + (byToken ? "&token=" + token : "");
     try {
       store.call(
-          Deadline.in(token == 0 ? Duration.ZERO : RELEASE_WITHIN),
+          Deadline.in(mayBeQueued ? RELEASE_WITHIN : Duration.ZERO),
           client -> client.send(client.request(request).DELETE()).bytes());
       return true;
     } catch (RequestFailedException failed) {

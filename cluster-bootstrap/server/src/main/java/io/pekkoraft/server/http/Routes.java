@@ -141,7 +141,7 @@ final class Routes {
         read("/counters/*", plain),
         write(POST, "/counters/*", plain).parameters("add"),
         read("/locks/*", plain),
-        write(POST, "/locks/*", plain).parameters("owner", "ttl", "wait", "permits"),
+        write(POST, "/locks/*", plain).parameters("owner", "ttl", "wait", "queue", "permits"),
         write(DELETE, "/locks/*", plain).parameters("owner", "token"));
   }
 

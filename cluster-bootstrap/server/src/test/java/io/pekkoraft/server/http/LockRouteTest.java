@@ -54,6 +54,23 @@ class LockRouteTest {
   }
 
   @Test
+  void an_owner_that_asks_again_in_time_keeps_its_place_in_the_queue() {
+    acquire("ann");
+    String bob = "curl -X POST '/locks/l?owner=bob&ttl=60s&wait=1ms&queue=15s'";
+    curl.type(bob + "  # \"outcome\":\"Held\"");
+    curl.type("curl -X POST '/locks/l?owner=cem&ttl=60s&queue=50s'  # \"outcome\":\"Held\"");
+    node.elapse(Duration.ofSeconds(10));
+    curl.type(bob + "  # \"outcome\":\"Held\"");
+    node.elapse(Duration.ofSeconds(10));
+
+    curl.type("curl -X DELETE '/locks/l?owner=ann'");
+
+    curl.type(bob + "  # \"token\":");
+    node.elapse(Duration.ofSeconds(30));
+    curl.type("curl /locks/l  # \"waiting\":0");
+  }
+
+  @Test
   void a_request_that_gives_up_leaves_the_place_of_another_request_alone() {
     acquire("ann");
     CompletableFuture<HttpResponse> patient =

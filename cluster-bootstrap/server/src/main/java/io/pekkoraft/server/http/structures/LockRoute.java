@@ -17,6 +17,8 @@ import io.pekkoraft.structures.Layout;
 import io.pekkoraft.structures.Query;
 import io.pekkoraft.structures.Structures;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -66,18 +68,18 @@ final class LockRoute {
     }
     // What is left of the time is for the answer.
     Duration most = timeout.multipliedBy(3).dividedBy(4);
-    Duration wait = asked.duration("wait");
-    wait = wait.compareTo(most) < 0 ? wait : most;
+    Duration wait = Collections.min(List.of(asked.duration("wait"), most));
+    Duration inQueue = Collections.max(List.of(asked.duration("queue"), wait));
     Command.Acquire acquire =
         new Command.Acquire(
             name,
             asked.owner(),
             asked.permits(),
             timeToLive.toNanos(),
-            wait.toNanos(),
+            inQueue.toNanos(),
             asked.once().isGiven() ? 0 : TokenFloor.nowMicros());
     var unused = Layout.command(acquire); // checks the names
-    return waiting.await(() -> new Acquisition(asked, acquire).begin());
+    return waiting.await(() -> new Acquisition(asked, acquire, wait).begin());
   }
 
   /**
@@ -135,16 +137,18 @@ final class LockRoute {
 
   /**
    * A request for a permit. Its place in the queue expires by log time, and the request is answered
-   * with what the log decides. It never withdraws: a withdrawal could arrive late, and take away
-   * what another request of the same owner was granted.
+   * with what the log decides, unless the place outlasts its wait. It never withdraws: a withdrawal
+   * could arrive late, and take away what another request of the same owner was granted.
    */
   private final class Acquisition {
     private final StructureRequest asked;
     private final Command.Acquire acquire;
+    private final Duration wait;
     private final long deadlineNanos = System.nanoTime() + timeout.toNanos();
     private final CompletableFuture<HttpResponse> response = new CompletableFuture<>();
 
-    Acquisition(StructureRequest asked, Command.Acquire acquire) {
+    Acquisition(StructureRequest asked, Command.Acquire acquire, Duration wait) {
+      this.wait = wait;
       this.asked = asked;
       this.acquire = acquire;
     }
@@ -196,6 +200,12 @@ final class LockRoute {
         return decided(answered.answer());
       }
       look(answered.index());
+      if (acquire.waitNanos() > wait.toNanos()) {
+        return response.completeOnTimeout(
+            verdict(answered.answer()),
+            Math.min(wait.toNanos(), left().toNanos()),
+            TimeUnit.NANOSECONDS);
+      }
       return response.completeOnTimeout(
           Problem.of(STILL_QUEUED), deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
