@@ -1,8 +1,10 @@
 package io.pekkoraft.api;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.annotation.DoNotInherit;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * A client session, which retries each command until its result is known and applies it at most
@@ -41,7 +43,7 @@ public interface RaftSession extends AutoCloseable {
   /**
    * Proposes a command, and retries it within {@code timeout} while there is no leader or its
    * outcome is unknown. Several commands may be pending at once, and they may take effect in any
-   * order.
+   * order. If {@code pekko-raft.max-requests} are pending, a further one is {@code Overloaded}.
    *
    * @return the same as {@link RaftGroup#propose}. The outcome is {@code Indeterminate} only if the
    *     command was sent and then the timeout passed or the session ended; the command may have
@@ -51,9 +53,31 @@ public interface RaftSession extends AutoCloseable {
   CompletionStage<Outcome> propose(byte[] command, Duration timeout);
 
   /**
+   * The same, for a caller that counts the time to live from when the command was sent.
+   *
+   * @param afterWait is run before the command is first sent, if it has had to wait for its turn
+   */
+  @InternalApi
+  default CompletionStage<Outcome> propose(byte[] command, Duration timeout, Runnable afterWait) {
+    return propose(command, timeout);
+  }
+
+  /**
    * Refuses new commands, and ends the session once the pending commands are answered. This method
    * does not block.
    */
   @Override
   void close();
+
+  /**
+   * Like {@link #close}, for a caller that waits for the end.
+   *
+   * @return completes with true when the group no longer has the session, and with false if the
+   *     group has not confirmed that within the time to live after the last command. The session
+   *     expires then
+   */
+  default CompletionStage<Boolean> closeAsync() {
+    close();
+    return CompletableFuture.completedFuture(false);
+  }
 }

@@ -5,10 +5,13 @@ import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.message.Refusal;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * The client's side of a session (Raft thesis 6.3). It numbers its commands, so that they can be
  * retried without taking effect twice. The first command opens it, and it then sends keep-alives
  * until it is closed. Thread-safe.
+ *
+ * <p>A command for whose answer the group has no room yet waits in the backlog, and gets its number
+ * when it leaves that. One thread at a time sends such commands, so they keep their order.
  */
 public final class ClientSession implements RaftSession {
   /** How many keep-alives are sent within the time to live. */
@@ -29,6 +35,12 @@ public final class ClientSession implements RaftSession {
   private final Duration timeToLive;
   private final EpochBinding ofView;
   private final SessionWindow window = new SessionWindow();
+
+  /** Each is completed with the number of its command, or with 0 at its deadline. */
+  private final Set<CompletableFuture<Long>> backlog = new LinkedHashSet<>();
+
+  private final CompletableFuture<Boolean> endConfirmed = new CompletableFuture<>();
+  private boolean isSendingBacklog;
 
   /** The index of the entry that opened it; 0 if none has. */
   private long id;
@@ -66,7 +78,7 @@ public final class ClientSession implements RaftSession {
 
   /** Whether a further command would have to wait for the answer to an earlier one. */
   synchronized boolean isHeldUp() {
-    return !window.hasRoom();
+    return !window.hasRoom() || isSendingBacklog || !backlog.isEmpty();
   }
 
   @Override
@@ -81,11 +93,17 @@ public final class ClientSession implements RaftSession {
 
   @Override
   public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
+    return propose(command, timeout, () -> {});
+  }
+
+  @Override
+  public CompletionStage<Outcome> propose(byte[] command, Duration timeout, Runnable afterWait) {
     if (client.isClosed()) {
       return CompletableFuture.completedFuture(Refusal.CLIENT_OF_SESSION_CLOSED);
     }
     // The caller gets a stage of its own: to cancel the inner one would skip the bookkeeping.
-    return scheduler.handOver(propose(command, timeout, ofView).thenApply(outcome -> outcome));
+    return scheduler.handOver(
+        propose(command, timeout, ofView, afterWait).thenApply(outcome -> outcome));
   }
 
   /**
@@ -93,21 +111,85 @@ public final class ClientSession implements RaftSession {
    *
    * @param ofCommand the epoch of the view that proposes the command
    */
-  CompletionStage<Outcome> propose(byte[] command, Duration timeout, EpochBinding ofCommand) {
+  CompletionStage<Outcome> propose(
+      byte[] command, Duration timeout, EpochBinding ofCommand, Runnable afterWait) {
     Objects.requireNonNull(command, "command");
     if (timeout.isZero() || timeout.isNegative()) {
       return CompletableFuture.completedFuture(new Outcome.TimedOut(timeout));
     }
-    long number;
+    long number = 0;
+    CompletableFuture<Long> turn = null;
     synchronized (this) {
       if (closed) {
         return CompletableFuture.completedFuture(Refusal.SESSION_CLOSED);
       }
-      if (window.isFull()) {
+      if (window.size() + backlog.size() >= client.maxPerSession()) {
         return CompletableFuture.completedFuture(new Outcome.Overloaded(channel.retryAfter()));
       }
-      number = window.add();
+      if (isHeldUp()) {
+        turn = new CompletableFuture<>();
+        backlog.add(turn);
+      } else {
+        number = window.add();
+      }
     }
+    return turn == null
+        ? start(number, command, ofCommand, timeout)
+        : startInTurn(turn, command, ofCommand, timeout, afterWait);
+  }
+
+  private CompletionStage<Outcome> startInTurn(
+      CompletableFuture<Long> turn,
+      byte[] command,
+      EpochBinding ofCommand,
+      Duration timeout,
+      Runnable afterWait) {
+    long endNanos = scheduler.monotonicNanos() + RequestQueue.bounded(timeout).toNanos();
+    Function<Long, CompletionStage<Outcome>> start =
+        number -> {
+          if (number == 0) {
+            leaveBacklog(turn);
+            return CompletableFuture.completedFuture(new Outcome.TimedOut(timeout));
+          }
+          afterWait.run();
+          Duration left = Duration.ofNanos(endNanos - scheduler.monotonicNanos());
+          return start(number, command, ofCommand, left)
+              .thenApply(
+                  last -> last instanceof Outcome.TimedOut ? new Outcome.TimedOut(timeout) : last);
+        };
+    CompletableFuture<CompletionStage<Outcome>> started =
+        turn.thenApply(channel.tracer().carried(start));
+    client.pauseUntil(started);
+    scheduler.completeAfter(turn, timeout, () -> 0L);
+    return started.thenCompose(outcome -> outcome);
+  }
+
+  private synchronized void leaveBacklog(CompletableFuture<Long> turn) {
+    backlog.remove(turn);
+    endIfOver();
+  }
+
+  private void sendBacklog() {
+    while (true) {
+      CompletableFuture<Long> turn;
+      long number;
+      synchronized (this) {
+        if (backlog.isEmpty() || !window.hasRoom()) {
+          isSendingBacklog = false;
+          return;
+        }
+        turn = backlog.iterator().next();
+        backlog.remove(turn);
+        number = window.add();
+      }
+      if (!turn.complete(number)) {
+        answered(number);
+      }
+    }
+  }
+
+  private CompletionStage<Outcome> start(
+      long number, byte[] command, EpochBinding ofCommand, Duration timeout) {
     return client
         .retryIdempotent(ResultType.COMMAND, timeout, left -> ask(number, command, ofCommand, left))
         .whenComplete((outcome, failure) -> answered(number));
@@ -231,12 +313,18 @@ public final class ClientSession implements RaftSession {
 
   private void answered(long number) {
     List<CompletableFuture<Void>> turns;
+    boolean sendsBacklog;
     synchronized (this) {
       turns = window.answered(number);
+      sendsBacklog = !isSendingBacklog && !backlog.isEmpty() && window.hasRoom();
+      isSendingBacklog |= sendsBacklog;
       endIfOver();
     }
     if (!turns.isEmpty()) { // not on this stack: each of them may end at once, and release the next
       scheduler.execute(() -> turns.forEach(turn -> turn.complete(null)));
+    }
+    if (sendsBacklog) {
+      scheduler.execute(this::sendBacklog);
     }
   }
 
@@ -248,7 +336,7 @@ public final class ClientSession implements RaftSession {
   }
 
   private synchronized void keepAlive() {
-    if (ended || over != null || channel.isClosed() || (client.isClosed() && window.isEmpty())) {
+    if (ended || over != null || channel.isClosed() || (client.isClosed() && isIdle())) {
       return;
     }
     SessionRequest keepAlive = new SessionRequest.KeepAlive(id, window.firstUnanswered());
@@ -268,14 +356,32 @@ public final class ClientSession implements RaftSession {
     endIfOver();
   }
 
+  @Override
+  public CompletionStage<Boolean> closeAsync() {
+    close();
+    return scheduler.handOver(endConfirmed.copy());
+  }
+
+  private boolean isIdle() {
+    return window.isEmpty() && backlog.isEmpty();
+  }
+
   private void endIfOver() {
-    if (closed && !ended && window.isEmpty() && id != 0) {
-      SessionRequest end = new SessionRequest.Close(id);
-      LongPredicate inEpoch = inOwnEpoch();
-      ended = true;
-      var unused =
-          client.retryIdempotent(
-              ResultType.COMMAND, timeToLive, left -> channel.submitOnce(end, left, inEpoch));
+    if (!closed || ended || !isIdle()) {
+      return;
     }
+    if (id == 0) { // no command was sent, so nothing belongs to it
+      endConfirmed.complete(true);
+      return;
+    }
+    SessionRequest end = new SessionRequest.Close(id);
+    LongPredicate inEpoch = inOwnEpoch();
+    ended = true;
+    var unused =
+        client
+            .retryIdempotent(
+                ResultType.COMMAND, timeToLive, left -> channel.submitOnce(end, left, inEpoch))
+            .thenApply(this::noted)
+            .thenAccept(last -> endConfirmed.complete(last.isAnswered() || over != null));
   }
 }

@@ -83,7 +83,7 @@ public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCl
             system.settings().config().getDuration("pekko-raft.heartbeat-interval"),
             true);
     queue.traceBy(RequestTracers.of(system, group, ""));
-    retries = new RetryingClient(scheduler, queue);
+    retries = new RetryingClient(scheduler, queue, maxRequests);
     sessions =
         new SessionPool<>(
             () -> retries.session(timeToLive, EpochBinding.NONE),
@@ -275,7 +275,7 @@ public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCl
               ResultType.COMMAND,
               () ->
                   sessions.propose(
-                      timeout, (session, left) -> session.propose(command, left, epoch)))
+                      timeout, (session, left) -> session.propose(command, left, epoch, () -> {})))
           : proposeIn(epoch, command, timeout);
     }
 
@@ -304,7 +304,20 @@ public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCl
 
         @Override
         public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
-          return session.propose(command, timeout).thenApply(RemoteClient.this::explained);
+          return propose(command, timeout, () -> {});
+        }
+
+        @Override
+        public CompletionStage<Outcome> propose(
+            byte[] command, Duration timeout, Runnable afterWait) {
+          return session
+              .propose(command, timeout, afterWait)
+              .thenApply(RemoteClient.this::explained);
+        }
+
+        @Override
+        public CompletionStage<Boolean> closeAsync() {
+          return session.closeAsync();
         }
 
         @Override

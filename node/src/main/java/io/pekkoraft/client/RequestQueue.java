@@ -400,6 +400,11 @@ public final class RequestQueue implements RequestChannel {
     return closed != null || draining != null;
   }
 
+  /** How many requests may be unanswered if no other member of the process has any. */
+  public int capacity() {
+    return slots.capacity();
+  }
+
   /** How many requests may be unanswered at present. */
   public int limit() {
     return slots.limit();

@@ -38,6 +38,10 @@ final class RequestSlots {
     this.credits = credits;
   }
 
+  int capacity() {
+    return capacity;
+  }
+
   /** How many slots may be occupied at present. */
   int limit() {
     return (int) Math.min(capacity, credits.allowance());

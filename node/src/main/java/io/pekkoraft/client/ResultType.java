@@ -58,7 +58,7 @@ public final class ResultType<R> {
   }
 
   /** Replaces the reason of a failure, and leaves a success as it is. */
-  R mapFailure(R result, UnaryOperator<Outcome> change) {
+  public R mapFailure(R result, UnaryOperator<Outcome> change) {
     Outcome failure = failureOf(result);
     return failure == null ? result : failed(change.apply(failure));
   }

@@ -2,6 +2,7 @@ package io.pekkoraft.client;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.layout.SessionRequest;
+import io.pekkoraft.machine.SessionTable;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -23,10 +24,21 @@ public final class RetryingClient {
 
   private final ClientScheduler scheduler;
   private final RequestChannel channel;
+  private final int maxPerSession;
   private final AtomicInteger paused = new AtomicInteger();
   private volatile boolean closed;
 
+  /** A client whose sessions take only as many commands as the group keeps answers for. */
   public RetryingClient(ClientScheduler scheduler, RequestChannel channel) {
+    this(scheduler, channel, SessionTable.MAX_ANSWERS);
+  }
+
+  /**
+   * @param maxRequests how many commands of one session may be unanswered. A session always takes
+   *     as many as the group keeps answers for
+   */
+  public RetryingClient(ClientScheduler scheduler, RequestChannel channel, int maxRequests) {
+    this.maxPerSession = Math.max(maxRequests, SessionTable.MAX_ANSWERS);
     this.scheduler = scheduler;
     this.channel = channel;
   }
@@ -80,6 +92,16 @@ public final class RetryingClient {
 
   boolean isClosed() {
     return closed;
+  }
+
+  int maxPerSession() {
+    return maxPerSession;
+  }
+
+  /** Counts a request that its session holds back as paused, until the stage is complete. */
+  void pauseUntil(CompletionStage<?> end) {
+    paused.incrementAndGet();
+    var unused = end.whenComplete((any, failure) -> paused.decrementAndGet());
   }
 
   /** Whether a request waits for its next attempt. The channel does not know such requests. */

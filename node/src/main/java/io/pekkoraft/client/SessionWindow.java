@@ -30,9 +30,8 @@ final class SessionWindow {
     return unanswered.isEmpty();
   }
 
-  /** Whether no more commands may wait for their answers. */
-  boolean isFull() {
-    return unanswered.size() >= SessionTable.MAX_ANSWERS;
+  int size() {
+    return unanswered.size();
   }
 
   /** Whether the group can keep the answer to one more command. */

@@ -114,7 +114,8 @@ final class LocalRaftGroup implements HostedMember {
     this.listeners = listeners;
     this.stop = stop;
     this.requestQueue = requestQueue;
-    this.retries = new RetryingClient(ClientScheduler.of(system), requestQueue);
+    this.retries =
+        new RetryingClient(ClientScheduler.of(system), requestQueue, requestQueue.capacity());
     this.node = node;
     this.history = history;
     this.recorder = recorder;

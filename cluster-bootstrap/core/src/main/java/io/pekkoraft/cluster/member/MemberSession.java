@@ -46,6 +46,11 @@ final class MemberSession implements RaftSession {
 
   @Override
   public CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
+    return propose(command, timeout, () -> {});
+  }
+
+  @Override
+  public CompletionStage<Outcome> propose(byte[] command, Duration timeout, Runnable afterWait) {
     Objects.requireNonNull(command, "command");
     Objects.requireNonNull(timeout, "timeout");
     RaftSession present;
@@ -71,7 +76,7 @@ final class MemberSession implements RaftSession {
       }
       present = session;
     }
-    return present.propose(command, timeout);
+    return present.propose(command, timeout, afterWait);
   }
 
   private static CompletionStage<Outcome> refused(Outcome why) {
@@ -84,5 +89,11 @@ final class MemberSession implements RaftSession {
     if (session != null) {
       session.close();
     }
+  }
+
+  @Override
+  public synchronized CompletionStage<Boolean> closeAsync() {
+    closed = true;
+    return session == null ? CompletableFuture.completedFuture(true) : session.closeAsync();
   }
 }
