@@ -63,6 +63,11 @@ final class ChangeFeed {
     keepPolling();
   }
 
+  /** Makes the watches look again, so that they find their {@link RaftStructures} closed. */
+  void wakeWatches() {
+    changes.wakeAll();
+  }
+
   private CompletableFuture<Boolean> next(String prefix) {
     CompletableFuture<Boolean> next = changes.next(prefix);
     keepPolling();

@@ -84,6 +84,10 @@ public final class Changes {
 
   void tellAll(long changed) {
     index = changed;
+    wakeAll();
+  }
+
+  void wakeAll() {
     interests.values().forEach(Changes::wake);
   }
 

@@ -47,6 +47,7 @@ final class HoldingRequest {
             },
             structures.callbacks());
     var unusedToo = stage.whenComplete((any, failure) -> reject("the caller has stopped waiting"));
+    structures.holdings().admit(this);
     return stage;
   }
 
@@ -56,6 +57,7 @@ final class HoldingRequest {
    * @param otherwise how the request ends if that cannot be made certain
    */
   void grant(long index, RaftHolding holding, Outcome otherwise) {
+    structures.holdings().add(holding);
     var unused =
         holding
             .begin()
@@ -68,6 +70,11 @@ final class HoldingRequest {
                     holding.abandon();
                   }
                 });
+  }
+
+  /** Proposes a command that may give the holding, unless the request has ended. */
+  CompletionStage<RaftStructures.Said> propose(Command command, Duration timeout) {
+    return structures.propose(command, timeout, this::isOver);
   }
 
   void refuse(Outcome why) {

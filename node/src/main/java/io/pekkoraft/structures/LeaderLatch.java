@@ -2,10 +2,12 @@ package io.pekkoraft.structures;
 
 import io.pekkoraft.api.TypedOutcome;
 import io.pekkoraft.callback.UserCode;
+import io.pekkoraft.message.Refusal;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
 import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.DoNotInherit;
 import org.jspecify.annotations.Nullable;
@@ -73,7 +75,7 @@ public final class LeaderLatch implements AutoCloseable {
   }
 
   private synchronized void stand() {
-    if (isClosed || structures.isClosed()) {
+    if (isClosed || structures.holdings().isClosed()) {
       return;
     }
     candidacy = lock.acquire(WAIT).toCompletableFuture();
@@ -81,8 +83,11 @@ public final class LeaderLatch implements AutoCloseable {
         candidacy.thenAcceptAsync(
             result -> {
               if (result instanceof TypedOutcome.Answered<RaftHolding> done) {
+                CompletableFuture<Done> listenerHasReturned = new CompletableFuture<>();
+                done.answer().useUntil(listenerHasReturned);
                 elected(done.answer());
-              } else {
+                listenerHasReturned.complete(Done.done());
+              } else if (!Refusal.CLOSED.isCauseOf(((TypedOutcome.Unanswered<?>) result).why())) {
                 structures.schedule(PAUSE, this::stand);
               }
             },
@@ -91,8 +96,9 @@ public final class LeaderLatch implements AutoCloseable {
 
   private void elected(RaftHolding won) {
     synchronized (this) {
-      if (isClosed) {
+      if (isClosed || !won.isHeld()) {
         won.abandon();
+        stand();
         return;
       }
       leadership = won;

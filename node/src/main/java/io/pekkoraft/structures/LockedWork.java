@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
 /** One call of {@link RaftLock#withLock}: it acquires the lock, runs the work, and releases. */
@@ -20,6 +21,7 @@ final class LockedWork<T> {
   private final long deadlineNanos;
   private final Function<? super RaftHolding, ? extends CompletionStage<T>> work;
   private final CompletableFuture<TypedOutcome<T>> result = new CompletableFuture<>();
+  private final CompletableFuture<Done> workEnded = new CompletableFuture<>();
 
   LockedWork(
       RaftStructures structures,
@@ -47,8 +49,10 @@ final class LockedWork<T> {
       return;
     }
     var granted = (TypedOutcome.Answered<RaftHolding>) outcome;
+    granted.answer().workUntil(workEnded);
     if (result.isDone() || !granted.answer().isHeld()) {
       granted.answer().abandon();
+      workEnded.complete(Done.done());
       result.complete(
           new TypedOutcome.Unanswered<>(
               new Outcome.Rejected("the lock was lost before the work could start")));
@@ -92,5 +96,6 @@ final class LockedWork<T> {
     // A longer wait would only hold the result back: the release goes on in the background.
     Duration wait = Collections.min(List.of(timeout, structures.timeToLive()));
     var unused = granted.answer().release(wait).thenRunAsync(tell, structures.callbacks());
+    workEnded.complete(Done.done());
   }
 }

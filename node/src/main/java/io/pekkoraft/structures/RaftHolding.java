@@ -33,6 +33,12 @@ public final class RaftHolding {
   private final CompletableFuture<Done> lost = new CompletableFuture<>();
   private final CompletableFuture<Done> givenBack = new CompletableFuture<>();
 
+  /** The end of the work of {@link RaftLock#withLock}; complete if there is none. */
+  private volatile CompletableFuture<?> work = CompletableFuture.completedFuture(Done.done());
+
+  /** Complete when the application's code that relies on the grant, or hears of its loss, ends. */
+  private CompletableFuture<?> use = work;
+
   RaftHolding(RaftStructures structures, SessionLease lease, Command release, long token) {
     this.structures = structures;
     this.lease = lease;
@@ -60,6 +66,45 @@ public final class RaftHolding {
   /** Releases it for a caller that has not received it, or cannot use it. */
   void abandon() {
     var unused = release(structures.timeToLive());
+  }
+
+  /**
+   * A shutdown does not free it before this end. Check {@link #isHeld} after this call: either that
+   * is false, or the shutdown waits.
+   */
+  synchronized void useUntil(CompletableFuture<?> end) {
+    use = use.isDone() ? end : CompletableFuture.allOf(use, end);
+  }
+
+  /** The same, and a shutdown also waits for some time before it declares the grant lost. */
+  void workUntil(CompletableFuture<?> end) {
+    work = end;
+    useUntil(end);
+  }
+
+  /** Completed when it is released, or else is lost and no longer in use. */
+  CompletableFuture<Object> vacated() {
+    return CompletableFuture.anyOf(givenBack, lost.thenCompose(done -> endOfUse()));
+  }
+
+  private synchronized CompletableFuture<Void> endOfUse() {
+    return CompletableFuture.allOf(use);
+  }
+
+  /**
+   * Takes it from its holder, and releases it when the holder has stopped.
+   *
+   * @param patience completed when work has had enough time to end by itself
+   * @return completed when the holder has stopped
+   */
+  CompletableFuture<?> revoke(CompletableFuture<?> patience) {
+    return CompletableFuture.anyOf(work, patience)
+        .thenCompose(
+            any -> {
+              lose();
+              return vacated();
+            })
+        .thenRun(this::abandon);
   }
 
   /** Runs a task of the library when it is released or lost. */
@@ -98,9 +143,21 @@ public final class RaftHolding {
    * Unless this process is paused, that happens before the group gives the grant to anybody else.
    * The exception is a registered key that somebody changes or removes: its holder learns of that
    * shortly afterwards. A callback that blocks or throws does not delay other holders.
+   *
+   * <p>An orderly shutdown completes this stage, and frees the grant as soon as its callbacks have
+   * returned. So a callback should not return before the work has stopped.
    */
   public CompletionStage<Done> lost() {
-    return lost.isDone() ? lost.copy() : lost.thenApplyAsync(done -> done, structures.callbacks());
+    CompletableFuture<Done> told = new CompletableFuture<>();
+    CompletableFuture<Done> callbacksHaveReturned = new CompletableFuture<>();
+    useUntil(callbacksHaveReturned);
+    Runnable tell =
+        () -> {
+          told.complete(Done.done());
+          callbacksHaveReturned.complete(Done.done());
+        };
+    var unused = lost.thenRunAsync(tell, lost.isDone() ? Runnable::run : structures.callbacks());
+    return told;
   }
 
   /**

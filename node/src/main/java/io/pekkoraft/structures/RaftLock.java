@@ -199,7 +199,7 @@ public final class RaftLock {
 
     private void ask() {
       var unused =
-          structures
+          request
               .propose(
                   new Command.Acquire(
                       name,

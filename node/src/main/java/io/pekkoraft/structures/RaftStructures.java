@@ -3,6 +3,7 @@ package io.pekkoraft.structures;
 import io.pekkoraft.api.Codec;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftClient;
+import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.api.TypedOutcome;
@@ -19,9 +20,12 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.DoNotInherit;
 import org.jspecify.annotations.Nullable;
@@ -41,9 +45,10 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>The locks and registered keys of one instance belong to one <em>session</em>, which the
- * instance keeps alive. The group frees them when the instance is closed, or when it has not heard
- * from the instance for the session's time to live. After a session has ended, the next request
- * opens a new one, unless the instance is closed.
+ * instance keeps alive. The group frees them when the instance is closed, in the coordinated
+ * shutdown of the actor system, or when it has not heard from the instance for the session's time
+ * to live. After a session has ended, the next request opens a new one, unless the instance is
+ * closed.
  *
  * <p>Each request takes effect at most once, and ends with a {@link TypedOutcome} within its
  * timeout. A call without a timeout uses the setting {@code pekko-raft.request-timeout}. A stage
@@ -53,6 +58,13 @@ import org.jspecify.annotations.Nullable;
 @DoNotInherit
 public final class RaftStructures implements AutoCloseable {
   private static final Duration LONGEST = Duration.ofDays(30);
+  private static final Outcome CLOSED =
+      new Outcome.Rejected("this RaftStructures was closed. Create another with RaftStructures.of");
+  private static final Outcome SHUTTING_DOWN =
+      new Outcome.Rejected(
+          "the actor system is shutting down, so this process takes no more locks or registered"
+              + " keys");
+  private static final Outcome UNWANTED = new Outcome.Rejected("the request has ended");
 
   private final ActorSystem<?> system;
   private final TimeAndChance time;
@@ -64,6 +76,7 @@ public final class RaftStructures implements AutoCloseable {
   private final Retries untilLed;
   private final String owner;
   private final AtomicLong owners = new AtomicLong();
+  private final Holdings holdings = new Holdings();
   private @Nullable SessionLease lease;
   private boolean isClosed;
 
@@ -95,7 +108,7 @@ public final class RaftStructures implements AutoCloseable {
    * @throws IllegalArgumentException if {@code timeToLive} is not positive
    */
   public static RaftStructures of(ActorSystem<?> system, RaftClient client, Duration timeToLive) {
-    return new RaftStructures(system, client, null, timeToLive);
+    return new RaftStructures(system, client, null, timeToLive).registered();
   }
 
   /**
@@ -108,7 +121,12 @@ public final class RaftStructures implements AutoCloseable {
    */
   public static RaftStructures of(
       ActorSystem<?> system, RaftClient member, Structures here, Duration timeToLive) {
-    return new RaftStructures(system, member, here, timeToLive);
+    return new RaftStructures(system, member, here, timeToLive).registered();
+  }
+
+  private RaftStructures registered() {
+    StructuresShutdown.of(system).add(this);
+    return this;
   }
 
   /**
@@ -169,20 +187,63 @@ public final class RaftStructures implements AutoCloseable {
   }
 
   /**
-   * Ends the session, which frees all its locks and registered keys, and refuses further writes.
-   * Their holders are told that they are {@linkplain RaftHolding#lost lost}, and watches end. The
+   * Ends the session, which frees all its locks and registered keys. Their holders are told that
+   * they are {@linkplain RaftHolding#lost lost}. Watches and waits for a lock or key end, and
+   * further calls are {@code Rejected} at once. Writes that are under way are still answered. The
    * member or client that this instance uses keeps running. This method does not block.
+   *
+   * <p>An application that ends with its actor system does not have to call it.
    */
   @Override
   public void close() {
-    SessionLease present;
+    var unused = closeAsync();
+  }
+
+  /**
+   * Like {@link #close}, for a caller that waits for the end.
+   *
+   * @return completes with true when the group has freed the locks and registered keys, and with
+   *     false if the group cannot be reached for the time to live. They expire then
+   */
+  public CompletionStage<Boolean> closeAsync() {
     synchronized (this) {
       isClosed = true;
+    }
+    holdings.close(CLOSED);
+    feed.wakeWatches();
+    CompletionStage<Boolean> ended = endSession();
+    var unused = ended.thenRun(() -> StructuresShutdown.of(system).remove(this));
+    return ended.toCompletableFuture().copy();
+  }
+
+  private CompletionStage<Boolean> endSession() {
+    SessionLease present;
+    synchronized (this) {
       present = lease;
     }
-    if (present != null) {
-      present.end();
+    return present == null ? CompletableFuture.completedFuture(true) : present.endAsync();
+  }
+
+  /**
+   * Frees what this instance holds, and takes nothing more. Maps and counters go on working, in a
+   * new session.
+   *
+   * @param patience completed when work under a lock has had enough time to end by itself
+   * @param confirmation how long to wait for the group once all holders have stopped
+   * @return with whether all is freed; incomplete as long as a holder has not stopped
+   */
+  CompletableFuture<Boolean> shutDown(CompletableFuture<?> patience, Duration confirmation) {
+    holdings.close(SHUTTING_DOWN);
+    if (!holdings.wasUsed()) {
+      return CompletableFuture.completedFuture(true);
     }
+    // The end of the session also frees what was granted to a request that is not answered yet.
+    return holdings
+        .revokeAll(patience)
+        .thenCompose(
+            stopped ->
+                Deadlines.complete(
+                    system, endSession().toCompletableFuture().copy(), confirmation, () -> false));
   }
 
   // --- what the structures are made with
@@ -206,6 +267,10 @@ public final class RaftStructures implements AutoCloseable {
 
   synchronized boolean isClosed() {
     return isClosed;
+  }
+
+  Holdings holdings() {
+    return holdings;
   }
 
   /** Runs the application's code, which may block. */
@@ -250,7 +315,18 @@ public final class RaftStructures implements AutoCloseable {
 
   /** By the present session; if that is over, which is found out so, by a new one. */
   CompletionStage<Said> propose(Command command, Duration timeout) {
+    return propose(command, timeout, () -> false);
+  }
+
+  /**
+   * @param isUnwanted is asked after a session was chosen. A shutdown ends its requests before
+   *     their session, so none of them gets into a later session
+   */
+  CompletionStage<Said> propose(Command command, Duration timeout, BooleanSupplier isUnwanted) {
     SessionLease present = lease();
+    if (isClosed() || isUnwanted.getAsBoolean()) {
+      return CompletableFuture.completedFuture(new Said(present, isClosed() ? CLOSED : UNWANTED));
+    }
     byte[] bytes;
     try {
       bytes = Layout.command(command);
@@ -259,17 +335,43 @@ public final class RaftStructures implements AutoCloseable {
       return CompletableFuture.completedFuture(new Said(present, refused));
     }
     long deadlineNanos = deadlineNanos(timeout);
-    return untilLed
-        .retry(ResultType.COMMAND, until(deadlineNanos), left -> present.propose(bytes, left))
+    return retry(ResultType.COMMAND, until(deadlineNanos), left -> present.propose(bytes, left))
         .thenCompose(
             outcome -> {
-              if (!Refusal.SESSION_ENDED.isCauseOf(outcome) || isClosed()) {
+              if (!Refusal.SESSION_ENDED.isCauseOf(outcome)) {
                 return CompletableFuture.completedFuture(new Said(present, outcome));
               }
               SessionLease next = lease();
+              if (isClosed() || isUnwanted.getAsBoolean()) {
+                return CompletableFuture.completedFuture(
+                    new Said(present, isClosed() ? CLOSED : UNWANTED));
+              }
               return next.propose(bytes, until(deadlineNanos))
                   .thenApply(last -> new Said(next, last));
             });
+  }
+
+  /** Waits for a leader, but not for a client that is closed or a member that was stopped. */
+  private <R> CompletionStage<R> retry(
+      ResultType<R> type, Duration timeout, Function<Duration, CompletionStage<R>> attempt) {
+    AtomicInteger stops = new AtomicInteger();
+    UnaryOperator<Outcome> noted =
+        failure -> {
+          // A member that rejoins also stops, but gives another reason to the next attempt.
+          boolean isStopped =
+              client instanceof RaftGroup
+                  && Refusal.MEMBER_STOPPED.isCauseOf(failure)
+                  && stops.incrementAndGet() > 1;
+          Outcome why = isStopped ? new Outcome.MemberFailed(Refusal.describe(failure)) : failure;
+          if (isStopped || Refusal.CLOSED.isCauseOf(failure)) {
+            holdings.refuseWaiting(why);
+          }
+          return why;
+        };
+    return untilLed.retry(
+        type,
+        timeout,
+        left -> attempt.apply(left).thenApply(result -> type.mapFailure(result, noted)));
   }
 
   /** Completed with false, and earlier, if the actor system ends. */
@@ -323,16 +425,22 @@ public final class RaftStructures implements AutoCloseable {
       return CompletableFuture.completedFuture(
           new TypedOutcome.Unanswered<>(new Outcome.Rejected(String.valueOf(wrong.getMessage()))));
     }
-    return untilLed
-        .retry(
+    return retry(
             ResultType.READ,
             Duration.ofNanos(nanos(timeout)),
-            left -> client.read(bytes, consistency, left))
+            left -> read(bytes, consistency, left))
         .thenApply(
             outcome ->
                 outcome instanceof ReadOutcome.Answered answered
                     ? result(answered.index(), answered.answer())
                     : new TypedOutcome.Unanswered<>(((ReadOutcome.Refused) outcome).why()));
+  }
+
+  private CompletionStage<ReadOutcome> read(
+      byte[] query, ReadConsistency consistency, Duration timeout) {
+    return isClosed()
+        ? CompletableFuture.completedFuture(new ReadOutcome.Refused(CLOSED))
+        : client.read(query, consistency, timeout);
   }
 
   <T> void complete(CompletableFuture<T> future, Duration after, Supplier<T> otherwise) {

@@ -43,6 +43,7 @@ final class Registration {
   }
 
   CompletionStage<TypedOutcome<RaftHolding>> begin() {
+    CompletionStage<TypedOutcome<RaftHolding>> stage = request.begin(timeout, () -> atDeadline);
     var unused =
         put(0)
             .thenAccept(
@@ -53,7 +54,7 @@ final class Registration {
                     structures.follow(turn, key);
                   }
                 });
-    return request.begin(timeout, () -> atDeadline);
+    return stage;
   }
 
   /**
@@ -72,7 +73,7 @@ final class Registration {
             "the group did not answer in time. If it has registered the key, the key is removed"
                 + " again");
     Change put = new Change(Change.Kind.PUT, key, value, 0, 0, true);
-    return structures
+    return request
         .propose(ifAt(revision, put), left.plus(structures.timeToLive()))
         .thenApply(this::answered);
   }

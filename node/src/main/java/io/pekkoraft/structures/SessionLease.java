@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ObjLongConsumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -95,13 +96,13 @@ final class SessionLease {
 
   /** As {@link RaftSession#propose}; the lease ends if the session turns out to be over. */
   CompletionStage<Outcome> propose(byte[] command, Duration timeout) {
-    long sentNanos = time.monotonicNanos();
+    AtomicLong sentNanos = new AtomicLong(time.monotonicNanos());
     return session
-        .propose(command, timeout)
+        .propose(command, timeout, () -> sentNanos.set(time.monotonicNanos()))
         .thenApply(
             outcome -> {
               if (outcome instanceof Outcome.Committed) {
-                prove(sentNanos);
+                prove(sentNanos.get());
               } else if (Refusal.SESSION_ENDED.isCauseOf(outcome)) {
                 end();
               }
@@ -241,5 +242,11 @@ final class SessionLease {
     }
     lost.forEach(Runnable::run);
     session.close();
+  }
+
+  /** The same, with the result of {@link RaftSession#closeAsync}. */
+  CompletionStage<Boolean> endAsync() {
+    end();
+    return session.closeAsync();
   }
 }

@@ -107,4 +107,39 @@ class BlockedCallbacksTest {
     told.forEach(one -> assertThat(one).succeedsWithin(LIMIT));
     assertThat(group.closed).succeedsWithin(LIMIT);
   }
+
+  @Test
+  void a_shutdown_frees_each_lock_when_the_callbacks_of_its_holder_have_returned() {
+    Group group = new Group();
+    RaftStructures structures = RaftStructures.of(kit.system(), group, Duration.ofMinutes(10));
+    RaftHolding slow = structures.lock("a").acquire(LIMIT).toCompletableFuture().join().answer();
+    assertThat(structures.lock("b").acquire(LIMIT)).succeedsWithin(LIMIT);
+    CompletableFuture<Boolean> mayReturn = new CompletableFuture<>();
+    var unused = slow.lost().thenRun(mayReturn::join);
+
+    var ended = structures.shutDown(new CompletableFuture<>(), LIMIT);
+    boolean wasKept = isTaken(structures, "a") && !group.closed.isDone();
+    boolean isOtherTaken = isTaken(structures, "b");
+    mayReturn.complete(true);
+
+    assertThat(wasKept).isTrue();
+    assertThat(isOtherTaken).isFalse();
+    assertThat(ended).succeedsWithin(LIMIT);
+    assertThat(isTaken(structures, "a")).isFalse();
+  }
+
+  private static boolean isTaken(RaftStructures structures, String lock) {
+    return !structures.lock(lock).owners(LIMIT).toCompletableFuture().join().answer().isEmpty();
+  }
+
+  @Test
+  void the_shutdown_forgets_structures_that_were_closed() {
+    RaftStructures structures = RaftStructures.of(kit.system(), new Group(), LIMIT);
+    assertThat(structures.lock("a").acquire(LIMIT)).succeedsWithin(LIMIT);
+    assertThat(StructuresShutdown.of(kit.system()).instances()).contains(structures);
+
+    structures.close();
+
+    assertThat(StructuresShutdown.of(kit.system()).instances()).doesNotContain(structures);
+  }
 }

@@ -1,0 +1,240 @@
+package io.pekkoraft.simulated;
+
+import static io.pekkoraft.simulated.SharedProcesses.LIMIT;
+import static io.pekkoraft.simulated.SharedProcesses.TIME_TO_LIVE;
+import static io.pekkoraft.simulated.SharedProcesses.why;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.Codec;
+import io.pekkoraft.api.TypedOutcome;
+import io.pekkoraft.structures.LeaderLatch;
+import io.pekkoraft.structures.RaftHolding;
+import io.pekkoraft.structures.RaftStructures;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What an orderly shutdown does with the locks, permits, latches and keys of its process. */
+@ExtendWith(QuietLog.class)
+final class HoldersAtShutdownTest {
+  private static final Duration SOON = Duration.ofMillis(500);
+
+  private final SharedProcesses all = new SharedProcesses();
+  private final ApplicationCluster cluster = all.cluster;
+  private final String leader = all.leader();
+  private final String follower = cluster.others(leader).get(0);
+  private final String other = cluster.others(leader).get(1);
+  private final List<String> events = new ArrayList<>();
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  private LeaderLatch.Listener candidate(String name) {
+    return new LeaderLatch.Listener() {
+      @Override
+      public void elected(RaftHolding leadership) {
+        events.add(name + " leads");
+      }
+
+      @Override
+      public void lost() {
+        events.add(name + " has lost");
+      }
+    };
+  }
+
+  private CompletableFuture<Done> beginShutdown(String process) {
+    CompletableFuture<Done> ended = new CompletableFuture<>();
+    cluster.machine(process).beginTermination(() -> ended.complete(Done.done()));
+    return ended;
+  }
+
+  private CompletableFuture<TypedOutcome<RaftHolding>> waitAtOther(String lock) {
+    var next = all.ask(other, one -> one.lock(lock).acquire(LIMIT));
+    cluster.elapse(Duration.ofMillis(100));
+    return next;
+  }
+
+  private void inPhase(String process, String phase, Supplier<CompletionStage<?>> task) {
+    CoordinatedShutdown.get(cluster.system(process))
+        .addTask(phase, "of the application", () -> task.get().thenApply(any -> Done.done()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, true", "false, true", "true, false", "false, false"})
+  void all_holdings_pass_on_at_once_after_their_holders_were_told(boolean leads, boolean byMember) {
+    String ending = leads ? leader : follower;
+    RaftStructures own = byMember ? all.on(ending, one -> one) : all.remote(ending);
+    List<RaftHolding> held =
+        List.of(
+            all.done(ending, any -> own.lock("lock").acquire()),
+            all.done(ending, any -> own.semaphore("permits", 2).acquire()),
+            all.done(ending, any -> own.map("m", Codec.text()).register("key", "old")));
+    held.forEach(one -> one.lost().thenRun(() -> events.add("told")));
+    all.on(ending, any -> own.latch("latch", candidate("old")));
+    cluster.await("a leader", LIMIT, () -> events.contains("old leads"));
+    all.done(other, one -> one.semaphore("permits", 2).acquire());
+    all.on(other, one -> one.latch("latch", candidate("new")));
+    var next =
+        List.of(
+            waitAtOther("lock"),
+            all.ask(other, one -> one.semaphore("permits", 2).acquire(LIMIT)),
+            all.ask(other, one -> one.map("m", Codec.text()).register("key", "new", LIMIT)));
+    for (var one : next) {
+      var unused = one.thenRun(() -> events.add("granted"));
+    }
+    cluster.elapse(SOON);
+
+    var ended = beginShutdown(ending);
+
+    cluster.await("all has passed on", SOON, () -> events.size() == 9);
+    assertThat(next).allMatch(one -> one.join().isAnswered());
+    assertThat(events).containsSubsequence("told", "told", "told", "granted");
+    assertThat(events).containsSubsequence("old has lost", "new leads");
+    cluster.await("the end", SOON, ended);
+  }
+
+  @Test
+  void a_waiter_is_refused_and_leaves_the_queue() {
+    RaftHolding held = all.done(leader, one -> one.lock("lock").acquire());
+    var waiting = all.ask(follower, one -> one.lock("lock").acquire(LIMIT));
+    cluster.elapse(SOON);
+    var next = waitAtOther("lock");
+
+    cluster.terminate(follower);
+    all.done(leader, any -> held.release());
+
+    assertThat(cluster.await("the grant", SOON, next).isAnswered()).isTrue();
+    assertThat(why(waiting.join()).toString()).contains("shutting down");
+  }
+
+  @Test
+  void work_under_a_lock_goes_on_to_its_end_and_holds_up_no_other_lock() {
+    CompletableFuture<Done> mayEnd = new CompletableFuture<>();
+    var worked =
+        all.ask(
+            follower,
+            one ->
+                one.lock("work")
+                    .withLock(held -> mayEnd.thenCompose(go -> one.counter("c").add(1))));
+    all.done(follower, one -> one.lock("idle").acquire());
+    var afterWork = waitAtOther("work");
+    var afterIdle = waitAtOther("idle");
+
+    var ended = beginShutdown(follower);
+    cluster.await("the idle lock", SOON, afterIdle);
+    cluster.elapse(Duration.ofMillis(1_500));
+    assertThat(afterWork).isNotDone();
+    assertThat(why(all.await(all.ask(follower, one -> one.lock("late").acquire()))).toString())
+        .contains("shutting down");
+    all.on(follower, any -> mayEnd.complete(Done.done()));
+
+    assertThat(cluster.await("the lock", SOON, afterWork).isAnswered()).isTrue();
+    assertThat(worked.join().answer().answer()).isEqualTo(1);
+    cluster.await("the end", SOON, ended);
+  }
+
+  @Test
+  void long_work_is_told_to_stop_after_half_of_the_phase() {
+    var worked = all.ask(follower, one -> one.lock("work").withLock(RaftHolding::lost));
+    cluster.elapse(SOON);
+    var next = waitAtOther("work");
+
+    cluster.await("the end", Duration.ofSeconds(3), beginShutdown(follower));
+
+    assertThat(cluster.await("the lock", SOON, next).isAnswered()).isTrue();
+    assertThat(worked.join().mayBeDone()).isTrue();
+  }
+
+  @Test
+  void the_lock_of_work_that_does_not_stop_is_left_to_expire() {
+    var unused =
+        all.ask(follower, one -> one.lock("work").withLock(held -> new CompletableFuture<Done>()));
+    cluster.elapse(SOON);
+    var next = waitAtOther("work");
+
+    cluster.await("the end", Duration.ofSeconds(5), beginShutdown(follower));
+    cluster.elapse(SOON);
+
+    assertThat(next).isNotDone();
+    assertThat(cluster.await("the lock", TIME_TO_LIVE.multipliedBy(2), next).isAnswered()).isTrue();
+  }
+
+  @Test
+  void entities_and_singletons_stop_with_their_locks_and_later_tasks_can_use_maps() {
+    RaftStructures own = all.remote(follower);
+    RaftHolding held = all.done(follower, any -> own.lock("lock").acquire());
+    for (String phase :
+        List.of(
+            CoordinatedShutdown.PhaseClusterShardingShutdownRegion(),
+            CoordinatedShutdown.PhaseClusterExiting(),
+            CoordinatedShutdown.PhaseBeforeActorSystemTerminate())) {
+      inPhase(
+          follower,
+          phase,
+          () ->
+              own.counter("c")
+                  .add(1)
+                  .thenAccept(n -> events.add(n.answer() + " " + held.isHeld())));
+    }
+
+    cluster.terminate(follower);
+
+    assertThat(events).containsExactly("1 true", "2 true", "3 false");
+  }
+
+  @Test
+  void a_shutdown_ends_although_the_group_cannot_be_reached() {
+    RaftHolding held = all.done(follower, one -> one.lock("lock").acquire());
+    var told = held.lost().toCompletableFuture();
+    cluster.isolate(follower);
+
+    var ended = beginShutdown(follower);
+
+    cluster.await("the holder is told", SOON, told);
+    // The member's own stop waits for the release too, which ends after the time to live.
+    cluster.await("the end", TIME_TO_LIVE.plus(SOON), ended);
+  }
+
+  @Test
+  void a_process_that_has_used_only_maps_does_not_wait_for_the_group() {
+    all.done(follower, one -> one.counter("c").add(1));
+    cluster.isolate(follower);
+
+    cluster.await("the end", SOON, beginShutdown(follower));
+  }
+
+  @Test
+  void a_shutdown_waits_for_a_close_that_is_under_way() {
+    all.done(follower, one -> one.lock("lock").acquire());
+    var next = waitAtOther("lock");
+    cluster
+        .machine(follower)
+        .run(
+            () -> {
+              RaftStructures own = all.on(follower, one -> one);
+              for (int i = 0; i < 1_500; i++) {
+                var unused = own.counter("c").add(1);
+              }
+              own.close();
+            });
+
+    cluster.terminate(follower);
+
+    assertThat(cluster.await("the lock", SOON, next).isAnswered()).isTrue();
+  }
+}

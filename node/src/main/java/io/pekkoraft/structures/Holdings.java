@@ -1,0 +1,86 @@
+package io.pekkoraft.structures;
+
+import io.pekkoraft.api.Outcome;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The holdings of one {@link RaftStructures}, and its requests for further ones. Thread-safe.
+ *
+ * <p>A holding is added before its request is answered with it. So after {@link #close} has ended
+ * all requests, every holding that the application has or will get is known here.
+ */
+final class Holdings {
+  private final Set<HoldingRequest> requests = new LinkedHashSet<>();
+  private final Set<RaftHolding> held = new LinkedHashSet<>();
+  private @Nullable Outcome closed;
+  private boolean wasUsed;
+
+  /** Keeps a request until it ends, or refuses it at once after {@link #close}. */
+  void admit(HoldingRequest request) {
+    Outcome refusal;
+    synchronized (this) {
+      refusal = closed;
+      wasUsed |= refusal == null;
+      requests.add(request);
+    }
+    request.whenOver(() -> remove(request));
+    if (refusal != null) {
+      request.refuse(refusal);
+    }
+  }
+
+  /** Keeps a holding until its holder has stopped. */
+  void add(RaftHolding holding) {
+    synchronized (this) {
+      held.add(holding);
+    }
+    var unused = holding.vacated().thenRun(() -> remove(holding));
+  }
+
+  private synchronized void remove(HoldingRequest request) {
+    requests.remove(request);
+  }
+
+  private synchronized void remove(RaftHolding holding) {
+    held.remove(holding);
+  }
+
+  /** Whether any request was admitted. */
+  synchronized boolean wasUsed() {
+    return wasUsed;
+  }
+
+  synchronized boolean isClosed() {
+    return closed != null;
+  }
+
+  /** Ends the present requests, and all later ones. */
+  void close(Outcome why) {
+    synchronized (this) {
+      closed = why;
+    }
+    refuseWaiting(why);
+  }
+
+  void refuseWaiting(Outcome why) {
+    List<HoldingRequest> all;
+    synchronized (this) {
+      all = List.copyOf(requests);
+    }
+    all.forEach(request -> request.refuse(why));
+  }
+
+  /** {@linkplain RaftHolding#revoke Revokes} each by itself, so that none waits for another. */
+  CompletableFuture<?> revokeAll(CompletableFuture<?> patience) {
+    List<RaftHolding> all;
+    synchronized (this) {
+      all = List.copyOf(held);
+    }
+    return CompletableFuture.allOf(
+        all.stream().map(one -> one.revoke(patience)).toArray(CompletableFuture<?>[]::new));
+  }
+}
