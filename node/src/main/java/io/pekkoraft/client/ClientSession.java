@@ -5,6 +5,7 @@ import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.message.Refusal;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -164,6 +165,7 @@ public final class ClientSession implements RaftSession {
     return started.thenCompose(outcome -> outcome);
   }
 
+  @SuppressWarnings("CollectionUndefinedEquality") // turns are compared by identity
   private synchronized void leaveBacklog(CompletableFuture<Long> turn) {
     backlog.remove(turn);
     endIfOver();
@@ -178,8 +180,9 @@ public final class ClientSession implements RaftSession {
           isSendingBacklog = false;
           return;
         }
-        turn = backlog.iterator().next();
-        backlog.remove(turn);
+        Iterator<CompletableFuture<Long>> waiting = backlog.iterator();
+        turn = waiting.next();
+        waiting.remove();
         number = window.add();
       }
       if (!turn.complete(number)) {

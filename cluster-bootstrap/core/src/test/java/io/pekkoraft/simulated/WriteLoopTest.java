@@ -7,8 +7,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pekkoraft.api.Codec;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.TypedOutcome;
+import io.pekkoraft.client.ClientScheduler;
+import io.pekkoraft.client.PatientClient;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.message.PeerMessage;
+import io.pekkoraft.structures.Command;
+import io.pekkoraft.structures.Layout;
 import io.pekkoraft.structures.RaftEntry;
 import io.pekkoraft.structures.RaftHolding;
 import io.pekkoraft.structures.RaftMap;
@@ -73,6 +77,28 @@ final class WriteLoopTest {
         .isEqualTo(MAX_REQUESTS);
     assertThat(puts.stream().limit(MAX_REQUESTS).map(put -> put.join().answer().revision()))
         .isSorted();
+  }
+
+  @Test
+  void the_client_behind_ask_takes_max_requests_commands_too() {
+    byte[] command = Layout.command(new Command.Release("lock", "nobody", true));
+    List<CompletableFuture<Outcome>> asked =
+        cluster.on(
+            writer,
+            system -> {
+              PatientClient client =
+                  new PatientClient(
+                      PekkoRaft.get(system).group("shared").orElseThrow(),
+                      ClientScheduler.of(system),
+                      MAX_REQUESTS);
+              return IntStream.range(0, MAX_REQUESTS)
+                  .mapToObj(i -> client.propose(command, LIMIT).toCompletableFuture())
+                  .toList();
+            });
+
+    await(asked, LIMIT);
+
+    assertThat(asked.stream().filter(one -> !one.join().isAnswered()).count()).isZero();
   }
 
   @Test
