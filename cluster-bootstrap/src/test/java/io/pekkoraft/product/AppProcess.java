@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -44,6 +45,11 @@ final class AppProcess {
 
   /** The application has stopped the ledger's group here, so no service of it is expected. */
   boolean isLedgerStopped;
+
+  /** Unused in a client, in a witness, and in a mix without structures. */
+  final Structures structuresState = new Structures();
+
+  final HeldAtShutdown held;
 
   private final Run run;
   private final Machine machine;
@@ -70,6 +76,7 @@ final class AppProcess {
     this.node = node;
     this.machine = node.machine;
     this.system = system;
+    this.held = new HeldAtShutdown(run, this);
     ledger = newLedger();
     if (node.kind != Node.Kind.CLIENT) {
       requireNotReady(run, node, system);
@@ -117,11 +124,10 @@ final class AppProcess {
   }
 
   private RaftStructures startStructures() {
-    Structures here = new Structures();
-    RaftClient group = connect(Group.STRUCTURES, BoundedAnswers.of(run, here));
+    RaftClient group = connect(Group.STRUCTURES, BoundedAnswers.of(run, structuresState));
     return node.kind == Node.Kind.CLIENT
         ? RaftStructures.of(system, group, TIME_TO_LIVE)
-        : RaftStructures.of(system, group, here, TIME_TO_LIVE);
+        : RaftStructures.of(system, group, structuresState, TIME_TO_LIVE);
   }
 
   RaftStructures structures() {
@@ -151,7 +157,12 @@ final class AppProcess {
   }
 
   boolean isAlive() {
-    return !isEnding && machine.isRunning() && machine.system() == system;
+    return !isEnding && isRunning();
+  }
+
+  /** Also true during its shutdown. */
+  boolean isRunning() {
+    return machine.isRunning() && machine.system() == system;
   }
 
   /** As an application does before it terminates its actor system. */
@@ -163,10 +174,19 @@ final class AppProcess {
 
   /** Runs a task in this process: later if the process is paused, and never if it has ended. */
   void after(long millis, Runnable task) {
+    after(millis, this::isAlive, task);
+  }
+
+  /** The same for work that goes on during a shutdown. */
+  void finishAfter(long millis, Runnable task) {
+    after(millis, this::isRunning, task);
+  }
+
+  private void after(long millis, BooleanSupplier isWanted, Runnable task) {
     run.world.schedule(
         millis * 1_000_000,
         () -> {
-          if (isAlive()) {
+          if (isWanted.getAsBoolean()) {
             machine.run(task);
           }
         });

@@ -1,5 +1,6 @@
 package io.pekkoraft.product;
 
+import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftSession;
 import java.time.Duration;
 import java.util.HashSet;
@@ -37,7 +38,17 @@ final class BurstOperation implements Operation {
             0,
             () ->
                 run.history.propose(
-                    process, command, TIMEOUT, session::propose, outcome -> open.remove(command)));
+                    process,
+                    command,
+                    TIMEOUT,
+                    session::propose,
+                    outcome -> {
+                      run.require(
+                          !(outcome instanceof Outcome.Overloaded),
+                          Invariant.NOBODY_STARVES,
+                          () -> node + " was refused below max-requests");
+                      open.remove(command);
+                    }));
       }
       run.elapse(1);
       heal.run();

@@ -41,6 +41,7 @@ record EphemeralKeyWorkload(Run run) implements Workload {
           outcome -> {
             if (outcome instanceof TypedOutcome.Answered<RaftHolding> registered) {
               process.then(registered.answer().lost(), lost -> told());
+              process.held.add(registered.answer(), HeldAtShutdown.key("services", key));
               look();
             } else {
               again();

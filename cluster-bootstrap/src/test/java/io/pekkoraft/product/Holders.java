@@ -1,5 +1,6 @@
 package io.pekkoraft.product;
 
+import io.pekkoraft.structures.Query;
 import io.pekkoraft.structures.RaftHolding;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -13,11 +14,13 @@ final class Holders {
 
   private final Run run;
   private final String name;
+  private final Query where;
   private final int permits;
   private final Map<RaftHolding, AppProcess> holders = new LinkedHashMap<>();
   private final Map<Era, Long> newestTokens = new HashMap<>();
 
-  Holders(Run run, String name, int permits) {
+  Holders(Run run, String name, Query where, int permits) {
+    this.where = where;
     this.run = run;
     this.name = name;
     this.permits = permits;
@@ -25,6 +28,7 @@ final class Holders {
 
   void granted(AppProcess process, RaftHolding holding) {
     holders.put(holding, process);
+    process.held.add(holding, where);
     process.then(holding.lost(), lost -> lost(holding));
     if (permits == 1 && holding.isHeld()) {
       Long older = newestTokens.put(run.history.era(), holding.token());
@@ -61,7 +65,7 @@ final class Holders {
   }
 
   List<Node> holding() {
-    holders.values().removeIf(process -> !process.isAlive());
+    holders.values().removeIf(process -> !process.isRunning());
     return holders.entrySet().stream()
         .filter(holder -> holder.getKey().isHeld())
         .map(holder -> holder.getValue().node)

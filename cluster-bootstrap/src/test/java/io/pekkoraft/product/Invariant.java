@@ -13,6 +13,7 @@ enum Invariant {
   NOT_EARLY("nothing expires early"),
   ONE_HOLDER("a permit has one holder"),
   HOLDER_LEARNS("a holder learns of its loss"),
+  SHUTDOWN_FREES("an orderly shutdown frees the holdings"),
   EXPELLED_NEVER_RUNS("no node runs after its expulsion"),
   SESSION_IDENTITY("a session keeps its id"),
   EFFECT_IDS("an effect id is never reused"),

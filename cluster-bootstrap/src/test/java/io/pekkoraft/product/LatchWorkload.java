@@ -15,7 +15,7 @@ final class LatchWorkload implements Workload {
 
   LatchWorkload(Run run) {
     this.run = run;
-    this.holders = new Holders(run, NAME, 1);
+    this.holders = new Holders(run, NAME, HeldAtShutdown.lock(NAME), 1);
   }
 
   @Override

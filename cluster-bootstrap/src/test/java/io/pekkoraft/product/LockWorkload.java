@@ -2,6 +2,7 @@ package io.pekkoraft.product;
 
 import io.pekkoraft.api.Codec;
 import io.pekkoraft.api.TypedOutcome;
+import io.pekkoraft.structures.Query;
 import io.pekkoraft.structures.RaftHolding;
 import io.pekkoraft.structures.RaftLock;
 import io.pekkoraft.structures.RaftStructures;
@@ -24,11 +25,11 @@ final class LockWorkload implements Workload {
     CompletionStage<TypedOutcome<RaftHolding>> in(RaftStructures structures, Duration timeout);
   }
 
-  private LockWorkload(Run run, String name, int permits, Acquire acquire) {
+  private LockWorkload(Run run, String name, Query where, int permits, Acquire acquire) {
     this.run = run;
     this.name = name;
     this.acquire = acquire;
-    this.holders = new Holders(run, name, permits);
+    this.holders = new Holders(run, name, where, permits);
   }
 
   @SuppressWarnings("deprecation") // WithLockWorkload has the newer calls
@@ -36,6 +37,7 @@ final class LockWorkload implements Workload {
     return new LockWorkload(
         run,
         "the lock",
+        HeldAtShutdown.lock("lock"),
         1,
         (structures, timeout) -> {
           RaftLock lock = structures.lock("lock");
@@ -47,6 +49,7 @@ final class LockWorkload implements Workload {
     return new LockWorkload(
         run,
         "the semaphore",
+        HeldAtShutdown.lock("semaphore"),
         2,
         (structures, timeout) -> structures.semaphore("semaphore", 2).acquire(timeout));
   }
@@ -55,6 +58,7 @@ final class LockWorkload implements Workload {
     return new LockWorkload(
         run,
         "the contested key",
+        HeldAtShutdown.key("contested", "key"),
         1,
         (structures, timeout) ->
             structures.map("contested", Codec.text()).register("key", "mine", timeout));

@@ -31,7 +31,7 @@ final class ProcessFaults {
 
   static Runnable terminate(Run run, Node victim) {
     victim.process().stopWorkloads();
-    victim.machine.terminate();
+    victim.process().held.check(victim.machine::terminate);
     return () -> run.deployment.start(victim);
   }
 

@@ -24,7 +24,7 @@ final class WithLockWorkload implements Workload {
   WithLockWorkload(Run run) {
     this.run = run;
     this.random = run.mix.stream(KIND);
-    this.holders = new Holders(run, KIND, 1);
+    this.holders = new Holders(run, KIND, HeldAtShutdown.lock("guarded"), 1);
   }
 
   @Override
@@ -85,7 +85,7 @@ final class WithLockWorkload implements Workload {
     private CompletionStage<String> hold(RaftHolding holding) {
       CompletableFuture<String> done = new CompletableFuture<>();
       holders.granted(process, holding);
-      process.after(
+      process.finishAfter(
           WORK_MILLIS,
           () -> {
             wasHeldAtTheEnd = holding.isHeld();

@@ -1,0 +1,88 @@
+package io.pekkoraft.product;
+
+import io.pekkoraft.cluster.member.LocalMember;
+import io.pekkoraft.structures.Layout;
+import io.pekkoraft.structures.Query;
+import io.pekkoraft.structures.RaftHolding;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The holdings of one process. Its orderly shutdown has to free them, unless it has waited for the
+ * group in vain, or the member through which it got them no longer works.
+ */
+final class HeldAtShutdown {
+  /** A little less than a shutdown waits for the group, with the phases of {@link NodeConfig}. */
+  private static final long WAIT_NANOS = 350_000_000;
+
+  private final Run run;
+  private final AppProcess process;
+  private final List<Grant> grants = new ArrayList<>();
+
+  /**
+   * @param where has an item with the holding's token as long as the group keeps the holding
+   * @param member the run of the member at the time of the grant
+   */
+  private record Grant(RaftHolding holding, Query where, @Nullable Object member) {}
+
+  HeldAtShutdown(Run run, AppProcess process) {
+    this.run = run;
+    this.process = process;
+  }
+
+  static Query lock(String name) {
+    return new Query(Query.Kind.LOCK, name, "", 0);
+  }
+
+  static Query key(String map, String key) {
+    return new Query(Query.Kind.ENTRY, map + "/" + key, "", 0);
+  }
+
+  void add(RaftHolding holding, Query where) {
+    grants.removeIf(grant -> !grant.holding.isHeld());
+    grants.add(new Grant(holding, where, workingMember()));
+  }
+
+  /** Runs the shutdown, and checks what it has left. */
+  void check(Runnable shutdown) {
+    List<Grant> held =
+        grants.stream()
+            .filter(grant -> grant.holding.isHeld() && grant.member != null)
+            .filter(grant -> Objects.equals(grant.member, workingMember()))
+            .toList();
+    long began = run.now();
+    shutdown.run();
+    if (!held.isEmpty()) {
+      run.story.tell(
+          "%s has shut down in %d ms, with %d holdings"
+              .formatted(process.node, (run.now() - began) / 1_000_000, held.size()));
+    }
+    for (Grant grant : held) {
+      run.require(
+          !grant.holding.isHeld() && (run.now() - began >= WAIT_NANOS || isFreed(grant)),
+          Invariant.SHUTDOWN_FREES,
+          () -> process.node + " has shut down, and still holds " + grant.where);
+    }
+  }
+
+  private @Nullable Object workingMember() {
+    if (process.node.kind == Node.Kind.CLIENT) {
+      return process;
+    }
+    LocalMember member = (LocalMember) process.member(Group.STRUCTURES);
+    return member.isOutOfService() ? null : member.run();
+  }
+
+  /** One member is enough, because the others may lag. */
+  private boolean isFreed(Grant grant) {
+    byte[] query = Layout.query(grant.where);
+    return run.deployment.select(node -> node.hasState() && node.newestProcess != null).stream()
+        .map(node -> Layout.answer(node.process().structuresState.query(query)))
+        .anyMatch(
+            answer ->
+                answer.items().stream()
+                    .noneMatch(item -> item.revision() == grant.holding.token()));
+  }
+}
