@@ -29,8 +29,8 @@ public record Explanation(
    * The fill level of one queue.
    *
    * @param name {@code requests} for unanswered requests, {@code uncommitted} for the bytes that
-   *     this leader has appended but not committed, or {@code log} for the bytes of the log in
-   *     memory
+   *     this leader has appended but not committed, {@code log} for the bytes of the log in memory,
+   *     or {@code idempotency_keys} for the bytes of those keys, if there are any
    * @param holds the present size
    * @param limit the maximum size
    */

@@ -1,5 +1,6 @@
 package io.pekkoraft.api;
 
+import io.pekkoraft.message.Refusal;
 import org.apache.pekko.annotation.DoNotInherit;
 
 /**
@@ -46,6 +47,8 @@ public final class RaftRequestException extends RuntimeException {
       return "the member has failed or stopped (" + failed.reason() + ")";
     } else if (outcome instanceof Outcome.TimedOut late) {
       return "its timeout passed before a leader took it (" + late.after() + ")";
+    } else if (outcome.equals(Refusal.KEYS_ARE_FULL)) {
+      return Refusal.KEYS_ARE_FULL_TEXT;
     } else if (outcome instanceof Outcome.Overloaded) {
       return "too many requests are waiting; retry later";
     } else if (outcome instanceof Outcome.TooLarge large) {

@@ -42,6 +42,7 @@ final class ActorPorts implements NodePorts {
   private final TimeAndChance time;
   private final RandomGenerator random;
   private final long features;
+  private final long keyLimitBytes;
   private final long sleepAfterNanos;
   private final GroupPolicy policy;
   private final IntSupplier allowedVersion;
@@ -64,6 +65,7 @@ final class ActorPorts implements NodePorts {
       TimeAndChance time,
       RandomGenerator random,
       long features,
+      long keyLimitBytes,
       long sleepAfterNanos,
       GroupPolicy policy,
       IntSupplier allowedVersion,
@@ -83,6 +85,7 @@ final class ActorPorts implements NodePorts {
     this.time = time;
     this.random = random;
     this.features = features;
+    this.keyLimitBytes = keyLimitBytes;
     this.sleepAfterNanos = sleepAfterNanos;
     this.policy = policy;
     this.allowedVersion = allowedVersion;
@@ -96,6 +99,11 @@ final class ActorPorts implements NodePorts {
   @Override
   public long features() {
     return features;
+  }
+
+  @Override
+  public long keyLimitBytes() {
+    return keyLimitBytes;
   }
 
   @Override

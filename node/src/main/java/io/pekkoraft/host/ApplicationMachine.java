@@ -42,9 +42,9 @@ record ApplicationMachine(StateMachine stateMachine, int version, SnapshotPace p
   }
 
   @Override
-  public void sessionsUse(long bytes, Predicate<String> knowsKey) {
+  public void sessionsUse(long bytes, long keyLimitBytes, Predicate<String> knowsKey) {
     if (stateMachine instanceof SessionUsage interested) {
-      interested.sessionsUse(bytes, knowsKey);
+      interested.sessionsUse(bytes, keyLimitBytes, knowsKey);
     }
   }
 

@@ -385,6 +385,7 @@ public final class RaftNode {
             time,
             new SplittableRandom(time.random().nextLong()),
             features(context.getSystem(), settings),
+            SettingsReader.keyLimitBytes(context.getSystem().settings().config()),
             sleepAfterNanos(context.getSystem(), settings),
             settings.policy(),
             settings::allowedVersion,

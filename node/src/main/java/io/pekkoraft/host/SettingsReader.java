@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.Feature;
+import io.pekkoraft.message.KeyRoom;
 import io.pekkoraft.observe.GroupLogs;
 import io.pekkoraft.observe.GroupNames;
 import io.pekkoraft.role.NodeSettings;
@@ -30,6 +31,7 @@ public final class SettingsReader {
     long unusedSleep = sleepAfterNanos(full, "");
     SpreadSettings unusedSpreading = SpreadSettings.from(full);
     int unusedLimit = GroupLogs.limit(full);
+    long unusedKeyLimit = keyLimitBytes(full);
     try {
       return new NodeSettings(
           full.getDuration(PREFIX + "heartbeat-interval"),
@@ -47,6 +49,18 @@ public final class SettingsReader {
     } catch (IllegalArgumentException e) {
       throw new ConfigException.Generic(PREFIX + e.getMessage(), e);
     }
+  }
+
+  /**
+   * @throws ConfigException if the setting is of another type or out of range
+   */
+  static long keyLimitBytes(Config full) {
+    long bytes = full.getBytes(KeyRoom.SETTING);
+    if (bytes < KeyRoom.LOWEST_LIMIT_BYTES || bytes > KeyRoom.HIGHEST_LIMIT_BYTES) {
+      throw new ConfigException.Generic(
+          KeyRoom.SETTING + " is " + bytes + " bytes; it must be from 1 MiB to 1 GiB");
+    }
+    return bytes;
   }
 
   /** What a member understands, as {@link Feature} has it. */

@@ -9,6 +9,7 @@ import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.message.KeyRoom;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.persistence.snapshot.FileList;
@@ -331,7 +332,8 @@ public final class Applier {
   }
 
   private NodeCommand.Applied applied(int[] results) {
-    machine.sessionsUse(own.sessions().bytes(), own.sessions()::knowsKey);
+    KeyRoom keys = own.sessions().keyRoom(machine.varyingResults());
+    machine.sessionsUse(own.sessions().bytes(), keys.limitBytes(), own.sessions()::knowsKey);
     StatePosition ahead = store == null ? null : store.commitAfter(appliedIndex);
     return new NodeCommand.Applied(
         appliedIndex,
@@ -343,7 +345,8 @@ public final class Applier {
         ahead == null ? 0 : ahead.index(),
         ahead == null ? 0 : ahead.hash(),
         own.epoch(),
-        own.needsEpoch());
+        own.needsEpoch(),
+        keys);
   }
 
   private static Outcome skippedOutcome(LogEntry entry) {

@@ -90,7 +90,7 @@ public interface MachineAdapter {
   }
 
   /** See {@link SessionUsage}. */
-  default void sessionsUse(long bytes, Predicate<String> knowsKey) {}
+  default void sessionsUse(long bytes, long keyLimitBytes, Predicate<String> knowsKey) {}
 
   /** An entry has had its effect, if it has one; nobody was answered yet. */
   default void applied(LogEntry entry, byte[] result) {}

@@ -6,6 +6,7 @@ import io.pekkoraft.layout.SessionEntry;
 import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.persistence.snapshot.SnapshotFiles;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -24,7 +25,8 @@ public final class ProtocolState {
   private static final int VERSION_WITHOUT_EFFECTS = 2;
   private static final int VERSION_WITHOUT_MACHINE = 3;
   private static final int VERSION_WITHOUT_EPOCH = 4;
-  private static final int VERSION = 5;
+  private static final int VERSION_WITHOUT_KEY_LIMIT = 5;
+  private static final int VERSION = 6;
 
   /** Of a state machine, before any other has come into force. */
   private static final int FIRST = 1;
@@ -113,7 +115,8 @@ public final class ProtocolState {
         && timers.isEmpty()
         && effects.isEmpty()
         && machineVersion == FIRST
-        && !named.exists();
+        && !named.exists()
+        && !sessions.hasKeyLimit();
   }
 
   // --- entries
@@ -303,28 +306,60 @@ public final class ProtocolState {
   /** As {@code docs/format.md}, "Snapshot files", has it. */
   public void write(OutputStream to) throws IOException {
     DataOutputStream out = new DataOutputStream(to);
+    writeBeforeKeys(out);
+    sessions.captureKeys().writeTo(out);
+    writeAfterKeys(out);
+  }
+
+  /** What {@link #write} would write now, for any thread to write later. Keys are not copied. */
+  SnapshotFileAccess.Content capture() throws IOException {
+    ByteArrayOutputStream before = new ByteArrayOutputStream();
+    ByteArrayOutputStream after = new ByteArrayOutputStream();
+    writeBeforeKeys(new DataOutputStream(before));
+    SnapshotFileAccess.Content keys = sessions.captureKeys();
+    writeAfterKeys(new DataOutputStream(after));
+    return out -> {
+      before.writeTo(out);
+      keys.writeTo(out);
+      after.writeTo(out);
+    };
+  }
+
+  private void writeBeforeKeys(DataOutputStream out) throws IOException {
     out.writeLong(SnapshotFiles.PROTOCOLS_OWN);
-    int version = named.exists() ? VERSION : version(timers, effects, machineVersion);
-    out.writeInt(version);
+    out.writeInt(formatVersion());
     out.writeLong(logTimeNanos);
-    sessions.write(out);
+    sessions.writeBeforeKeys(out);
+  }
+
+  private void writeAfterKeys(DataOutputStream out) throws IOException {
+    int version = formatVersion();
     if (version >= VERSION_WITHOUT_EFFECTS) {
       timers.write(out);
     }
     if (version >= VERSION_WITHOUT_MACHINE) {
-      effects.write(out, version >= VERSION);
+      effects.write(out, version >= VERSION_WITHOUT_KEY_LIMIT);
     }
     if (version >= VERSION_WITHOUT_EPOCH) {
       out.writeInt(machineVersion);
     }
-    if (version >= VERSION) {
+    if (version >= VERSION_WITHOUT_KEY_LIMIT) {
       named.write(out);
+    }
+    if (version >= VERSION) {
+      out.writeLong(sessions.keyLimitBytes());
     }
     out.flush();
   }
 
   /** The oldest that says all. */
-  private static int version(TimerTable timers, EffectTable effects, int machineVersion) {
+  private int formatVersion() {
+    if (sessions.hasKeyLimit()) {
+      return VERSION;
+    }
+    if (named.exists()) {
+      return VERSION_WITHOUT_KEY_LIMIT;
+    }
     if (machineVersion != FIRST) {
       return VERSION_WITHOUT_EPOCH;
     }
@@ -343,13 +378,18 @@ public final class ProtocolState {
           "this snapshot holds sessions in format version %d, this library reads up to %d; upgrade it"
               .formatted(version, VERSION));
     }
-    boolean hasEpoch = version >= VERSION;
-    return new ProtocolState(
-        in.readLong(),
-        SessionTable.read(in),
-        version >= VERSION_WITHOUT_EFFECTS ? TimerTable.read(in) : new TimerTable(),
-        version >= VERSION_WITHOUT_MACHINE ? EffectTable.read(in, hasEpoch) : new EffectTable(),
-        version >= VERSION_WITHOUT_EPOCH ? in.readInt() : FIRST,
-        hasEpoch ? NamedEpoch.read(in) : NamedEpoch.NONE);
+    boolean hasEpoch = version >= VERSION_WITHOUT_KEY_LIMIT;
+    ProtocolState state =
+        new ProtocolState(
+            in.readLong(),
+            SessionTable.read(in),
+            version >= VERSION_WITHOUT_EFFECTS ? TimerTable.read(in) : new TimerTable(),
+            version >= VERSION_WITHOUT_MACHINE ? EffectTable.read(in, hasEpoch) : new EffectTable(),
+            version >= VERSION_WITHOUT_EPOCH ? in.readInt() : FIRST,
+            hasEpoch ? NamedEpoch.read(in) : NamedEpoch.NONE);
+    if (version >= VERSION) {
+      state.sessions.limitKeys(in.readLong());
+    }
+    return state;
   }
 }

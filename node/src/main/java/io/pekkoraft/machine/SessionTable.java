@@ -3,6 +3,7 @@ package io.pekkoraft.machine;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.log.ChainHash;
+import io.pekkoraft.message.KeyRoom;
 import io.pekkoraft.message.Refusal;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -13,16 +14,19 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Records which commands of sessions have taken effect, and their answers, so that none takes
- * effect twice (thesis 6.3). The limits are constants, because members with different limits would
- * refuse different commands.
+ * effect twice (thesis 6.3). The limits are constants or come from the log, because members with
+ * different limits would refuse different commands.
  *
- * <p>For the same reason, {@link VaryingResults} do not count towards those limits. Each member
- * bounds them by itself: it keeps a placeholder for a result that does not fit.
+ * <p>Until the log names a limit for idempotency keys, each of them counts as a session with one
+ * answer, as it does in 0.3.0. From then on they count what they take in the {@link KeyTable}, and
+ * share no room with sessions.
+ *
+ * <p>{@link VaryingResults} do not count towards the limits, which they would make differ. Each
+ * member bounds them by itself: it keeps a placeholder for a result that does not fit.
  */
 public final class SessionTable {
   /** Log time at which nothing happens. */
@@ -34,8 +38,8 @@ public final class SessionTable {
   /** Their bytes; a single answer may have more. */
   public static final long MAX_SESSION_BYTES = 4L << 20;
 
-  /** All sessions and keys with their answers. */
-  public static final long MAX_BYTES = 64L << 20;
+  /** All sessions with their answers; and the keys, until they have a limit of their own. */
+  public static final long MAX_BYTES = KeyRoom.FIRST_LIMIT_BYTES;
 
   /**
    * Room above {@link #MAX_BYTES} that keys cannot take, once the log has named an epoch. As much
@@ -84,25 +88,17 @@ public final class SessionTable {
     /** The index of the entry that opened it. */
     final long id;
 
-    /** By which its only command is asked again; empty if it has numbers for that. */
-    final String key;
-
-    /** Of that command. */
-    final long commandHash;
-
     final long timeToLiveNanos;
     final NavigableMap<Long, Answer> answers = new TreeMap<>();
     long endNanos;
     long unanswered = 1;
     long bytes;
 
-    Session(long id, String key, long commandHash, long timeToLiveNanos, long endNanos) {
+    Session(long id, long timeToLiveNanos, long endNanos) {
       this.id = id;
-      this.key = key;
-      this.commandHash = commandHash;
       this.timeToLiveNanos = timeToLiveNanos;
       this.endNanos = endNanos;
-      this.bytes = SESSION_BYTES + key.length();
+      this.bytes = SESSION_BYTES;
     }
 
     long resultBytes() {
@@ -111,11 +107,15 @@ public final class SessionTable {
   }
 
   private final NavigableMap<Long, Session> sessions = new TreeMap<>();
-  private final Map<String, Session> keyed = new ConcurrentHashMap<>();
+  private final KeyTable keys = new KeyTable();
   private final TreeSet<Session> byEnd =
       new TreeSet<>(
           Comparator.<Session>comparingLong(one -> one.endNanos).thenComparingLong(one -> one.id));
 
+  /** 0 until the log names one. */
+  private long keyLimitBytes;
+
+  /** Of the sessions, without the keys. */
   private long bytes;
 
   /** The part of {@link #bytes} that the results take. */
@@ -129,34 +129,63 @@ public final class SessionTable {
     return hasRefused;
   }
 
+  /** Of all sessions and keys, with their answers. */
   long bytes() {
-    return bytes;
+    return bytes + keyBytes();
+  }
+
+  private long keyBytes() {
+    long withoutResults =
+        hasKeyLimit()
+            ? (long) keys.size() * KeyTable.ROW_BYTES + keys.keyBytes()
+            : keys.size() * (SESSION_BYTES + ANSWER_BYTES) + keys.keyChars();
+    return withoutResults + keys.resultBytes();
+  }
+
+  boolean hasKeyLimit() {
+    return keyLimitBytes != 0;
+  }
+
+  long keyLimitBytes() {
+    return hasKeyLimit() ? keyLimitBytes : MAX_BYTES;
+  }
+
+  /** Keys that are above a lower limit stay until they end. */
+  void limitKeys(long limitBytes) {
+    keyLimitBytes = Math.max(1, Math.min(limitBytes, KeyRoom.HIGHEST_LIMIT_BYTES));
+  }
+
+  KeyRoom keyRoom(@Nullable VaryingResults varying) {
+    return new KeyRoom(
+        keys.size() == 0 ? 0 : countedForKeys(varying), keyLimitBytes(), hasKeyLimit());
   }
 
   /** May be asked by any thread. */
   boolean knowsKey(String key) {
-    return keyed.containsKey(key);
+    return keys.contains(key);
   }
 
   boolean isEmpty() {
-    return sessions.isEmpty();
+    return sessions.isEmpty() && keys.size() == 0;
   }
 
-  /** When the next session is over, unless it is used; {@link #NEVER} if there is none. */
+  /** When the next session or key is over, unless it is used; {@link #NEVER} if there is none. */
   public long dueNanos() {
-    return byEnd.isEmpty() ? NEVER : byEnd.first().endNanos;
+    return Math.min(keys.dueNanos(), byEnd.isEmpty() ? NEVER : byEnd.first().endNanos);
   }
 
-  /** Ends the session that is due first. */
+  /** Ends the session or key that is due first. */
   void endFirst(Calls calls) {
-    end(byEnd.first(), calls);
+    if (keys.dueNanos() == dueNanos()) {
+      keys.endFirst();
+    } else {
+      end(byEnd.first(), calls);
+    }
   }
 
   private void end(Session session, Calls calls) {
     remove(session);
-    if (session.key.isEmpty()) {
-      calls.sessionEnded(session.id);
-    }
+    calls.sessionEnded(session.id);
   }
 
   /**
@@ -183,6 +212,10 @@ public final class SessionTable {
     if (request instanceof SessionRequest.Keyed command) {
       return answer(index, command, logTimeNanos, varying, calls);
     }
+    if (request instanceof SessionRequest.LimitKeys limit) {
+      limitKeys(limit.bytes());
+      return done(index);
+    }
     if (request instanceof SessionRequest.Tick) {
       return done(index);
     }
@@ -193,7 +226,7 @@ public final class SessionTable {
                 ? alive.session()
                 : ((SessionRequest.Close) request).session();
     Session session = sessions.get(id);
-    if (session == null || !session.key.isEmpty()) {
+    if (session == null) {
       return Refusal.sessionEnded(
           "session " + id + " is over: it was closed, or not used for its time to live");
     }
@@ -217,16 +250,13 @@ public final class SessionTable {
   }
 
   private Outcome open(long index, long timeToLiveNanos, long logTimeNanos) {
-    add(new Session(index, "", 0, timeToLiveNanos, logTimeNanos + timeToLiveNanos));
+    add(new Session(index, timeToLiveNanos, logTimeNanos + timeToLiveNanos));
     return done(index);
   }
 
   private void add(Session session) {
     sessions.put(session.id, session);
     byEnd.add(session);
-    if (!session.key.isEmpty()) {
-      keyed.put(session.key, session);
-    }
     bytes += session.bytes;
     resultBytes += session.resultBytes();
   }
@@ -234,7 +264,6 @@ public final class SessionTable {
   private void remove(Session session) {
     sessions.remove(session.id);
     byEnd.remove(session);
-    keyed.remove(session.key);
     bytes -= session.bytes;
     resultBytes -= session.resultBytes();
   }
@@ -248,15 +277,34 @@ public final class SessionTable {
     resultBytes += sign * answer.resultBytes();
   }
 
-  /** The size that decides whether a request is admitted. It is the same on all members. */
+  /** The size that decides whether a session is served. It is the same on all members. */
   private long counted(@Nullable VaryingResults varying) {
-    return varying == null ? bytes : bytes - resultBytes;
+    long all = hasKeyLimit() ? bytes : bytes();
+    return varying == null ? all : all - resultsBesideSessions();
   }
 
-  /** What this member keeps of an answer, if all results together may take {@code limit} bytes. */
-  private Answer kept(Answer answer, long limit, @Nullable VaryingResults varying) {
+  /** The size that decides whether a new key is admitted. It is the same on all members. */
+  private long countedForKeys(@Nullable VaryingResults varying) {
+    if (!hasKeyLimit()) {
+      return counted(varying);
+    }
+    return varying == null ? keyBytes() : keyBytes() - keys.resultBytes();
+  }
+
+  /** The bytes of the results in the room that sessions use. */
+  private long resultsBesideSessions() {
+    return hasKeyLimit() ? resultBytes : resultBytes + keys.resultBytes();
+  }
+
+  /** The bytes of the results in the room that keys use. */
+  private long resultsBesideKeys() {
+    return hasKeyLimit() ? keys.resultBytes() : resultBytes + keys.resultBytes();
+  }
+
+  /** What this member keeps of an answer, if so many bytes are left for results. */
+  private static Answer kept(Answer answer, long leftBytes, @Nullable VaryingResults varying) {
     byte[] result = answer.result();
-    return varying == null || result == null || resultBytes + result.length <= limit
+    return varying == null || result == null || result.length <= leftBytes
         ? answer
         : new Answer(answer.index(), varying.placeholderFor(result));
   }
@@ -288,7 +336,7 @@ public final class SessionTable {
       return refuse();
     }
     Answer whole = act(index, command.command(), session.id, calls);
-    Answer first = kept(whole, MAX_BYTES + RESERVED_BYTES, varying);
+    Answer first = kept(whole, MAX_BYTES + RESERVED_BYTES - resultsBesideSessions(), varying);
     session.answers.put(command.number(), first);
     count(session, first, 1);
     return whole.outcome();
@@ -319,23 +367,24 @@ public final class SessionTable {
       long logTimeNanos,
       @Nullable VaryingResults varying,
       Calls calls) {
-    long hash = ChainHash.xxh64(command.command(), 0, command.command().length, 0);
-    Session known = keyed.get(command.key());
-    if (known != null) {
-      return known.commandHash == hash
-          ? known.answers.firstEntry().getValue().outcome()
-          : new Outcome.Rejected("the key was used for another command, at index " + known.id);
+    if (command.key().isEmpty()) { // no client sends it, and a snapshot would make it a session
+      return new Outcome.Rejected("the key is empty");
     }
-    if (counted(varying) >= MAX_BYTES) {
-      return refuse();
+    long hash = ChainHash.xxh64(command.command(), 0, command.command().length, 0);
+    KeyTable.First known = keys.find(command.key());
+    if (known != null) {
+      return known.commandHash() == hash
+          ? new Answer(known.index(), known.result()).outcome()
+          : new Outcome.Rejected("the key was used for another command, at index " + known.index());
+    }
+    if (countedForKeys(varying) >= keyLimitBytes()) {
+      hasRefused |= !hasKeyLimit();
+      return Refusal.KEYS_ARE_FULL;
     }
     Answer whole = act(index, command.command(), 0, calls);
-    Answer first = kept(whole, MAX_BYTES, varying);
+    Answer first = kept(whole, keyLimitBytes() - resultsBesideKeys(), varying);
     long end = logTimeNanos + command.timeToLiveNanos();
-    Session session = new Session(index, command.key(), hash, command.timeToLiveNanos(), end);
-    session.answers.put(1L, first);
-    session.bytes += first.bytes();
-    add(session);
+    keys.add(command.key(), end, new KeyTable.First(index, hash, first.result()));
     return whole.outcome();
   }
 
@@ -347,12 +396,13 @@ public final class SessionTable {
 
   // --- snapshots
 
-  void write(DataOutputStream out) throws IOException {
-    out.writeInt(sessions.size());
+  /** The list of a snapshot has the sessions first, and goes on with {@link #captureKeys}. */
+  void writeBeforeKeys(DataOutputStream out) throws IOException {
+    out.writeInt(sessions.size() + keys.size());
     for (Session session : sessions.values()) {
       out.writeLong(session.id);
-      out.writeUTF(session.key);
-      out.writeLong(session.commandHash);
+      out.writeUTF(""); // it has no key,
+      out.writeLong(0); // and no hash of a key's command
       out.writeLong(session.timeToLiveNanos);
       out.writeLong(session.endNanos);
       out.writeLong(session.unanswered);
@@ -367,11 +417,17 @@ public final class SessionTable {
     }
   }
 
+  SnapshotFileAccess.Content captureKeys() {
+    return keys.capture();
+  }
+
   static SessionTable read(DataInputStream in) throws IOException {
     SessionTable table = new SessionTable();
     for (int count = in.readInt(); count > 0; count--) {
-      Session session =
-          new Session(in.readLong(), in.readUTF(), in.readLong(), in.readLong(), in.readLong());
+      long id = in.readLong();
+      String key = in.readUTF();
+      long commandHash = in.readLong();
+      Session session = new Session(id, in.readLong(), in.readLong());
       session.unanswered = in.readLong();
       for (int answers = in.readInt(); answers > 0; answers--) {
         long number = in.readLong();
@@ -381,7 +437,12 @@ public final class SessionTable {
         session.answers.put(number, answer);
         session.bytes += answer.bytes();
       }
-      table.add(session);
+      if (key.isEmpty()) {
+        table.add(session);
+      } else {
+        byte[] result = session.answers.firstEntry().getValue().result();
+        table.keys.add(key, session.endNanos, new KeyTable.First(id, commandHash, result));
+      }
     }
     return table;
   }

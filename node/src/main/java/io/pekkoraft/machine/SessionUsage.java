@@ -10,7 +10,8 @@ public interface SessionUsage {
   /**
    * Called after entries were applied or a state was restored. Must not throw.
    *
+   * @param keyLimitBytes the limit on idempotency keys that is in force
    * @param knowsKey whether an idempotency key is remembered; may be asked by any thread
    */
-  void sessionsUse(long bytes, Predicate<String> knowsKey);
+  void sessionsUse(long bytes, long keyLimitBytes, Predicate<String> knowsKey);
 }

@@ -24,7 +24,7 @@ record StatePosition(GroupIdentity group, long index, long hash, ProtocolState o
   }
 
   byte[] toBytes() throws IOException {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream((int) own.sessions().bytes());
     DataOutputStream out = new DataOutputStream(bytes);
     out.writeInt(VERSION);
     out.writeUTF(group.cluster());

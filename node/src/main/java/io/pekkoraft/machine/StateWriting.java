@@ -26,6 +26,9 @@ import org.slf4j.LoggerFactory;
 final class StateWriting {
   private static final Logger LOG = LoggerFactory.getLogger(StateWriting.class);
 
+  /** A list of files holds the protocol state, and has at most 256 MiB. A stream has no limit. */
+  private static final long MOST_SESSION_BYTES_IN_LIST = 192L << 20;
+
   /** What the application's code does when its state is written. */
   interface Step<T> {
     @Nullable T run() throws IOException;
@@ -57,6 +60,7 @@ final class StateWriting {
     }
     try {
       if (mayBeList
+          && own.sessions().bytes() <= MOST_SESSION_BYTES_IN_LIST
           && machine.store() instanceof FileBackedState store
           && beginList(store, index, own, beside)) {
         return null;
@@ -158,12 +162,7 @@ final class StateWriting {
 
   /** What stands beside the state machine's state belongs to the same entry. */
   private static @Nullable Content captured(ProtocolState own) throws IOException {
-    if (own.isNew()) {
-      return null;
-    }
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    own.write(bytes);
-    return bytes::writeTo;
+    return own.isNew() ? null : own.capture();
   }
 
   /**

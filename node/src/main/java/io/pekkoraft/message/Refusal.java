@@ -1,6 +1,7 @@
 package io.pekkoraft.message;
 
 import io.pekkoraft.api.Outcome;
+import java.time.Duration;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
@@ -54,6 +55,17 @@ public enum Refusal {
 
   /** {@code Rejected} would tell an application to open another session, which is refused too. */
   public static final Outcome.NoLeader CLIENT_OF_SESSION_CLOSED = new Outcome.NoLeader(WAS_CLOSED);
+
+  /** {@code Overloaded} has no reason, so an odd pause tells this cause from the others. */
+  public static final Outcome.Overloaded KEYS_ARE_FULL =
+      new Outcome.Overloaded(Duration.ofMillis(100).plusNanos(1));
+
+  /** Explains {@link #KEYS_ARE_FULL}. */
+  public static final String KEYS_ARE_FULL_TEXT =
+      "the table of idempotency keys is full. Each key stays for the time that its call has named:"
+          + " retry later, name a shorter time, or raise "
+          + KeyRoom.SETTING
+          + " on all members. Commands without a key go on";
 
   public static final Outcome SESSION_CLOSED = sessionEnded("this session was closed");
 

@@ -49,6 +49,7 @@ final class LeaderDuties {
     propose(parts.logTime.tick());
     propose(parts.version.raise());
     propose(parts.epoch.name());
+    propose(parts.keyLimit.name());
   }
 
   /** The state machine has applied more. */
@@ -59,6 +60,7 @@ final class LeaderDuties {
     if (isPresent) {
       parts.version.applied(applied);
       parts.epoch.applied(applied);
+      parts.keyLimit.applied(applied);
     }
     long before = effectIndex;
     effectIndex = isPresent ? applied.effectIndex() : 0;

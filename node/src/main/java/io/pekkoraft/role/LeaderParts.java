@@ -11,6 +11,7 @@ import io.pekkoraft.role.leadership.PublishedLeadership;
 import io.pekkoraft.role.leadership.QuorumWatch;
 import io.pekkoraft.role.leadership.StateFromLearners;
 import io.pekkoraft.role.membership.EpochNaming;
+import io.pekkoraft.role.membership.KeyLimitNaming;
 import io.pekkoraft.role.membership.MembershipChange;
 import io.pekkoraft.role.membership.PeerLiveness;
 import io.pekkoraft.role.membership.TrialWrite;
@@ -51,6 +52,7 @@ final class LeaderParts {
   final PeerLiveness liveness;
   final VersionUpgrade version;
   final EpochNaming epoch;
+  final KeyLimitNaming keyLimit;
   final MembershipChange membership;
 
   /**
@@ -107,6 +109,7 @@ final class LeaderParts {
     liveness = new PeerLiveness(node, peers, replication, quorum);
     version = new VersionUpgrade(node, replication, liveness);
     epoch = new EpochNaming(node, applying, replication, liveness);
+    keyLimit = new KeyLimitNaming(node, replication, liveness);
     membership =
         new MembershipChange(
             node,

@@ -7,9 +7,11 @@ import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.message.KeyRoom;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.state.NodeState;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -63,16 +65,20 @@ record StatusReport(Role role, Subsystems subsystems) {
   /** The status, what each of these requests waits for, and how full the queues are. */
   NodeCommand.Explained explain(List<ClientRequest> requests) {
     long uncommitted = role instanceof Leader leader ? leader.uncommittedBytes() : 0;
+    List<Explanation.Queue> queues = new ArrayList<>();
+    queues.add(
+        new Explanation.Queue(
+            "uncommitted", uncommitted, subsystems.node.settings().maxUncommittedBytes()));
+    queues.add(
+        new Explanation.Queue(
+            "log", role.state().log().retainedBytes(), subsystems.compaction.budget().mostBytes()));
+    KeyRoom keys = subsystems.applying.keys();
+    if (keys.usedBytes() > 0) {
+      long holds = Math.min(keys.usedBytes(), keys.limitBytes());
+      queues.add(new Explanation.Queue(KeyRoom.QUEUE, holds, keys.limitBytes()));
+    }
     return new NodeCommand.Explained(
-        status(),
-        requests.stream().map(this::awaited).toList(),
-        List.of(
-            new Explanation.Queue(
-                "uncommitted", uncommitted, subsystems.node.settings().maxUncommittedBytes()),
-            new Explanation.Queue(
-                "log",
-                role.state().log().retainedBytes(),
-                subsystems.compaction.budget().mostBytes())));
+        status(), requests.stream().map(this::awaited).toList(), queues);
   }
 
   /** The answer to {@link NodeCommand.GetFitFollowers}. */

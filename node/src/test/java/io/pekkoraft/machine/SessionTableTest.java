@@ -388,9 +388,9 @@ class SessionTableTest {
     second = 1;
     open(10);
     byte[] written = snapshot(table, new byte[0]);
-    written[11] = 6;
+    written[11] = 7;
     assertThatThrownBy(() -> SessionSnapshot.read(new ByteArrayInputStream(written)))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("format version 6");
+        .hasMessageContaining("format version 7");
   }
 }

@@ -73,6 +73,11 @@ public sealed interface SessionRequest {
         throw new IllegalArgumentException(
             "a key has 1 to %d bytes, not %d".formatted(MAX_KEY_BYTES, bytes));
       }
+      if (!StandardCharsets.UTF_8.newEncoder().canEncode(key)) {
+        throw new IllegalArgumentException(
+            "the key has half of a surrogate pair, which UTF-8 cannot tell from a question mark."
+                + " Do not cut a key inside a character, and encode binary keys, as with Base64");
+      }
       if (timeToLive.isNegative() || timeToLive.isZero()) {
         throw new IllegalArgumentException(
             "a key has to be remembered for some time, not " + timeToLive);
@@ -143,6 +148,14 @@ public sealed interface SessionRequest {
     }
   }
 
+  /** From here on, idempotency keys are counted compactly, and have this room to themselves. */
+  record LimitKeys(long bytes) implements SessionRequest {
+    @Override
+    public byte[] toBytes() {
+      return begin(11, 0, bytes).toBytes();
+    }
+  }
+
   byte[] toBytes();
 
   /** Whether these are the bytes of a {@link Timed}. */
@@ -188,6 +201,7 @@ public sealed interface SessionRequest {
             case 8 -> new EffectDone(counter(input), counter(input));
             case 9 -> new RaiseVersion(Fields.readVersion(input));
             case 10 -> new NameEpoch(counter(input), input.readLong());
+            case 11 -> new LimitKeys(counter(input));
             default ->
                 throw new MalformedBytesException("no session knows the operation " + operation);
           };

@@ -21,10 +21,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The log of a has named its epoch. Then b, which lacks the feature, and c ask to join. */
+/**
+ * The log of a has named its epoch and a limit on keys. Then b, which lacks one of these features,
+ * and c ask to join.
+ */
 @ExtendWith(QuietLog.class)
 class NewcomerWithoutEpochsTest {
 
@@ -65,24 +69,29 @@ class NewcomerWithoutEpochsTest {
     public void restore(InputStream in) {}
   }
 
-  @Test
-  void only_the_newcomer_with_the_feature_gets_a_vote() {
+  @ParameterizedTest
+  @ValueSource(strings = {"epochs", "key-limit"})
+  void only_the_newcomer_with_the_feature_gets_a_vote(String feature) {
     try (ApplicationCluster cluster =
         ApplicationTestKit.of(system -> PekkoRaft.get(system).start(GROUP, new Mails()))
             .config("include classpath(\"pekko-raft-application.conf\")")
+            .config("pekko-raft.idempotency-table-bytes = 1 MiB")
             .processes(3)
             .config("a", "pekko-raft.node.members = [{id = a, host = a, port = 2551}]")
-            .config("b", JOINS.formatted("b") + "pekko-raft.without-features = [epochs]")
+            .config(
+                "b", JOINS.formatted("b") + "pekko-raft.without-features = [%s]".formatted(feature))
             .config("c", JOINS.formatted("c"))
             .start()) {
       cluster.crash("b");
       cluster.crash("c");
       RaftMember a = PekkoRaft.get(cluster.system("a")).group(GROUP).orElseThrow();
       cluster.await("a leads", PATIENCE, () -> a.leadership() != null);
-      var unused = cluster.on("a", system -> a.propose(new byte[1], PATIENCE));
+      var unused =
+          cluster.on("a", system -> a.proposeOnce("k", PATIENCE, new byte[1 << 18], PATIENCE));
       cluster.await("the effect", PATIENCE, () -> !effects.isEmpty());
       assertThat(effects.get(0).origin()).as("the log has named its epoch").isNotZero();
 
+      cluster.elapse(Duration.ofSeconds(1));
       cluster.start("c");
       cluster.elapse(Duration.ofSeconds(15));
       cluster.start("b");

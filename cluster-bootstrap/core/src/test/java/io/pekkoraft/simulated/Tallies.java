@@ -39,7 +39,7 @@ final class Tallies implements AutoCloseable {
       include classpath("pekko-raft-application.conf")
       pekko-raft.direct-completion = on
       """;
-  private static final String LISTED =
+  static final String LISTED =
       """
       pekko-raft.node.members = [
         {id = a, host = a, port = 2551},

@@ -246,6 +246,11 @@ public final class NodeContext {
     return feature.isIn(own.features());
   }
 
+  /** {@link NodePorts#keyLimitBytes}. */
+  public long keyLimitBytes() {
+    return ports.keyLimitBytes();
+  }
+
   /** {@link NodePorts#takeElectionTurn}. */
   public boolean takeElectionTurn() {
     return ports.takeElectionTurn();

@@ -11,6 +11,7 @@ import io.pekkoraft.machine.GroupPolicy;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.Feature;
+import io.pekkoraft.message.KeyRoom;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.NodeCommand.Timeout;
@@ -149,6 +150,11 @@ public interface NodePorts {
   /** {@link Applier#storedBytes}. */
   default long storedBytes() {
     return 0;
+  }
+
+  /** The limit on idempotency keys that it has the log name when it leads. */
+  default long keyLimitBytes() {
+    return KeyRoom.FIRST_LIMIT_BYTES;
   }
 
   /** Which features it may use, one bit each, as {@link Feature} has them. */

@@ -29,6 +29,9 @@ public final class VersionUpgrade {
   /** The log has named an epoch, which a member must understand to apply it. */
   private boolean hasEpoch;
 
+  /** The same for a limit on keys, which witnesses must understand too. */
+  private boolean hasKeyLimit;
+
   public VersionUpgrade(NodeContext node, Replication replication, PeerLiveness liveness) {
     this.node = node;
     this.replication = replication;
@@ -38,6 +41,7 @@ public final class VersionUpgrade {
   public void applied(NodeCommand.Applied applied) {
     inForce = applied.version();
     hasEpoch = applied.epoch() != 0;
+    hasKeyLimit = applied.keys().isNamed();
   }
 
   /**
@@ -58,16 +62,19 @@ public final class VersionUpgrade {
    * it a part of the group's safety from failures, without having the state.
    */
   boolean canApply(Member newcomer) {
-    return newcomer.witness()
-        || (inForce != 0
-            && replication.version(newcomer.id()) >= inForce
-            && !lacksEpochs(newcomer));
+    return lackedFeature(newcomer) == null
+        && (newcomer.witness() || (inForce != 0 && replication.version(newcomer.id()) >= inForce));
   }
 
-  private boolean lacksEpochs(Member member) {
-    return hasEpoch
-        && !member.id().equals(node.self())
-        && !node.isUnderstoodBy(member.id(), Feature.EPOCHS);
+  /** A feature that the log uses and the member has not named; null if there is none. */
+  private @Nullable Feature lackedFeature(Member member) {
+    if (member.id().equals(node.self())) {
+      return null;
+    } else if (hasEpoch && !member.witness() && !node.isUnderstoodBy(member.id(), Feature.EPOCHS)) {
+      return Feature.EPOCHS;
+    }
+    boolean lacks = hasKeyLimit && !node.isUnderstoodBy(member.id(), Feature.KEY_LIMIT);
+    return lacks ? Feature.KEY_LIMIT : null;
   }
 
   /**
@@ -82,9 +89,9 @@ public final class VersionUpgrade {
       int known = replication.version(member.id());
       if (known != 0 && wanted.isVoter(member.id()) && !canApply(member)) {
         lacking.append(
-            lacksEpochs(member)
+            lackedFeature(member) != null
                 ? "; the log uses the feature '%s': start %s with a pekko-raft that has it"
-                    .formatted(Feature.EPOCHS, member.id())
+                    .formatted(lackedFeature(member), member.id())
                 : "; version %d of the state machine is in force, and the one of %s knows %d: start %s with a newer one"
                     .formatted(inForce, member.id(), known, member.id()));
       }

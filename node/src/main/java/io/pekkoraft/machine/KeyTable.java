@@ -1,0 +1,259 @@
+package io.pekkoraft.machine;
+
+import io.pekkoraft.log.ChainHash;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.PriorityQueue;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores the idempotency keys of a {@link SessionTable} with their answers, in little heap. It
+ * decides nothing.
+ *
+ * <p>Each key is one array that never changes, called a <em>row</em>. Two references lead to it:
+ * one in a hash table, and one in a queue by the time of its end. A bucket of the hash table is
+ * sorted, so keys with equal hashes are still found quickly. It is replaced instead of changed, so
+ * any thread may look a key up. Keys are stored and compared whole.
+ */
+final class KeyTable {
+  /**
+   * The most heap that a row takes beside its key and its result: 16 for the array's header, 26 for
+   * the fields, 7 for padding, 15 in the hash table and 8 in the queue. Part of the stored format,
+   * because it decides which commands are refused.
+   */
+  static final int ROW_BYTES = 72;
+
+  // The offsets in a row. The key is as DataOutput.writeUTF writes it, and the result follows it.
+  private static final int END = 0;
+  private static final int INDEX = 8; // negative if the command is skipped
+  private static final int COMMAND_HASH = 16;
+  private static final int KEY_LENGTH = 24;
+  private static final int KEY = 26;
+
+  /** What a key takes in a snapshot, beside its text and its result. */
+  private static final int SESSION_FIELD_BYTES = 66;
+
+  private static final int FEWEST_BUCKETS = 4;
+
+  /** A larger table gets longer buckets, because rehashing it would stall the state machine. */
+  private static final int MOST_BUCKETS = 16_384;
+
+  private static final int GROWTH = 16;
+  private static final int MOST_ROWS_PER_BUCKET = 64;
+  private static final int FEWEST_ROWS_PER_BUCKET = 2;
+  private static final byte[][] NO_ROWS = {};
+
+  private static final Comparator<byte[]> BY_KEY =
+      (one, other) -> Arrays.compare(one, KEY, resultAt(one), other, KEY, resultAt(other));
+  private static final Comparator<byte[]> BY_END =
+      Comparator.<byte[]>comparingLong(row -> field(row, END))
+          .thenComparingLong(row -> field(row, INDEX));
+
+  /**
+   * The first command with a key.
+   *
+   * @param result null if the command is skipped
+   */
+  @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
+  record First(long index, long commandHash, byte @Nullable [] result) {}
+
+  private volatile AtomicReferenceArray<byte[][]> buckets = emptyBuckets(FEWEST_BUCKETS);
+  private PriorityQueue<byte[]> byEnd = new PriorityQueue<>(1, BY_END);
+
+  /** The largest size of the present queue, which never gives room back. */
+  private int peak;
+
+  private long keyBytes;
+  private long keyChars;
+  private long resultBytes;
+
+  int size() {
+    return byEnd.size();
+  }
+
+  /** The sum of the keys' lengths as they are stored. */
+  long keyBytes() {
+    return keyBytes;
+  }
+
+  /** The sum of the keys' lengths as strings. */
+  long keyChars() {
+    return keyChars;
+  }
+
+  long resultBytes() {
+    return resultBytes;
+  }
+
+  /** When the next key ends; {@link SessionTable#NEVER} if there is none. */
+  long dueNanos() {
+    return byEnd.isEmpty() ? SessionTable.NEVER : field(byEnd.element(), END);
+  }
+
+  /** May be asked by any thread. */
+  boolean contains(String key) {
+    return rowOf(key) != null;
+  }
+
+  /** Returns null if the key is unknown. */
+  @Nullable First find(String key) {
+    byte[] row = rowOf(key);
+    if (row == null) {
+      return null;
+    }
+    long index = field(row, INDEX);
+    return new First(
+        Math.abs(index),
+        field(row, COMMAND_HASH),
+        index < 0 ? null : Arrays.copyOfRange(row, resultAt(row), row.length));
+  }
+
+  /** Adds a key that is unknown. */
+  void add(String key, long endNanos, First first) {
+    byte[] row = row(key, endNanos, first);
+    insert(buckets, row);
+    byEnd.add(row);
+    peak = Math.max(peak, size());
+    count(row, 1);
+    if (size() > buckets.length() * MOST_ROWS_PER_BUCKET && buckets.length() < MOST_BUCKETS) {
+      rehash(buckets.length() * GROWTH);
+    }
+  }
+
+  /** Forgets the key that is due first. */
+  void endFirst() {
+    byte[] row = byEnd.remove();
+    remove(buckets, row);
+    count(row, -1);
+    if (size() < peak - peak / 4) {
+      byEnd = new PriorityQueue<>(byEnd);
+      peak = size();
+    }
+    if (size() < buckets.length() * FEWEST_ROWS_PER_BUCKET && buckets.length() > FEWEST_BUCKETS) {
+      rehash(buckets.length() / GROWTH);
+    }
+  }
+
+  private void count(byte[] row, long sign) {
+    int resultAt = resultAt(row);
+    keyBytes += sign * (resultAt - KEY);
+    resultBytes += sign * (row.length - resultAt);
+    for (int at = KEY; at < resultAt; at++) {
+      boolean continuesChar = (row[at] & 0xC0) == 0x80;
+      keyChars += continuesChar ? 0 : sign;
+    }
+  }
+
+  // --- the hash table
+
+  private static AtomicReferenceArray<byte[][]> emptyBuckets(int count) {
+    byte[][][] empty = new byte[count][][];
+    Arrays.fill(empty, NO_ROWS);
+    return new AtomicReferenceArray<>(empty);
+  }
+
+  private byte @Nullable [] rowOf(String key) {
+    byte[] wanted = row(key, 0, new First(0, 0, null));
+    AtomicReferenceArray<byte[][]> table = buckets;
+    byte[][] bucket = table.get(slot(table, wanted));
+    int at = Arrays.binarySearch(bucket, wanted, BY_KEY);
+    return at < 0 ? null : bucket[at];
+  }
+
+  private void rehash(int count) {
+    AtomicReferenceArray<byte[][]> next = emptyBuckets(count);
+    byEnd.forEach(row -> insert(next, row));
+    buckets = next;
+  }
+
+  private static int slot(AtomicReferenceArray<byte[][]> table, byte[] row) {
+    return Math.floorMod(ChainHash.xxh64(row, KEY, resultAt(row) - KEY, 0), table.length());
+  }
+
+  private static void insert(AtomicReferenceArray<byte[][]> table, byte[] row) {
+    int slot = slot(table, row);
+    byte[][] bucket = table.get(slot);
+    int at = -Arrays.binarySearch(bucket, row, BY_KEY) - 1;
+    byte[][] longer = Arrays.copyOf(bucket, bucket.length + 1);
+    System.arraycopy(bucket, at, longer, at + 1, bucket.length - at);
+    longer[at] = row;
+    table.set(slot, longer);
+  }
+
+  private static void remove(AtomicReferenceArray<byte[][]> table, byte[] row) {
+    int slot = slot(table, row);
+    byte[][] bucket = table.get(slot);
+    int at = Arrays.binarySearch(bucket, row, BY_KEY);
+    byte[][] shorter = bucket.length == 1 ? NO_ROWS : Arrays.copyOf(bucket, bucket.length - 1);
+    System.arraycopy(bucket, at + 1, shorter, at, shorter.length - at);
+    table.set(slot, shorter);
+  }
+
+  // --- rows
+
+  private static byte[] row(String key, long endNanos, First first) {
+    byte[] result = first.result();
+    ByteArrayOutputStream row =
+        new ByteArrayOutputStream(KEY + key.length() + (result == null ? 0 : result.length));
+    try (DataOutputStream out = new DataOutputStream(row)) {
+      out.writeLong(endNanos);
+      out.writeLong(result == null ? -first.index() : first.index());
+      out.writeLong(first.commandHash());
+      out.writeUTF(key);
+      if (result != null) {
+        out.write(result);
+      }
+    } catch (IOException tooLong) {
+      throw new UncheckedIOException(tooLong);
+    }
+    return row.toByteArray();
+  }
+
+  private static long field(byte[] row, int offset) {
+    return ByteBuffer.wrap(row).getLong(offset);
+  }
+
+  private static int resultAt(byte[] row) {
+    return KEY + ((row[KEY_LENGTH] & 0xFF) << 8 | (row[KEY_LENGTH + 1] & 0xFF));
+  }
+
+  // --- snapshots
+
+  /**
+   * Returns the present keys, which any thread may write later. Each is written as a session with
+   * one answer, which is how all releases read it.
+   */
+  SnapshotFileAccess.Content capture() {
+    byte[][] rows = byEnd.toArray(NO_ROWS);
+    return to -> {
+      DataOutputStream out = new DataOutputStream(new BufferedOutputStream(to));
+      for (byte[] row : rows) {
+        write(row, out);
+      }
+      out.flush();
+    };
+  }
+
+  private static void write(byte[] row, DataOutputStream out) throws IOException {
+    long index = field(row, INDEX);
+    int resultAt = resultAt(row);
+    ByteBuffer fields = ByteBuffer.allocate(SESSION_FIELD_BYTES + resultAt - KEY);
+    fields.putLong(Math.abs(index));
+    fields.put(row, KEY_LENGTH, resultAt - KEY_LENGTH);
+    fields.putLong(field(row, COMMAND_HASH));
+    fields.putLong(0); // the time to live, by which no key is ever prolonged
+    fields.putLong(field(row, END));
+    fields.putLong(1).putInt(1).putLong(1); // command 1 is unconfirmed, and has the only answer
+    fields.putLong(Math.abs(index));
+    fields.putInt(index < 0 ? -1 : row.length - resultAt);
+    out.write(fields.array());
+    out.write(row, resultAt, row.length - resultAt);
+  }
+}

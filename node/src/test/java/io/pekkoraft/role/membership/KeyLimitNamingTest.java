@@ -1,0 +1,71 @@
+package io.pekkoraft.role.membership;
+
+import static io.pekkoraft.role.RoleUnderTest.B;
+import static io.pekkoraft.role.RoleUnderTest.C;
+import static io.pekkoraft.role.replication.ReplicationTest.accept;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.layout.SessionEntry;
+import io.pekkoraft.layout.SessionRequest;
+import io.pekkoraft.log.LogEntry;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.Feature;
+import io.pekkoraft.message.KeyRoom;
+import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.message.PeerMessage.HeartbeatReply;
+import io.pekkoraft.role.RoleUnderTest;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** When a leader has the log name its limit on idempotency keys. */
+class KeyLimitNamingTest {
+  private static final long LIMIT = KeyRoom.FIRST_LIMIT_BYTES;
+
+  private final RoleUnderTest leader = RoleUnderTest.leader(1);
+
+  @BeforeEach
+  void allAnswer() {
+    accept(leader, B);
+    answers(B);
+    answers(C);
+  }
+
+  private void answers(NodeId member) {
+    leader.features = Feature.ALL;
+    leader.restart(member, 100);
+    leader.from(
+        member,
+        new HeartbeatReply(leader.state().term(), leader.ports.now, 1, 1, 0, 1, 0, 0, 0, 1, 0, 0));
+  }
+
+  private List<SessionRequest> appendedAt(KeyRoom room) {
+    leader.deliver(
+        new NodeCommand.Applied(1, 0, Long.MAX_VALUE, 0, 1, new int[0], 0, 0, 0, false, room));
+    leader.beat(2);
+    return leader.log().stream()
+        .filter(entry -> entry.kind() == LogEntry.Kind.SESSION)
+        .map(entry -> SessionEntry.ofPayload(entry.payload()).request())
+        .toList();
+  }
+
+  @Test
+  void the_limit_is_named_once_when_a_quarter_of_the_room_is_used() {
+    assertThat(appendedAt(new KeyRoom(LIMIT / 4 - 1, LIMIT, false))).isEmpty();
+    assertThat(appendedAt(new KeyRoom(LIMIT, LIMIT, true))).isEmpty();
+    assertThat(appendedAt(new KeyRoom(LIMIT / 4, LIMIT, false)))
+        .containsExactly(new SessionRequest.LimitKeys(LIMIT));
+  }
+
+  /** It may have been stopped in order to be started with the earlier version. */
+  @Test
+  void a_silent_member_holds_up_only_the_first_naming() {
+    for (int i = 0; i < 100; i++) {
+      answers(B);
+      leader.beat(1);
+    }
+    assertThat(appendedAt(new KeyRoom(LIMIT, LIMIT, false))).isEmpty();
+    assertThat(appendedAt(new KeyRoom(0, 2 * LIMIT, true)))
+        .containsExactly(new SessionRequest.LimitKeys(LIMIT));
+  }
+}
