@@ -12,10 +12,13 @@ import io.pekkoraft.cluster.config.NodeConfiguration;
 import io.pekkoraft.cluster.config.NodeConfiguration.ListedMember;
 import io.pekkoraft.log.NameRules;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.message.KeyRoom;
 import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.server.http.limits.HeapShares;
+import io.pekkoraft.server.http.limits.KeySettings;
 import io.pekkoraft.server.kv.KeyValueCommand;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -113,6 +116,7 @@ final class ConfigurationLoader {
         bindHost.isEmpty() ? self.host() : bindHost,
         http,
         maxValueBytes(node.protocol()),
+        new KeySettings(keyTableBytes(), keysKeptFor(http.requestTimeout())),
         config.getBoolean(NODE + "stop-when-stdin-ends"),
         forActorSystem(self, bindHost));
   }
@@ -211,6 +215,34 @@ final class ConfigurationLoader {
               + ". Change one of them, on all members.");
     }
     return (int) bytes;
+  }
+
+  private long keyTableBytes() {
+    long bytes = config.getBytes(KeyRoom.SETTING);
+    long most = HeapShares.ofThisProcess().mostIdempotencyKeyBytes();
+    if (bytes > most) {
+      throw OperatorException.configuration(
+          "%s is %d bytes, and this heap has room for %d. Lower it, or raise -Xmx."
+              .formatted(KeyRoom.SETTING, bytes, most));
+    }
+    return bytes;
+  }
+
+  /** The node itself retries a write until its request times out, so a key has to last as long. */
+  private Duration keysKeptFor(Duration requestTimeout) {
+    Duration keptFor = config.getDuration(KeySettings.KEPT_FOR);
+    String is = KeySettings.KEPT_FOR + " is " + KeySettings.inWords(keptFor);
+    if (keptFor.compareTo(Duration.ofSeconds(1)) < 0
+        || keptFor.compareTo(Duration.ofDays(365)) > 0) {
+      throw OperatorException.configuration(is + ", must be from 1 second to 365 days");
+    }
+    // Earlier releases have accepted any timeout with the default.
+    if (keptFor.compareTo(requestTimeout) < 0 && !keptFor.equals(KeySettings.DEFAULT_KEPT_FOR)) {
+      throw OperatorException.configuration(
+          "%s, so a key could expire before its write is answered. It must be at least %s, which is %s."
+              .formatted(is, NODE + "http.request-timeout", KeySettings.inWords(requestTimeout)));
+    }
+    return keptFor;
   }
 
   private Config forActorSystem(ListedMember self, String bindHost) {

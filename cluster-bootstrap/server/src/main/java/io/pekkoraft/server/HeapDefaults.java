@@ -2,30 +2,32 @@ package io.pekkoraft.server;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.pekkoraft.message.KeyRoom;
 import io.pekkoraft.server.http.limits.HeapShares;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Lowers the packaged defaults that a small heap has no room for. The node's own file wins. */
+/** Fits the packaged defaults to the size of the heap. The node's own file wins. */
 final class HeapDefaults {
   private static final String LOG = "pekko-raft.retained-log-bytes";
   private static final String CONNECTIONS = "pekko.http.server.max-connections";
 
   private HeapDefaults() {}
 
-  /** The settings that are lower than the packaged ones. */
+  /** The settings that differ from the packaged ones. */
   static Config of(HeapShares shares) {
     Config packaged =
         ConfigFactory.parseResources("pekko-raft-node.conf")
             .withFallback(ConfigFactory.defaultReferenceUnresolved())
             .resolve();
-    Map<String, Long> lower = new HashMap<>();
+    Map<String, Long> fitted = new HashMap<>();
     if (shares.retainedLogBytes() < packaged.getBytes(LOG)) {
-      lower.put(LOG, shares.retainedLogBytes());
+      fitted.put(LOG, shares.retainedLogBytes());
     }
     if (shares.connections() < packaged.getInt(CONNECTIONS)) {
-      lower.put(CONNECTIONS, shares.connections());
+      fitted.put(CONNECTIONS, shares.connections());
     }
-    return ConfigFactory.parseMap(lower, "the size of the heap");
+    fitted.put(KeyRoom.SETTING, shares.idempotencyKeyBytes());
+    return ConfigFactory.parseMap(fitted, "the size of the heap");
   }
 }

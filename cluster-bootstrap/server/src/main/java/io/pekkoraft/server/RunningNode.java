@@ -72,7 +72,8 @@ final class RunningNode implements ServedNode {
     this.configuration = configuration;
     this.system = system;
     this.state = state;
-    this.limits = new NodeLimits(state, HeapShares.ofThisProcess());
+    this.limits =
+        new NodeLimits(state, HeapShares.ofThisProcess(), configuration.keys(), System::nanoTime);
     this.member = member;
     this.metrics = metrics;
     this.page = NodeReports.install(system, configuration, state, limits, metrics);

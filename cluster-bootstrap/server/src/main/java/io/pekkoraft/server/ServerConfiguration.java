@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import io.pekkoraft.cluster.config.NodeConfiguration;
 import io.pekkoraft.cluster.config.NodeConfiguration.ListedMember;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.server.http.limits.KeySettings;
 import io.pekkoraft.server.http.security.HttpProtection;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,6 +30,7 @@ record ServerConfiguration(
     String bindHost,
     Http http,
     int maxValueBytes,
+    KeySettings keys,
     boolean stopWhenStdinEnds,
     Config all) {
 

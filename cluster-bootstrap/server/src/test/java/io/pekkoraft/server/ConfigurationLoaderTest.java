@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.cluster.config.NodeConfiguration.ListedMember;
 import io.pekkoraft.log.NodeId;
+import io.pekkoraft.server.http.limits.HeapShares;
+import io.pekkoraft.server.http.limits.KeySettings;
 import io.pekkoraft.testing.Page;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -46,6 +49,19 @@ class ConfigurationLoaderTest {
         .containsOnly(Map.entry(NodeId.of("a"), "127.0.0.1:8081"));
     assertThat(configuration.dataDirectory()).isEqualTo(Path.of("/var/lib/raft"));
     assertThat(configuration.all().getInt("pekko.remote.artery.canonical.port")).isEqualTo(2551);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "request-timeout = 5s, PT10M",
+    "request-timeout = 1h, PT10M",
+    "'request-timeout = 1s, keep-idempotency-keys = 1s', PT1S",
+    "keep-idempotency-keys = 365d, P365D"
+  })
+  void idempotency_keys_have_their_time_and_a_share_of_the_heap(String http, Duration keptFor)
+      throws IOException {
+    assertThat(load(GOOD + "pekko-raft.node.http { " + http + " }", Map.of()).keys())
+        .isEqualTo(new KeySettings(HeapShares.ofThisProcess().idempotencyKeyBytes(), keptFor));
   }
 
   @Test
@@ -86,6 +102,14 @@ class ConfigurationLoaderTest {
           "127.0.0.1", port = 2552 | "two words", port = 2552   | is not a host
           pekko-raft.node {    | pekko-raft.max-command-bytes = 64 KiB\\npekko-raft.node { max-value-bytes = 64 KiB | needs commands of 66052, and pekko-raft.max-command-bytes allows 65536
           id = a               | id = a, max-value-bytes = 2MiB | pekko-raft.node.max-value-bytes is 2097152 bytes, must be from 1 to 1048576
+          id = a               | id = a, http.keep-idempotency-keys = 0s | keep-idempotency-keys is 0 milliseconds, must be from 1 second to 365 days
+          id = a               | id = a, http.keep-idempotency-keys = -1m | must be from 1 second
+          id = a               | id = a, http.keep-idempotency-keys = 600 | is 600 milliseconds, must be from
+          id = a               | id = a, http.keep-idempotency-keys = 366d | is 366 days, must be from
+          id = a               | id = a, http.keep-idempotency-keys = forever | keep-idempotency-keys
+          id = a               | id = a, http.keep-idempotency-keys = 4s | at least pekko-raft.node.http.request-timeout, which is 5 seconds
+          pekko-raft.node {    | pekko-raft.idempotency-table-bytes = 1048575\\npekko-raft.node { | is 1048575 bytes; it must be from 1 MiB to 1 GiB
+          pekko-raft.node {    | pekko-raft.idempotency-table-bytes = 1025 MiB\\npekko-raft.node { | it must be from 1 MiB to 1 GiB
           id = a               | id = a, http.port = 99999      | port is 99999
           id = a               | id = a, http.request-timeout = soon | request-timeout
           pekko-raft.node {    | pekko-raft.election-timeout = 10 ms\\npekko-raft.node { | pekko-raft.election-timeout is 10 ms

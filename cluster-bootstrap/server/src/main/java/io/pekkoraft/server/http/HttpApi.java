@@ -104,7 +104,9 @@ public final class HttpApi {
     Route.Call call;
     Preconditions conditions;
     try {
-      call = new Route.Call(request, RequestTarget.of(request), IdempotencyKey.of(request));
+      Duration keptFor = node.limits().keys().keptFor();
+      call =
+          new Route.Call(request, RequestTarget.of(request), IdempotencyKey.of(request, keptFor));
       conditions = Preconditions.of(request);
     } catch (IllegalArgumentException malformed) {
       return refuse(request, Problem.malformed(String.valueOf(malformed.getMessage())));

@@ -4,6 +4,7 @@ import io.pekkoraft.api.CapturedState;
 import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.machine.SessionUsage;
+import io.pekkoraft.message.KeyRoom;
 import io.pekkoraft.structures.Answer;
 import io.pekkoraft.structures.Command;
 import io.pekkoraft.structures.Command.Change;
@@ -41,6 +42,7 @@ public final class ServerState implements StateMachine, SessionUsage {
   private final Structures structures = new Structures();
   private volatile int version = 1;
   private volatile long sessionBytes;
+  private volatile long keyLimitBytes = KeyRoom.FIRST_LIMIT_BYTES;
   private volatile long replacedBytes;
   private volatile Predicate<String> knownKeys = key -> false;
   private volatile @Nullable AbandonableCapture lastCapture;
@@ -66,13 +68,19 @@ public final class ServerState implements StateMachine, SessionUsage {
     return sessionBytes;
   }
 
+  /** The limit on idempotency keys that is in force in the group. For any thread. */
+  public long keyLimitBytes() {
+    return keyLimitBytes;
+  }
+
   /** Whether this member remembers the answer to an idempotency key. For any thread. */
   public boolean knowsKey(String key) {
     return knownKeys.test(key);
   }
 
   @Override
-  public void sessionsUse(long bytes, Predicate<String> knowsKey) {
+  public void sessionsUse(long bytes, long limitBytes, Predicate<String> knowsKey) {
+    keyLimitBytes = limitBytes;
     sessionBytes = bytes;
     knownKeys = knowsKey;
   }

@@ -1,5 +1,6 @@
 package io.pekkoraft.server.http;
 
+import static io.pekkoraft.message.KeyRoom.FIRST_LIMIT_BYTES;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.pekkoraft.api.CapturedState;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.server.http.limits.HeapShares;
+import io.pekkoraft.server.http.limits.KeySettings;
 import io.pekkoraft.server.http.limits.MemoryBudget;
 import io.pekkoraft.server.http.limits.NodeLimits;
 import io.pekkoraft.server.http.limits.RequestMemory;
@@ -180,7 +182,8 @@ class FullNodeTest {
     String granted = ask(renewal, "");
     switch (obstacle) {
       case "a full store" -> fill("/kv/");
-      case "a full table of keys" -> node.state.sessionsUse(1 << 20, key -> false);
+      case "a full table of keys" ->
+          node.state.sessionsUse(1 << 20, FIRST_LIMIT_BYTES, key -> false);
       default -> IntStream.range(0, 5).forEach(i -> ask("PUT /map/m/" + i, LARGE));
     }
     node.cutOff = new Outcome.TimedOut(Duration.ofSeconds(1)); // It does not catch up.
@@ -241,11 +244,12 @@ class FullNodeTest {
     ask("DELETE /map/m/a", "");
     fill("/kv/large");
 
-    node.state.sessionsUse(0, key -> requests.stream().anyMatch(key::startsWith));
+    node.state.sessionsUse(
+        0, FIRST_LIMIT_BYTES, key -> requests.stream().anyMatch(key::startsWith));
     assertThat(requests.stream().map(send)).isEqualTo(first);
     assertThat(node.store.view().entries()).doesNotContainKeys("a", "0");
 
-    node.state.sessionsUse(0, "POST /kv"::equals);
+    node.state.sessionsUse(0, FIRST_LIMIT_BYTES, "POST /kv"::equals);
     assertThat(send.apply("POST /kv")).as("a partly written batch").startsWith("503");
   }
 
@@ -311,10 +315,24 @@ class FullNodeTest {
 
   @Test
   void a_full_table_of_idempotency_keys_lets_retries_pass() {
-    node.state.sessionsUse(1 << 20, "known"::equals);
-    assertThat(ask("PUT /kv/a", "v", "new")).startsWith("503").contains("ten minutes");
+    node.state.sessionsUse(1 << 20, FIRST_LIMIT_BYTES, "known"::equals);
+    assertThat(ask("PUT /kv/a", "v", "new")).startsWith("503").contains("10 minutes");
     assertThat(ask("PUT /kv/a", "v", "known")).startsWith("204");
     assertThat(ask("PUT /kv/a", "v")).startsWith("204");
+  }
+
+  @Test
+  void keys_are_kept_for_the_configured_time_which_a_refusal_names_with_the_settings() {
+    KeySettings keys = new KeySettings(2 << 20, Duration.ofSeconds(90));
+    node.limits = new NodeLimits(node.state, new HeapShares(32 << 20), keys, nanos::get);
+    node.state.sessionsUse(1 << 20, FIRST_LIMIT_BYTES, key -> false);
+    assertThat(ask("PUT /kv/a", "v", "first")).startsWith("204");
+    assertThat(node.remembered).isEqualTo(keys.keptFor());
+
+    node.state.sessionsUse(1 << 20, 1 << 20, key -> false); // the leader has a lower limit
+    assertThat(ask("PUT /kv/a", "v", "second"))
+        .startsWith("503")
+        .contains("90 seconds", "http.keep-idempotency-keys", "idempotency-table-bytes", "-Xmx");
   }
 
   @Test
@@ -337,13 +355,13 @@ class FullNodeTest {
             "POST /counters/c?add=1", "",
             "POST /locks/job?owner=ann&ttl=1m", "");
     long limit = usage(Resource.IDEMPOTENCY_KEYS).limit();
-    node.state.sessionsUse(limit - 1, key -> false);
+    node.state.sessionsUse(limit - 1, FIRST_LIMIT_BYTES, key -> false);
     assertThat(usage(Resource.IDEMPOTENCY_KEYS).isFull()).isTrue();
     deletions.forEach((line, body) -> assertThat(ask(line, body, line)).as(line).startsWith("20"));
     others.forEach(
         (line, body) -> assertThat(ask(line, body, "new")).as(line).contains("keys is full"));
 
-    node.state.sessionsUse(limit, key -> false);
+    node.state.sessionsUse(limit, FIRST_LIMIT_BYTES, key -> false);
     deletions.forEach(
         (line, body) -> assertThat(ask(line, body, "new")).as(line).contains("keys is full"));
     deletions.forEach((line, body) -> assertThat(ask(line, body)).as(line).startsWith("20"));

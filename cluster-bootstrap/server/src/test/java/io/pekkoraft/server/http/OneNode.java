@@ -67,6 +67,7 @@ final class OneNode implements ServedNode, RaftGroup {
   volatile @Nullable StoppedApplying stopped;
   volatile String httpHost = "127.0.0.1";
   volatile Duration offered = Duration.ZERO;
+  volatile Duration remembered = Duration.ZERO;
   volatile Configuration members =
       new Configuration(List.of(new Member(NodeId.of("a"), 1, "pekko://s@h:1")));
   List<MemberProgress> progress = List.of();
@@ -162,6 +163,7 @@ final class OneNode implements ServedNode, RaftGroup {
   @Override
   public CompletionStage<Outcome> proposeOnce(
       String key, Duration remembered, byte[] command, Duration timeout) {
+    this.remembered = remembered;
     return once.computeIfAbsent(key, first -> new Once(command, propose(command, timeout)))
         .answerTo(command);
   }

@@ -1,6 +1,6 @@
 package io.pekkoraft.server.http.limits;
 
-import io.pekkoraft.machine.SessionTable;
+import io.pekkoraft.message.KeyRoom;
 
 /**
  * Divides the heap among everything that clients can make grow. The shares depend only on the size
@@ -28,9 +28,15 @@ public record HeapShares(long heapBytes) {
     return Math.max(heapBytes / 8, (heapBytes - FIXED_BYTES) / 3 * 2);
   }
 
-  /** The part of {@link #storeBytes} that idempotency keys may take. */
-  long idempotencyKeyBytes() {
-    return Math.min(SessionTable.MAX_BYTES, storeBytes() / 4);
+  /** The part of {@link #storeBytes} that idempotency keys may take by default. */
+  public long idempotencyKeyBytes() {
+    return Math.max(
+        KeyRoom.LOWEST_LIMIT_BYTES, Math.min(KeyRoom.HIGHEST_LIMIT_BYTES, storeBytes() / 4));
+  }
+
+  /** The most that a setting may give them, so that they cannot fill the store. */
+  public long mostIdempotencyKeyBytes() {
+    return Math.max(KeyRoom.LOWEST_LIMIT_BYTES, storeBytes() / 4 * 3);
   }
 
   /** For the bodies of requests and answers in transit. */

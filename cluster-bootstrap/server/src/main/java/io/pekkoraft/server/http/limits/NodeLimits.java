@@ -42,6 +42,8 @@ public final class NodeLimits {
 
   private final ServerState state;
   private final HeapShares shares;
+  private final KeySettings keys;
+  private final String keyAdvice;
   private final LongSupplier nanos;
   private final MemoryBudget budget;
   private final Map<Resource, Refusals> refusals = new EnumMap<>(Resource.class);
@@ -53,6 +55,16 @@ public final class NodeLimits {
   }
 
   public NodeLimits(ServerState state, HeapShares shares, LongSupplier nanos) {
+    this(
+        state,
+        shares,
+        new KeySettings(shares.idempotencyKeyBytes(), KeySettings.DEFAULT_KEPT_FOR),
+        nanos);
+  }
+
+  public NodeLimits(ServerState state, HeapShares shares, KeySettings keys, LongSupplier nanos) {
+    this.keys = keys;
+    this.keyAdvice = keys.advice();
     this.state = state;
     this.shares = shares;
     this.nanos = nanos;
@@ -92,8 +104,9 @@ public final class NodeLimits {
       case LOCKS -> usage(resource, structures.claims(), StructuresUsage.MAX_CLAIMS);
       case IDEMPOTENCY_KEYS -> {
         long used = state.sessionBytes();
-        long limit = shares.idempotencyKeyBytes();
-        yield usage(resource, used, limit, used >= limit - limit / KEYS_OF_DELETIONS_PART);
+        long limit = Math.min(keys.tableBytes(), state.keyLimitBytes());
+        boolean isFull = used >= limit - limit / KEYS_OF_DELETIONS_PART;
+        yield new Usage(resource, used, limit, isFull, refusals(resource).count.get(), keyAdvice);
       }
     };
   }
@@ -109,6 +122,10 @@ public final class NodeLimits {
   /** The part of the store that old values take until a snapshot is written. */
   public long keptBytes() {
     return state.store().view().keptBytes() + state.structures().usage().keptBytes();
+  }
+
+  public KeySettings keys() {
+    return keys;
   }
 
   public ServerState state() {

@@ -8,9 +8,16 @@ import java.util.Locale;
  * @param used in the resource's {@link Resource#unit}; may be a little above the limit
  * @param isFull whether requests that need more of it are refused now
  * @param refusals the requests that were refused or dropped for lack of it since the node started
+ * @param advice the consequence of the full state, and what to do about it
  */
-public record Usage(Resource resource, long used, long limit, boolean isFull, long refusals) {
+public record Usage(
+    Resource resource, long used, long limit, boolean isFull, long refusals, String advice) {
   private static final int MIB = 1 << 20;
+
+  /** Creates a usage with the advice that holds under all settings. */
+  public Usage(Resource resource, long used, long limit, boolean isFull, long refusals) {
+    this(resource, used, limit, isFull, refusals, resource.advice());
+  }
 
   /** What can fill up. */
   public enum Resource {
@@ -43,9 +50,7 @@ public record Usage(Resource resource, long used, long limit, boolean isFull, lo
     IDEMPOTENCY_KEYS(
         "bytes",
         "the table of idempotency keys is full",
-        "writes with an Idempotency-Key are refused until older keys expire, ten minutes after"
-            + " their first use. Writes without one go on, and the last eighth of the table is kept"
-            + " for deletions and releases");
+        "writes with a new Idempotency-Key are refused until older keys expire");
 
     private final String unit;
     private final String problem;
@@ -91,6 +96,6 @@ public record Usage(Resource resource, long used, long limit, boolean isFull, lo
 
   /** What a refused client and the log are told. */
   public String explanation() {
-    return resource.problem() + " (" + amount() + "): " + resource.advice();
+    return resource.problem() + " (" + amount() + "): " + advice;
   }
 }

@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.Tags;
 import io.pekkoraft.api.Explanation;
 import io.pekkoraft.api.RaftStatus;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -15,11 +16,16 @@ public final class UsageReport {
 
   /** Lists each resource as a queue, and gives a reason for each one that is full. */
   public static Explanation addTo(Explanation why, List<Usage> usage) {
+    Set<String> labels =
+        usage.stream().map(one -> one.resource().label()).collect(Collectors.toSet());
+    // The group lists its idempotency keys too, but the node's limit is reached first.
+    Stream<Explanation.Queue> others =
+        why.queues().stream().filter(queue -> !labels.contains(queue.name()));
     return new Explanation(
         addTo(why.status(), usage),
         why.members(),
         why.requests(),
-        Stream.concat(usage.stream().map(UsageReport::queue), why.queues().stream()).toList(),
+        Stream.concat(usage.stream().map(UsageReport::queue), others).toList(),
         why.votes(),
         why.changes());
   }

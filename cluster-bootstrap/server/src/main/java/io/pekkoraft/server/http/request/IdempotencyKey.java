@@ -21,20 +21,16 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
  * so that it takes effect once.
  *
  * @param text empty if there is none
+ * @param keptFor how long the answer to the write is remembered
  */
-public record IdempotencyKey(String text) {
-  static final IdempotencyKey NONE = new IdempotencyKey("");
-
-  /** How long the answer to a write is remembered. */
-  static final Duration REMEMBERED = Duration.ofMinutes(10);
-
+public record IdempotencyKey(String text, Duration keptFor) {
   private static final String HEADER = "Idempotency-Key";
   private static final int MAX_BYTES = 200;
 
   /**
    * @throws IllegalArgumentException if the header makes no sense
    */
-  public static IdempotencyKey of(HttpRequest request) {
+  public static IdempotencyKey of(HttpRequest request, Duration keptFor) {
     List<String> texts = new ArrayList<>();
     for (HttpHeader header : request.getHeaders()) {
       if (header.name().equalsIgnoreCase(HEADER)) {
@@ -42,7 +38,7 @@ public record IdempotencyKey(String text) {
       }
     }
     if (texts.isEmpty()) {
-      return NONE;
+      return new IdempotencyKey("", keptFor);
     }
     if (texts.size() > 1) {
       throw new IllegalArgumentException("the header " + HEADER + " is given more than once");
@@ -53,7 +49,7 @@ public record IdempotencyKey(String text) {
       throw new IllegalArgumentException(
           "the header %s has 1 to %d bytes, not %d".formatted(HEADER, MAX_BYTES, bytes));
     }
-    return new IdempotencyKey(text);
+    return new IdempotencyKey(text, keptFor);
   }
 
   /** A short text that differs between requests that differ. */
@@ -90,6 +86,6 @@ public record IdempotencyKey(String text) {
       RaftGroup group, int part, byte[] command, Duration timeout) {
     return text.isEmpty()
         ? group.propose(command, timeout)
-        : group.proposeOnce(ofPart(part), REMEMBERED, command, timeout);
+        : group.proposeOnce(ofPart(part), keptFor, command, timeout);
   }
 }

@@ -75,7 +75,8 @@ public final class RememberedAnswers {
                                 .thenCompose(
                                     answer -> {
                                       done.complete(answer);
-                                      return store(group, key, digest, answer);
+                                      return store(
+                                          group, key, call.once().keptFor(), digest, answer);
                                     })))
         .thenApply(Optional::of)
         .toCompletableFuture()
@@ -121,15 +122,14 @@ public final class RememberedAnswers {
 
   /** Completes with the answer, whether or not it could be stored. */
   private CompletionStage<HttpResponse> store(
-      RaftGroup group, String key, String digest, HttpResponse answer) {
+      RaftGroup group, String key, Duration keptFor, String digest, HttpResponse answer) {
     if (!answer.status().isSuccess()) {
       return Answers.now(answer);
     }
     String index = answer.getHeader(Answers.RAFT_INDEX).map(HttpHeader::value).orElse("");
     String json = ((HttpEntity.Strict) answer.entity()).getData().utf8String();
     byte[] value = String.join("\n", digest, index, json).getBytes(UTF_8);
-    Change put =
-        new Change(Change.Kind.PUT, key, value, 0, IdempotencyKey.REMEMBERED.toNanos(), false);
+    Change put = new Change(Change.Kind.PUT, key, value, 0, keptFor.toNanos(), false);
     Command ifAbsent = new Command.Update(List.of(Preconditions.revision(key, 0)), List.of(put));
     return group
         .propose(Layout.command(ifAbsent), timeout)

@@ -161,7 +161,7 @@ public final class Problem {
       return unavailable(
           "Overloaded",
           "too many requests are waiting, or the request has an Idempotency-Key and the table of"
-              + " those keys is full (64 MiB; a key expires after 10 minutes). Retry later",
+              + " those keys is full (GET /why shows which, and what to change). Retry later",
           overloaded.retryAfter());
     }
     if (outcome instanceof Outcome.MemberFailed failed) {

@@ -1,0 +1,43 @@
+package io.pekkoraft.server.http.limits;
+
+import io.pekkoraft.message.KeyRoom;
+import java.time.Duration;
+
+/**
+ * How the node keeps idempotency keys.
+ *
+ * @param tableBytes the room for all keys with their answers
+ * @param keptFor how long the answer to a write is remembered
+ */
+public record KeySettings(long tableBytes, Duration keptFor) {
+  public static final String KEPT_FOR = "pekko-raft.node.http.keep-idempotency-keys";
+  public static final Duration DEFAULT_KEPT_FOR = Duration.ofMinutes(10);
+
+  /** The consequence of a full table, and what to do about it. */
+  String advice() {
+    return ("writes with a new Idempotency-Key are refused until older keys expire, %s after their"
+            + " first use. Writes without one go on, and the last eighth of the table is kept for"
+            + " deletions and releases. On all nodes, shorten %s, or raise %s, whose default grows"
+            + " with the heap (-Xmx)")
+        .formatted(inWords(keptFor), KEPT_FOR, KeyRoom.SETTING);
+  }
+
+  /** In the largest unit that divides it, as the configuration accepts it. */
+  public static String inWords(Duration time) {
+    long seconds = time.toSeconds();
+    if (time.toNanosPart() != 0 || seconds == 0) {
+      return counted(time.toMillis(), "millisecond");
+    } else if (seconds % 60 != 0) {
+      return counted(seconds, "second");
+    } else if (time.toMinutesPart() != 0) {
+      return counted(time.toMinutes(), "minute");
+    }
+    return time.toHoursPart() != 0
+        ? counted(time.toHours(), "hour")
+        : counted(time.toDays(), "day");
+  }
+
+  private static String counted(long number, String unit) {
+    return number + " " + unit + (number == 1 ? "" : "s");
+  }
+}
