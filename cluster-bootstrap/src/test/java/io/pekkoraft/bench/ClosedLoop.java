@@ -8,6 +8,7 @@ import io.pekkoraft.replicated.ReplicatedRef;
 import io.pekkoraft.testing.Waiting;
 import java.time.Duration;
 import java.util.Random;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClosedLoop {
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+  static final Duration KEYS_KEPT = Duration.ofMinutes(10);
   private static final long PAUSE_AFTER_FAILURE_NANOS = 1_000_000;
 
   private final RaftGroup member;
@@ -64,7 +66,7 @@ final class ClosedLoop {
         break;
       }
       long now = System.nanoTime();
-      if (now - end >= 0) {
+      if (now - end >= 0 || (load.what() == Load.What.KEYED_WRITES && failures.get() > 0)) {
         free.release();
         break;
       }
@@ -74,6 +76,7 @@ final class ClosedLoop {
       }
       switch (load.what()) {
         case WRITES -> propose(now);
+        case KEYED_WRITES -> proposeOnce(now);
         case READS ->
             read(now, member.read(command, ReadConsistency.linearizable(), REQUEST_TIMEOUT));
         case ROUND_TRIPS -> read(now, roundTrips.ask());
@@ -100,6 +103,15 @@ final class ClosedLoop {
       System.err.println("a request was refused: " + outcome);
     }
     free.release();
+  }
+
+  private void proposeOnce(long startNanos) {
+    var unused =
+        member
+            .proposeOnce(UUID.randomUUID().toString(), KEYS_KEPT, command, REQUEST_TIMEOUT)
+            .whenComplete(
+                (outcome, impossible) ->
+                    ended(startNanos, outcome instanceof Outcome.Committed, outcome));
   }
 
   private void propose(long startNanos) {

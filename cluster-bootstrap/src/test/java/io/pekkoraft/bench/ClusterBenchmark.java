@@ -274,7 +274,7 @@ public final class ClusterBenchmark {
             .formatted(
                 prefix,
                 switch (row.what()) {
-                  case WRITES -> "";
+                  case WRITES, KEYED_WRITES -> "";
                   case READS -> "reads, ";
                   case ROUND_TRIPS -> "messages to a member and back, ";
                 },
@@ -371,7 +371,11 @@ public final class ClusterBenchmark {
     CompletableFuture<LoadResult> running =
         group.start(
             new Load(
-                outstanding, options.payloadBytes(), TimeUnit.DAYS.toMillis(1), options.writes()));
+                outstanding,
+                options.payloadBytes(),
+                TimeUnit.DAYS.toMillis(1),
+                options.writes(),
+                options.kindOfWrites()));
     long mostDisk = 0;
     while (!isDone(running)) {
       mostDisk = Math.max(mostDisk, report(group, start));
@@ -396,6 +400,12 @@ public final class ClusterBenchmark {
         after.heapBytes() >> 20,
         mostDisk >> 20,
         loadAverage());
+    if (options.kindOfWrites() == Load.What.KEYED_WRITES && result.failures() > 0) {
+      OUT.printf(
+          "A table of so many keys sustains %,d writes a second, if each key is kept for %d"
+              + " minutes.%n",
+          result.writes() / ClosedLoop.KEYS_KEPT.toSeconds(), ClosedLoop.KEYS_KEPT.toMinutes());
+    }
   }
 
   private static boolean isDone(CompletableFuture<LoadResult> running)

@@ -14,6 +14,8 @@ record Load(int outstanding, int payloadBytes, long millis, long writes, What wh
   /** Kinds of requests. */
   enum What {
     WRITES,
+    /** Each has a new idempotency key, and the load ends when one is refused. */
+    KEYED_WRITES,
     /** Linearizable ones, which cost no entry. */
     READS,
     /** Messages to another member and back, and no more. */

@@ -38,6 +38,7 @@ final class Options {
   private int processes = 3;
   private String heap = "512m";
   private int writes;
+  private Load.What kindOfWrites = Load.What.WRITES;
   private int typedRounds;
   private Path directory = Path.of("target", "cluster-benchmark");
   private final List<String> settings = new ArrayList<>();
@@ -83,6 +84,10 @@ final class Options {
       case "--processes" -> processes = processes(value);
       case "--heap" -> heap = given(name, value);
       case "--writes" -> writes = number(name, value, 0, Integer.MAX_VALUE);
+      case "--keyed-writes" -> {
+        writes = number(name, value, 1, Integer.MAX_VALUE);
+        kindOfWrites = Load.What.KEYED_WRITES;
+      }
       case "--typed" -> typedRounds = number(name, value, 0, 1000);
       case "--groups" -> measure(Large.GROUPS, number(name, value, 2, 100_000));
       case "--idle-clients" -> measure(Large.IDLE_CLIENTS, number(name, value, 2, 100_000));
@@ -180,6 +185,10 @@ final class Options {
   /** 0 if there are rows; otherwise how many writes there are instead, and with what. */
   int writes() {
     return writes;
+  }
+
+  Load.What kindOfWrites() {
+    return kindOfWrites;
   }
 
   /** How often the byte API and the typed API take turns; 0 if they are not compared. */

@@ -99,6 +99,7 @@ final class NodeConfig {
           + (run.mix.stream("shared configuration").nextBoolean() ? shared : "");
     }
     return "total-retained-log-bytes = %s\n".formatted(node.totalLogBytes)
+        + "idempotency-table-bytes = %d\n".formatted(OnceWorkload.tableBytes(node))
         + "node { id = %s, data-dir = /data, members = [%s], join = %b, learner = %b, witness = %b }\n"
             .formatted(
                 node,

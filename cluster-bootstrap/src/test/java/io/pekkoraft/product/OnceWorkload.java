@@ -1,18 +1,66 @@
 package io.pekkoraft.product;
 
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.message.Refusal;
 import java.time.Duration;
+import java.util.SplittableRandom;
 
-/** Commands with an idempotency key, which are retried at any process, also after a success. */
-record OnceWorkload(Run run) implements Workload {
+/**
+ * Commands with an idempotency key, which are retried at any process, also after a success. In one
+ * run of three, a flood of further keys fills the table. It makes the log name a limit, which
+ * changes with the leader, and the other keys have to outlast it.
+ */
+final class OnceWorkload implements Workload {
   private static final String KIND = "a command with a key";
   private static final int ATTEMPTS = 4;
+  private static final int FLOOD_BATCHES = 36;
+  private static final int KEYS_PER_BATCH = 100;
+  private static final Duration FLOOD_KEPT = Duration.ofSeconds(5);
+
+  /** Too short for a repetition beside a late first attempt, which could outlast the key. */
+  private static final Duration FLOOD_TIMEOUT = Duration.ofMillis(200);
+
+  private final Run run;
+
+  /** The flood begins after so many further confirmed commands; it is negative if none does. */
+  private int untilFlood;
+
+  OnceWorkload(Run run) {
+    this.run = run;
+    SplittableRandom random = run.mix.stream("flood of keys");
+    untilFlood = random.nextInt(3) == 0 ? random.nextInt(60) : -1;
+  }
+
+  /** Small enough for the flood, and different on each member. */
+  static long tableBytes(Node node) {
+    return (1 << 20) + 1024L * Math.floorMod(node.toString().hashCode(), 32);
+  }
 
   @Override
   public void start(AppProcess process) {
     process.expect(Group.LEDGER, KIND);
     process.every(
         400, () -> propose(process, run.history.newCommand(LedgerCommand.Kind.PLAIN, 0), 1));
+  }
+
+  private void flood(AppProcess process, int batch) {
+    for (int i = 0; i < KEYS_PER_BATCH; i++) {
+      LedgerCommand command = run.history.newCommand(LedgerCommand.Kind.PLAIN, 0);
+      String key = "%0255d".formatted(command.id());
+      run.history.propose(
+          process,
+          command,
+          FLOOD_TIMEOUT,
+          (bytes, timeout) -> process.client.proposeOnce(key, FLOOD_KEPT, bytes, timeout),
+          outcome -> {
+            if (outcome.equals(Refusal.KEYS_ARE_FULL)) {
+              run.story.reached(Situation.KEY_TABLE_FULL);
+            }
+          });
+    }
+    if (batch < FLOOD_BATCHES) {
+      process.after(50, () -> flood(process, batch + 1));
+    }
   }
 
   private void propose(AppProcess process, LedgerCommand command, int attempt) {
@@ -27,6 +75,10 @@ record OnceWorkload(Run run) implements Workload {
           if (outcome instanceof Outcome.Committed committed) {
             run.history.confirm(process, command, era, committed);
             process.served(KIND, command.sentNanos());
+            if (untilFlood-- == 0) {
+              run.story.tell(process.node + " floods the table of keys");
+              process.after(0, () -> flood(process, 1));
+            }
           }
           if (attempt < ATTEMPTS && (!(outcome instanceof Outcome.Committed) || run.chance(0.2))) {
             retry(command, attempt + 1);
