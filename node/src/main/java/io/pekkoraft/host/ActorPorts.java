@@ -8,6 +8,7 @@ import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.machine.GroupPolicy;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.message.KeyRoom;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.NodeCommand.Timeout;
@@ -206,6 +207,11 @@ final class ActorPorts implements NodePorts {
   @Override
   public long storedIndex() {
     return stateMachine.storedIndex();
+  }
+
+  @Override
+  public KeyRoom keyRoom() {
+    return stateMachine.keyRoom();
   }
 
   @Override

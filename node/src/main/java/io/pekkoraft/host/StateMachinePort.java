@@ -4,6 +4,7 @@ import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.machine.Applier;
 import io.pekkoraft.machine.SlowQueries;
+import io.pekkoraft.message.KeyRoom;
 import io.pekkoraft.message.NodeCommand;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -82,6 +83,10 @@ final class StateMachinePort {
 
   long storedIndex() {
     return applier.storedIndex();
+  }
+
+  KeyRoom keyRoom() {
+    return applier.keyRoom();
   }
 
   long storedBytes() {

@@ -57,6 +57,7 @@ public final class Applier {
 
   private EffectRunner carryingOut = new EffectRunner();
   private ProtocolState own = new ProtocolState();
+  private volatile KeyRoom keyRoom = KeyRoom.UNUSED;
   private long appliedIndex;
   private long appliedHash = ChainHash.EMPTY;
 
@@ -96,6 +97,11 @@ public final class Applier {
   /** The size of the state machine's own store, or 0. For any thread. */
   public long storedBytes() {
     return store == null ? 0 : store.sizeBytes();
+  }
+
+  /** How full the table of idempotency keys was at the last report, for any thread. */
+  public KeyRoom keyRoom() {
+    return keyRoom;
   }
 
   /** The newest version that the state machine knows. */
@@ -332,8 +338,8 @@ public final class Applier {
   }
 
   private NodeCommand.Applied applied(int[] results) {
-    KeyRoom keys = own.sessions().keyRoom(machine.varyingResults());
-    machine.sessionsUse(own.sessions().bytes(), keys.limitBytes(), own.sessions()::knowsKey);
+    keyRoom = own.sessions().keyRoom(machine.varyingResults());
+    machine.sessionsUse(own.sessions().bytes(), keyRoom.limitBytes(), own.sessions()::knowsKey);
     StatePosition ahead = store == null ? null : store.commitAfter(appliedIndex);
     return new NodeCommand.Applied(
         appliedIndex,
@@ -345,8 +351,7 @@ public final class Applier {
         ahead == null ? 0 : ahead.index(),
         ahead == null ? 0 : ahead.hash(),
         own.epoch(),
-        own.needsEpoch(),
-        keys);
+        own.needsEpoch());
   }
 
   private static Outcome skippedOutcome(LogEntry entry) {

@@ -278,7 +278,6 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
    * @param heldHash the chain hash of the entry at {@code heldIndex}
    * @param epoch the epoch that the log named last, or 0 if it has named none
    * @param needsEpoch whether the state needs the log to name the present epoch
-   * @param keys how full the table of idempotency keys is
    */
   @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
   record Applied(
@@ -291,8 +290,7 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
       long heldIndex,
       long heldHash,
       long epoch,
-      boolean needsEpoch,
-      KeyRoom keys)
+      boolean needsEpoch)
       implements NodeCommand {
 
     /** Creates the message for a state without an epoch. */
@@ -315,8 +313,7 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
           heldIndex,
           heldHash,
           0,
-          false,
-          KeyRoom.UNUSED);
+          false);
     }
 
     /** Creates the message for a state without an epoch whose store is not ahead. */

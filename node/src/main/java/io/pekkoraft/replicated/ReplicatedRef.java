@@ -47,7 +47,7 @@ public interface ReplicatedRef<S> extends AutoCloseable {
    * <p>A call with a known key and other serialized bytes is not applied, and fails as one that may
    * be done. So keep the sets and maps of the command sorted: {@code Set.of} and {@code Map.of}
    * have another order in each JVM. A repeated call also fails in that way if the member had no
-   * room for the first reply. It keeps 64 MiB of replies.
+   * room for the first reply. It keeps {@code pekko-raft.idempotency-table-bytes} of replies.
    *
    * @param key 1 to 255 bytes of UTF-8, such as an order number
    * @param remembered how long the group remembers the key

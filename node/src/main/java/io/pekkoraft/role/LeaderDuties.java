@@ -60,7 +60,7 @@ final class LeaderDuties {
     if (isPresent) {
       parts.version.applied(applied);
       parts.epoch.applied(applied);
-      parts.keyLimit.applied(applied);
+      parts.keyLimit.applied();
     }
     long before = effectIndex;
     effectIndex = isPresent ? applied.effectIndex() : 0;

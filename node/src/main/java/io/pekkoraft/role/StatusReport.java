@@ -72,7 +72,7 @@ record StatusReport(Role role, Subsystems subsystems) {
     queues.add(
         new Explanation.Queue(
             "log", role.state().log().retainedBytes(), subsystems.compaction.budget().mostBytes()));
-    KeyRoom keys = subsystems.applying.keys();
+    KeyRoom keys = subsystems.node.keyRoom();
     if (keys.usedBytes() > 0) {
       long holds = Math.min(keys.usedBytes(), keys.limitBytes());
       queues.add(new Explanation.Queue(KeyRoom.QUEUE, holds, keys.limitBytes()));

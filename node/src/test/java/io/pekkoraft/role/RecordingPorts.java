@@ -9,6 +9,7 @@ import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.Header;
+import io.pekkoraft.message.KeyRoom;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage;
@@ -81,6 +82,7 @@ public final class RecordingPorts implements NodePorts, NodeObserver {
   public long logAllowance = Long.MAX_VALUE / 4;
 
   public long now;
+  public KeyRoom keyRoom = KeyRoom.UNUSED;
 
   public RecordingPorts(long now) {
     this.now = now;
@@ -209,6 +211,11 @@ public final class RecordingPorts implements NodePorts, NodeObserver {
   @Override
   public void dropped(Header header, PeerMessage message, IdentityRule.Verdict verdict) {
     dropped.add(verdict);
+  }
+
+  @Override
+  public KeyRoom keyRoom() {
+    return keyRoom;
   }
 
   @Override

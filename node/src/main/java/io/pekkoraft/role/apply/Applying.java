@@ -10,7 +10,6 @@ import io.pekkoraft.machine.DamageFoundException;
 import io.pekkoraft.machine.StateLostException;
 import io.pekkoraft.machine.UnprovenStoreException;
 import io.pekkoraft.message.ClientRequest;
-import io.pekkoraft.message.KeyRoom;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.context.NodePorts;
@@ -90,8 +89,6 @@ public final class Applying {
   /** In force, as far as the state machine is. */
   private int version = 1;
 
-  private KeyRoom keys = KeyRoom.UNUSED;
-
   /** Set while nothing is handed over because the log may yet prove the state machine's store. */
   private @Nullable UnprovenStoreException unproven;
 
@@ -111,11 +108,6 @@ public final class Applying {
   /** Of the state machine's behaviour, that is in force for what comes next. */
   public int version() {
     return version;
-  }
-
-  /** As far as the state machine has applied. */
-  public KeyRoom keys() {
-    return keys;
   }
 
   public void listen(Listener listener) {
@@ -264,7 +256,6 @@ public final class Applying {
       heldHash = applied.heldHash();
     }
     answered = Math.max(answered, applied.index());
-    keys = applied.keys();
     if (applied.version() != version) {
       version = applied.version();
       node.observer().versionInForce(version);

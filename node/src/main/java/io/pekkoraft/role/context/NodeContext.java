@@ -8,6 +8,7 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.machine.GroupPolicy;
 import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.Header;
+import io.pekkoraft.message.KeyRoom;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage;
@@ -244,6 +245,11 @@ public final class NodeContext {
   /** Whether this node understands it; the configuration may have switched it off. */
   public boolean understands(Feature feature) {
     return feature.isIn(own.features());
+  }
+
+  /** {@link NodePorts#keyRoom}. */
+  public KeyRoom keyRoom() {
+    return ports.keyRoom();
   }
 
   /** {@link NodePorts#keyLimitBytes}. */

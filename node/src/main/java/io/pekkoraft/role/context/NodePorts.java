@@ -147,6 +147,11 @@ public interface NodePorts {
     return Applier.NO_STORE;
   }
 
+  /** {@link Applier#keyRoom}. */
+  default KeyRoom keyRoom() {
+    return KeyRoom.UNUSED;
+  }
+
   /** {@link Applier#storedBytes}. */
   default long storedBytes() {
     return 0;

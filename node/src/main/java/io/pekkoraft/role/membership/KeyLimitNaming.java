@@ -6,7 +6,6 @@ import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.InternalRequest;
 import io.pekkoraft.message.KeyRoom;
-import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.replication.Replication;
 import org.jspecify.annotations.Nullable;
@@ -35,8 +34,8 @@ public final class KeyLimitNaming {
   }
 
   /** Called only when all that earlier leaders have left is applied. */
-  public void applied(NodeCommand.Applied applied) {
-    room = applied.keys();
+  public void applied() {
+    room = node.keyRoom();
   }
 
   /**

@@ -41,7 +41,7 @@ public final class VersionUpgrade {
   public void applied(NodeCommand.Applied applied) {
     inForce = applied.version();
     hasEpoch = applied.epoch() != 0;
-    hasKeyLimit = applied.keys().isNamed();
+    hasKeyLimit = node.keyRoom().isNamed();
   }
 
   /**

@@ -11,7 +11,6 @@ import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.Feature;
-import io.pekkoraft.message.KeyRoom;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.PeerMessage.HeartbeatReply;
 import io.pekkoraft.role.RoleUnderTest;
@@ -43,17 +42,7 @@ class EpochNamingTest {
   private void applied(long epoch, boolean withEffect) {
     leader.deliver(
         new NodeCommand.Applied(
-            1,
-            0,
-            Long.MAX_VALUE,
-            withEffect ? 1 : 0,
-            1,
-            new int[0],
-            0,
-            0,
-            epoch,
-            withEffect,
-            KeyRoom.UNUSED));
+            1, 0, Long.MAX_VALUE, withEffect ? 1 : 0, 1, new int[0], 0, 0, epoch, withEffect));
     leader.beat(2);
   }
 

@@ -40,8 +40,8 @@ class KeyLimitNamingTest {
   }
 
   private List<SessionRequest> appendedAt(KeyRoom room) {
-    leader.deliver(
-        new NodeCommand.Applied(1, 0, Long.MAX_VALUE, 0, 1, new int[0], 0, 0, 0, false, room));
+    leader.ports.keyRoom = room;
+    leader.deliver(new NodeCommand.Applied(1));
     leader.beat(2);
     return leader.log().stream()
         .filter(entry -> entry.kind() == LogEntry.Kind.SESSION)

@@ -8,6 +8,7 @@ import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.Feature;
+import io.pekkoraft.message.KeyRoom;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.NodeCommand.Timeout;
@@ -217,6 +218,11 @@ public final class SimulatedProcess implements NodePorts {
   @Override
   public long storedIndex() {
     return machine.storedIndex();
+  }
+
+  @Override
+  public KeyRoom keyRoom() {
+    return machine.keyRoom();
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.pekkoraft.machine.SnapshotFileAccess;
 import io.pekkoraft.machine.VaryingResults;
 import io.pekkoraft.machine.Witness;
 import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.message.KeyRoom;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.persistence.snapshot.SnapshotFile;
@@ -88,6 +89,10 @@ final class SimulatedStateMachine {
 
   long storedIndex() {
     return applier.storedIndex();
+  }
+
+  KeyRoom keyRoom() {
+    return applier.keyRoom();
   }
 
   long storedBytes() {
