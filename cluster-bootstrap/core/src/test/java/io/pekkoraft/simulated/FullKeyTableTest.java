@@ -87,9 +87,11 @@ class FullKeyTableTest {
       once(tallies, "a", "x", "large");
       once(tallies, "a", "y", "large");
       tallies.in("c", () -> tallies.member("c").snapshot(PATIENCE));
+      tallies.cluster.elapse(SECOND); // until the journal refers to it
       tallies.cluster.crash("c");
       tallies.cluster.start("c");
       tallies.cluster.elapse(Duration.ofSeconds(5));
+      assertThat(keys(tallies, "c").limit()).isEqualTo(2 * MIB);
       assertThat(once(tallies, "c", "z", "add")).isInstanceOf(Outcome.Overloaded.class);
 
       handOver(tallies, "b");
