@@ -27,7 +27,7 @@ public enum Feature {
   SLEEP(4),
 
   /** The entry {@link io.pekkoraft.layout.SessionRequest.LimitKeys}, and snapshots behind it. */
-  KEY_LIMIT(5);
+  KEY_LIMIT(6);
 
   /** All that this version understands, as in {@link Header#features}. */
   public static final long ALL = bits(EnumSet.allOf(Feature.class));

@@ -1,7 +1,9 @@
 package io.pekkoraft.replicated;
 
+import io.pekkoraft.api.CapturedState;
 import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.machine.SessionUsage;
 import io.pekkoraft.machine.VaryingResults;
 import io.pekkoraft.replicated.SerializedValues.UnserializableException;
 import java.io.DataInputStream;
@@ -13,6 +15,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,9 +32,13 @@ import org.slf4j.LoggerFactory;
  * command is of the second kind, unlike in {@link io.pekkoraft.api.TypedStateMachine}: its sender
  * has read it back, so this member has other code than the sender.
  */
-final class ReplicatedMachine<S> implements StateMachine, VaryingResults {
+final class ReplicatedMachine<S> implements StateMachine, VaryingResults, SessionUsage {
   private static final Logger LOG = LoggerFactory.getLogger(Replicated.class);
   private static final String STATE = "the state";
+
+  /** Commands would notice the time in which a larger table of keys is written. */
+  private static final long MANY_KEYS_BYTES = 4L << 20;
+
   private static final int SNAPSHOT_FORMAT = 0xE1;
 
   private final String name;
@@ -45,6 +52,8 @@ final class ReplicatedMachine<S> implements StateMachine, VaryingResults {
 
   /** Whether the log has had a request of this API. It is a part of the replicated state. */
   private boolean isInUse;
+
+  private boolean hasManyKeys;
 
   /** Whether the result of earlier commands came from a snapshot. Other members' may not have. */
   private boolean isRestored;
@@ -257,21 +266,43 @@ final class ReplicatedMachine<S> implements StateMachine, VaryingResults {
     }
   }
 
-  /** The state is read back first, because the log is cut once the snapshot is written. */
+  @Override
+  public void sessionsUse(long bytes, long keyLimitBytes, Predicate<String> knowsKey) {
+    hasManyKeys = bytes > MANY_KEYS_BYTES;
+  }
+
+  /** The state is serialized at once in any case. Capturing it lets the keys be written later. */
+  @Override
+  public @Nullable CapturedState capture() {
+    try {
+      return hasManyKeys ? serialized() : null;
+    } catch (IOException reportedByWriteSnapshot) {
+      return null;
+    }
+  }
+
   @Override
   public void writeSnapshot(OutputStream to) throws IOException {
+    serialized().writeTo(to);
+  }
+
+  /** The state is read back first, because the log is cut once the snapshot is written. */
+  private CapturedState serialized() throws IOException {
     byte[] bytes;
     try {
       bytes = roundTrip.write(state);
     } catch (UnserializableException e) {
       throw new IOException(e.getMessage(), e);
     }
-    DataOutputStream out = new DataOutputStream(to);
-    out.writeByte(SNAPSHOT_FORMAT);
-    out.writeBoolean(isInUse);
-    out.writeInt(bytes.length);
-    out.write(bytes);
-    out.flush();
+    boolean wasInUse = isInUse;
+    return to -> {
+      DataOutputStream out = new DataOutputStream(to);
+      out.writeByte(SNAPSHOT_FORMAT);
+      out.writeBoolean(wasInUse);
+      out.writeInt(bytes.length);
+      out.write(bytes);
+      out.flush();
+    };
   }
 
   @Override

@@ -2,10 +2,12 @@ package io.pekkoraft.replicated;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.api.CapturedState;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.HexFormat;
+import java.util.Objects;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.AfterAll;
@@ -88,6 +90,20 @@ class ReplicatedFormatTest {
     machine.restore(new ByteArrayInputStream(stored));
     assertThat(machine.query(hex("c3"))).isEqualTo(hex("d0" + FIVE));
     assertThat(snapshot(machine)).isEqualTo(stored);
+  }
+
+  @Test
+  void beside_many_keys_the_state_is_captured_with_the_same_bytes() throws IOException {
+    ReplicatedMachine<Long> machine = new ReplicatedMachine<>(COUNTER, PEKKO.system());
+    assertThat(machine.capture()).isNull();
+    machine.sessionsUse(64 << 20, 64 << 20, key -> false);
+    CapturedState captured = Objects.requireNonNull(machine.capture());
+    machine.restore(new ByteArrayInputStream(hex("e1 01 0000000d" + FIVE)));
+
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    captured.writeTo(out);
+
+    assertThat(out.toByteArray()).isEqualTo(hex("e1 00 0000000d" + ZERO));
   }
 
   private static byte[] snapshot(ReplicatedMachine<?> machine) throws IOException {
