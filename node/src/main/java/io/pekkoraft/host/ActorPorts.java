@@ -8,6 +8,7 @@ import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.machine.GroupPolicy;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.message.KeyRoom;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.NodeCommand.Timeout;
@@ -42,6 +43,7 @@ final class ActorPorts implements NodePorts {
   private final TimeAndChance time;
   private final RandomGenerator random;
   private final long features;
+  private final long keyLimitBytes;
   private final long sleepAfterNanos;
   private final GroupPolicy policy;
   private final IntSupplier allowedVersion;
@@ -64,6 +66,7 @@ final class ActorPorts implements NodePorts {
       TimeAndChance time,
       RandomGenerator random,
       long features,
+      long keyLimitBytes,
       long sleepAfterNanos,
       GroupPolicy policy,
       IntSupplier allowedVersion,
@@ -83,6 +86,7 @@ final class ActorPorts implements NodePorts {
     this.time = time;
     this.random = random;
     this.features = features;
+    this.keyLimitBytes = keyLimitBytes;
     this.sleepAfterNanos = sleepAfterNanos;
     this.policy = policy;
     this.allowedVersion = allowedVersion;
@@ -96,6 +100,11 @@ final class ActorPorts implements NodePorts {
   @Override
   public long features() {
     return features;
+  }
+
+  @Override
+  public long keyLimitBytes() {
+    return keyLimitBytes;
   }
 
   @Override
@@ -198,6 +207,11 @@ final class ActorPorts implements NodePorts {
   @Override
   public long storedIndex() {
     return stateMachine.storedIndex();
+  }
+
+  @Override
+  public KeyRoom keyRoom() {
+    return stateMachine.keyRoom();
   }
 
   @Override

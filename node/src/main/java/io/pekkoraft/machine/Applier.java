@@ -9,6 +9,7 @@ import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.message.KeyRoom;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.persistence.snapshot.FileList;
@@ -56,6 +57,7 @@ public final class Applier {
 
   private EffectRunner carryingOut = new EffectRunner();
   private ProtocolState own = new ProtocolState();
+  private volatile KeyRoom keyRoom = KeyRoom.UNUSED;
   private long appliedIndex;
   private long appliedHash = ChainHash.EMPTY;
 
@@ -95,6 +97,11 @@ public final class Applier {
   /** The size of the state machine's own store, or 0. For any thread. */
   public long storedBytes() {
     return store == null ? 0 : store.sizeBytes();
+  }
+
+  /** How full the table of idempotency keys was at the last report, for any thread. */
+  public KeyRoom keyRoom() {
+    return keyRoom;
   }
 
   /** The newest version that the state machine knows. */
@@ -331,7 +338,8 @@ public final class Applier {
   }
 
   private NodeCommand.Applied applied(int[] results) {
-    machine.sessionsUse(own.sessions().bytes(), own.sessions()::knowsKey);
+    keyRoom = own.sessions().keyRoom(machine.varyingResults());
+    machine.sessionsUse(own.sessions().bytes(), keyRoom.limitBytes(), own.sessions()::knowsKey);
     StatePosition ahead = store == null ? null : store.commitAfter(appliedIndex);
     return new NodeCommand.Applied(
         appliedIndex,

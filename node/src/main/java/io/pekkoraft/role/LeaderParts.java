@@ -12,6 +12,7 @@ import io.pekkoraft.role.leadership.QuorumWatch;
 import io.pekkoraft.role.leadership.StateFromLearners;
 import io.pekkoraft.role.membership.EpochNaming;
 import io.pekkoraft.role.membership.FirstCommands;
+import io.pekkoraft.role.membership.KeyLimitNaming;
 import io.pekkoraft.role.membership.MembershipChange;
 import io.pekkoraft.role.membership.PeerLiveness;
 import io.pekkoraft.role.membership.TrialWrite;
@@ -53,6 +54,7 @@ final class LeaderParts {
   final VersionUpgrade version;
   final FirstCommands first;
   final EpochNaming epoch;
+  final KeyLimitNaming keyLimit;
   final MembershipChange membership;
 
   /**
@@ -110,6 +112,7 @@ final class LeaderParts {
     version = new VersionUpgrade(node, replication, liveness);
     first = new FirstCommands(node, applying, version, liveness);
     epoch = new EpochNaming(node, applying, replication, liveness);
+    keyLimit = new KeyLimitNaming(node, replication, liveness);
     membership =
         new MembershipChange(
             node,
