@@ -48,7 +48,7 @@ final class AppProcess {
   private final Run run;
   private final Machine machine;
   private final @Nullable RaftStructures structures;
-  private final @Nullable ReplicatedValueRef<Long, Long> replicated;
+  private final @Nullable ReplicatedValueRef<Long, Chain> replicated;
   private final List<Pending> pending = new ArrayList<>();
 
   /** When the newest successful request of each kind began. */
@@ -128,13 +128,13 @@ final class AppProcess {
     return Objects.requireNonNull(structures, "this mix has no structures");
   }
 
-  private ReplicatedValueRef<Long, Long> startReplicated() {
-    ReplicatedValue<Long, Long> definition = ReplicatedWorkload.definition(run.replicatedHistory);
+  private ReplicatedValueRef<Long, Chain> startReplicated() {
+    ReplicatedValue<Long, Chain> definition = ReplicatedWorkload.definition(run);
     PekkoRaft raft = PekkoRaft.get(system);
     return node.kind == Node.Kind.CLIENT ? raft.connect(definition) : raft.start(definition);
   }
 
-  ReplicatedValueRef<Long, Long> replicated() {
+  ReplicatedValueRef<Long, Chain> replicated() {
     return Objects.requireNonNull(replicated, "this mix has no replicated state");
   }
 

@@ -39,7 +39,7 @@ final class NodeConfig {
 
   Config of(Node node) {
     return parsed.computeIfAbsent(
-        ofJournal(run.mix) + "pekko-raft {\n" + ofMix(run.mix) + ofNode(node) + "}",
+        Chain.CONFIG + ofJournal(run.mix) + "pekko-raft {\n" + ofMix(run.mix) + ofNode(node) + "}",
         text -> ConfigFactory.parseString(text).withFallback(COMMON));
   }
 

@@ -1,6 +1,7 @@
 package io.pekkoraft.product;
 
 import io.pekkoraft.api.RaftRequestException;
+import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.replicated.Replicated;
 import io.pekkoraft.replicated.ReplicatedValue;
@@ -19,6 +20,9 @@ import java.util.function.Function;
  * <p>The state is a hash of all commands so far, so each reply shows the whole sequence that led to
  * it. No command may be in that sequence twice, all replies must lie on one sequence, and each must
  * include what any process had seen when its request began.
+ *
+ * <p>In half of the runs, the state often has a set whose order its serializer loses. Members must
+ * report that in no other run, and must never find that their results differ.
  */
 final class ReplicatedWorkload implements Workload {
   private static final String COMMAND = "a typed command";
@@ -38,12 +42,21 @@ final class ReplicatedWorkload implements Workload {
   }
 
   /** A command is its id. */
-  static ReplicatedValue<Long, Long> definition(History history) {
+  static ReplicatedValue<Long, Chain> definition(Run run) {
+    History history = run.replicatedHistory;
+    boolean isLossy = isLossy(run);
     return Replicated.of(
         Group.REPLICATED.id,
-        State.EMPTY.hash,
+        Chain.of(State.EMPTY.hash, false),
         Long.class,
-        (hash, command) -> history.apply(history.state(hash), command, 1).hash);
+        (chain, command) -> {
+          long hash = history.apply(history.state(chain.hash()), command, 1).hash;
+          return Chain.of(hash, isLossy && hash % 2 == 0);
+        });
+  }
+
+  private static boolean isLossy(Run run) {
+    return run.mix.stream("lossy state").nextBoolean();
   }
 
   @Override
@@ -52,6 +65,23 @@ final class ReplicatedWorkload implements Workload {
     process.every(250, () -> ask(process));
     process.every(600, () -> askOnce(process, begin(), newCommand(), 1));
     process.every(250, () -> read(process));
+    if (process.node.kind != Node.Kind.CLIENT) {
+      process.every(
+          1_000, () -> process.then(process.replicated().member().status(), this::checkReports));
+    }
+  }
+
+  private void checkReports(RaftStatus status) {
+    String reason = status.reason();
+    boolean namesCopy = reason.contains("not equal to the copy");
+    run.require(
+        !reason.contains("other results")
+            && (!namesCopy || (isLossy(run) && reason.contains("Chain.marks"))),
+        Invariant.TRUE_ANSWERS,
+        () -> status.node() + " raises a false alarm: " + reason);
+    if (namesCopy) {
+      run.story.reached(Situation.LOSSY_STATE_REPORTED);
+    }
   }
 
   /** What was known when a request began. */
@@ -148,16 +178,16 @@ final class ReplicatedWorkload implements Workload {
   private void request(
       AppProcess process,
       String kind,
-      Function<ReplicatedValueRef<Long, Long>, CompletionStage<Long>> call,
+      Function<ReplicatedValueRef<Long, Chain>, CompletionStage<Chain>> call,
       Consumer<State> onReply,
       Consumer<RaftRequestException> onFailure) {
     Duration timeout = Duration.ofMillis(run.random.nextInt(1, 6_000));
     CompletionStage<Runnable> next =
         call.apply(process.replicated().withTimeout(timeout))
             .handle(
-                (hash, thrown) -> {
+                (chain, thrown) -> {
                   if (thrown == null) {
-                    return () -> onReply.accept(history.state(hash));
+                    return () -> onReply.accept(history.state(chain.hash()));
                   } else if (thrown.getCause() instanceof RaftRequestException failure) {
                     return () -> onFailure.accept(failure);
                   }

@@ -206,6 +206,16 @@ final class ActorPorts implements NodePorts {
   }
 
   @Override
+  public boolean awaitsStateCheck() {
+    return stateMachine.awaitsCheck();
+  }
+
+  @Override
+  public String stateFinding() {
+    return stateMachine.finding();
+  }
+
+  @Override
   public void apply(List<LogEntry> entries, List<@Nullable ClientRequest> requests) {
     budget.load(time.monotonicNanos());
     stateMachine.ask(new StateMachineActor.Apply(entries, requests));

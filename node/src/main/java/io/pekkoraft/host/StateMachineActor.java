@@ -136,6 +136,14 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
     }
   }
 
+  record Check(CheckSchedule checks) implements Command {
+    @Override
+    public @Nullable NodeCommand perform(Applier applier) {
+      checks.run();
+      return null;
+    }
+  }
+
   /** The state machine threw, on another thread, what the whole process cannot survive. */
   record Die(Error cause) implements Command {
     @Override

@@ -3,6 +3,7 @@ package io.pekkoraft.host;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.machine.Applier;
+import io.pekkoraft.machine.CheckedState;
 import io.pekkoraft.machine.SlowQueries;
 import io.pekkoraft.message.NodeCommand;
 import java.util.ArrayDeque;
@@ -11,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +40,7 @@ final class StateMachinePort {
   private final ActorRef<NodeCommand> node;
   private final LongSupplier monotonicNanos;
   private final Queue<StateMachineActor.Command> asked = new ArrayDeque<>();
+  private @Nullable CheckSchedule checks;
   private boolean quick;
   private long lateNanos;
 
@@ -60,6 +63,22 @@ final class StateMachinePort {
     this.node = node;
     this.monotonicNanos = monotonicNanos;
     this.quick = quick;
+  }
+
+  /** From now on its state is checked after it has changed, if the state machine can do that. */
+  StateMachinePort checking(StateMachine stateMachine) {
+    if (stateMachine instanceof CheckedState state) {
+      checks = new CheckSchedule(state, monotonicNanos);
+    }
+    return this;
+  }
+
+  boolean awaitsCheck() {
+    return checks != null && checks.isAwaited();
+  }
+
+  String finding() {
+    return checks == null ? "" : checks.finding();
   }
 
   /** What the state machine says; false if it throws, which is always safe. */
@@ -101,6 +120,9 @@ final class StateMachinePort {
       } else {
         tell(command);
       }
+    }
+    if (checks != null && checks.begins()) {
+      tell(new StateMachineActor.Check(checks));
     }
   }
 

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The log is divided into blocks. The hash of an entry covers the results from the start of the
  * previous block up to that entry. A difference therefore stays visible for at least one block, and
- * a member that has restored a snapshot can compare again after two blocks.
+ * a member that has restored a snapshot has such hashes again after two blocks. Until then members
+ * compare the hashes of single results.
  */
 public final class ResultHashes {
   public static final int BLOCK = 1024;
@@ -22,6 +23,9 @@ public final class ResultHashes {
 
   /** Grows up to {@link #KEPT}, so that a group with few entries needs little heap. */
   private int[] hashes = new int[0];
+
+  /** The hash of each result alone, at the same places. */
+  private int[] singles = new int[0];
 
   /** Nothing is known of the entries up to here. */
   private long base;
@@ -44,6 +48,7 @@ public final class ResultHashes {
     }
     if (hashes.length < KEPT && applied.index() >= hashes.length) {
       hashes = Arrays.copyOf(hashes, 2 * (int) Math.min(KEPT / 2, applied.index()));
+      singles = Arrays.copyOf(singles, hashes.length);
     }
     for (int result : results) {
       if (newest % BLOCK == 0) {
@@ -51,6 +56,7 @@ public final class ResultHashes {
         sinceBlock = 0;
       }
       newest++;
+      singles[(int) (newest % KEPT)] = result;
       sinceBlockBefore = (sinceBlockBefore ^ result) * FACTOR + 1;
       sinceBlock = (sinceBlock ^ result) * FACTOR + 1;
       hashes[(int) (newest % KEPT)] = sinceBlockBefore == 0 ? 1 : sinceBlockBefore;
@@ -94,6 +100,43 @@ public final class ResultHashes {
       }
     }
     return 0;
+  }
+
+  /** The last entry that was applied. */
+  public long newest() {
+    return newest;
+  }
+
+  /** The hashes of the single results in this range, without its start if that is not known. */
+  public List<Integer> singles(long after, long through) {
+    List<Integer> run = new ArrayList<>();
+    for (long index = firstKnown(after); index <= through; index++) {
+      run.add(singles[(int) (index % KEPT)]);
+    }
+    return run;
+  }
+
+  private long firstKnown(long after) {
+    return Math.max(after, Math.max(base, newest - KEPT)) + 1;
+  }
+
+  /** As {@link #compare}, for the leader's {@link #singles} of the entries behind {@code after}. */
+  public long compareSingles(NodeId leader, long after, long through, List<Integer> theirs) {
+    long before = through - theirs.size();
+    long last = Math.min(through, newest);
+    for (long index = firstKnown(Math.max(after, before)); index <= last; index++) {
+      if (singles[(int) (index % KEPT)] != theirs.get((int) (index - before - 1))) {
+        differsAt = index;
+        differsFrom = leader;
+        return index;
+      }
+    }
+    return 0;
+  }
+
+  /** Whether a result of the present state has differed from that of any leader. */
+  public boolean differs() {
+    return differsAt != 0;
   }
 
   /** The first command with another result than this leader's, if one was found; else 0. */

@@ -61,7 +61,7 @@ final class StateWriting {
           && beginList(store, index, own, beside)) {
         return null;
       }
-      CapturedState captured = guarded(machine::capture);
+      CapturedState captured = capture();
       if (captured == null) {
         return written(index, out -> writeAtOnce(own, out));
       }
@@ -73,6 +73,14 @@ final class StateWriting {
       return new NodeCommand.SnapshotNotTaken(e);
     } catch (VirtualMachineError fatal) {
       return new NodeCommand.StateMachineFailed(index, fatal);
+    }
+  }
+
+  private @Nullable CapturedState capture() throws IOException {
+    try {
+      return guarded(machine::capture);
+    } catch (IOException e) {
+      throw UnwritableStateException.unlessPostponed(e);
     }
   }
 
@@ -134,7 +142,7 @@ final class StateWriting {
   }
 
   private NodeCommand written(long index, Content state) {
-    return report(index, () -> files.write(index, state));
+    return report(index, () -> files.write(index, out -> WatchedOutput.write(state, out)));
   }
 
   private static NodeCommand report(long index, Step<SnapshotFile> writing) {

@@ -24,7 +24,10 @@ public enum Feature {
   FILE_LISTS(3),
 
   /** {@link PeerMessage.AboutSleep}. */
-  SLEEP(4);
+  SLEEP(4),
+
+  /** {@link PeerMessage.Heartbeat#results} has the hash of each result alone, and not a chain. */
+  SINGLE_RESULTS(5);
 
   /** All that this version understands, as in {@link Header#features}. */
   public static final long ALL = bits(EnumSet.allOf(Feature.class));

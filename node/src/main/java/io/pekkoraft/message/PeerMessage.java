@@ -274,7 +274,8 @@ public sealed interface PeerMessage extends Carried {
    *     contains every write that was confirmed until then; or {@link #NOTHING_PROVEN}
    * @param resultsThrough the last entry that {@code results} covers, or 0 if it is empty
    * @param results a hash of the leader's result for each entry. It is sent only to a follower
-   *     whose results differ somewhere
+   *     whose results differ somewhere, or, with {@link Feature#SINGLE_RESULTS}, while one of the
+   *     two has restored a snapshot too recently to compare otherwise
    * @param durableIndex the end of the log on the leader's disk, by which an older copy of that
    *     disk can be recognized
    * @param sharedIndex the index up to which all members have the committed log; 0 if that is

@@ -48,7 +48,8 @@ public final class ReplicatedInternals {
 
   /**
    * A state machine for tests. It serializes the state before each command, to find a handler that
-   * changes the state in place and then throws.
+   * changes the state in place and then throws. It throws at a command that leaves a state which
+   * does not survive its serializer.
    */
   public static StateMachine checkedStateMachine(Replicated<?> definition, ActorSystem<?> system) {
     return new ReplicatedMachine<>(definition, system).checkingRefusals();

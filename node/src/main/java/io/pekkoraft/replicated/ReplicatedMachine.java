@@ -2,6 +2,7 @@ package io.pekkoraft.replicated;
 
 import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.machine.CheckedState;
 import io.pekkoraft.machine.VaryingResults;
 import io.pekkoraft.replicated.SerializedValues.UnserializableException;
 import java.io.DataInputStream;
@@ -13,6 +14,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,10 +31,13 @@ import org.slf4j.LoggerFactory;
  * command is of the second kind, unlike in {@link io.pekkoraft.api.TypedStateMachine}: its sender
  * has read it back, so this member has other code than the sender.
  */
-final class ReplicatedMachine<S> implements StateMachine, VaryingResults {
+final class ReplicatedMachine<S> implements StateMachine, VaryingResults, CheckedState {
   private static final Logger LOG = LoggerFactory.getLogger(Replicated.class);
   private static final String STATE = "the state";
   private static final int SNAPSHOT_FORMAT = 0xE1;
+
+  /** In a test, a state of n times this size is checked at every n-th command. */
+  private static final int STRICT_BYTES = 16 * 1024;
 
   private final String name;
   private final Handlers<S> handlers;
@@ -40,6 +45,11 @@ final class ReplicatedMachine<S> implements StateMachine, VaryingResults {
   private final SerializedValues values;
   private final RoundTripCheck roundTrip;
   private boolean checksRefusals;
+
+  /** Set in tests, which are told of a finding at the command that has caused it. */
+  private @Nullable Consumer<String> onFinding;
+
+  private int uncheckedCommands;
   private S state;
   private int version = 1;
 
@@ -59,11 +69,17 @@ final class ReplicatedMachine<S> implements StateMachine, VaryingResults {
     String start = "'" + name + "' cannot start: ";
     state = asState(values.read(STATE, values.writeReadable(start + STATE, empty)));
     handlers.types().forEach(type -> values.requireSerializer(start + "the class", type));
+    onFinding =
+        system.settings().setup().get(StrictStates.class).map(test -> test.onFinding).orElse(null);
   }
 
   /** See {@link ReplicatedInternals#checkedStateMachine}. */
   ReplicatedMachine<S> checkingRefusals() {
     checksRefusals = true;
+    onFinding =
+        finding -> {
+          throw new IllegalStateException(finding);
+        };
     return this;
   }
 
@@ -144,6 +160,7 @@ final class ReplicatedMachine<S> implements StateMachine, VaryingResults {
             e);
       }
       log(command, e);
+      changed(command, false);
       if (!isRefusal(e)) {
         return ReplyLayout.noReply(
             "its handler failed, and only its changes in place remain. To refuse a command, throw"
@@ -153,8 +170,38 @@ final class ReplicatedMachine<S> implements StateMachine, VaryingResults {
       requireUnchanged(before, command, e);
       return ReplyLayout.refused("the handler threw " + e);
     }
+    @SuppressWarnings("ReferenceEquality")
+    boolean isReplaced = update.state() != state;
     state = update.state();
+    changed(command, isReplaced);
     return reply(update.reply());
+  }
+
+  private void changed(Object command, boolean isReplaced) {
+    roundTrip.changed(isReplaced);
+    if (onFinding != null && ++uncheckedCommands > roundTrip.lastBytes() / STRICT_BYTES) {
+      uncheckedCommands = 0;
+      check();
+      if (!finding().isEmpty()) {
+        onFinding.accept(
+            "'%s', after %s: %s".formatted(name, command.getClass().getName(), finding()));
+      }
+    }
+  }
+
+  @Override
+  public boolean needsCheck() {
+    return roundTrip.isDue();
+  }
+
+  @Override
+  public void check() {
+    roundTrip.check(state);
+  }
+
+  @Override
+  public String finding() {
+    return roundTrip.finding();
   }
 
   private byte[] tooEarly(int needed) {
@@ -290,6 +337,7 @@ final class ReplicatedMachine<S> implements StateMachine, VaryingResults {
       state = asState(values.read(STATE, bytes));
       isInUse = wasInUse;
       isRestored = wasInUse;
+      roundTrip.restored();
     } catch (UnserializableException e) {
       throw new IOException(e.getMessage(), e);
     }

@@ -1,63 +1,137 @@
 package io.pekkoraft.replicated;
 
 import io.pekkoraft.callback.UserCode;
+import io.pekkoraft.replicated.SerializedValues.UnserializableException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serializes the state for a snapshot, and warns once if it does not come back equal. That is no
- * error, because the difference may be harmless, and a member without snapshots fills its log. The
- * empty state needs no such check, because all members begin with a copy of it.
+ * Serializes the state, reads it back, and remembers how the copy differs. A difference refuses
+ * nothing, because the handlers may not depend on it, and a member without snapshots fills its log.
+ * Each snapshot passes this check, so a difference is reported before any member can restore it.
+ * The empty state needs no check, because all members begin with a copy of it.
  */
 final class RoundTripCheck {
   private static final Logger LOG = LoggerFactory.getLogger(Replicated.class);
   private static final String STATE = "the state";
+  private static final int DIFFERENCES_SHOWN = 3;
+  private static final int MOST_ERROR_CHARS = 800;
 
   private final String name;
   private final SerializedValues values;
-
-  /** False after the first difference: it was reported, or {@code equals} is of no use. */
-  private boolean compares = true;
+  private final ChangesInPlace changes = new ChangesInPlace();
+  private volatile String finding = "";
+  private volatile boolean isDue;
+  private boolean hasFailed;
+  private int lastBytes;
 
   RoundTripCheck(String name, SerializedValues values) {
     this.name = name;
     this.values = values;
   }
 
+  /**
+   * A handler has run.
+   *
+   * @param isReplaced whether it has returned another object than it was given
+   */
+  void changed(boolean isReplaced) {
+    if (isReplaced) {
+      changes.stateIsReplaced();
+    }
+    if (!isDue) {
+      isDue = true;
+    }
+  }
+
+  /** The state is a copy now, so earlier findings are of another one. */
+  void restored() {
+    finding = "";
+    hasFailed = false;
+    isDue = false;
+  }
+
+  boolean isDue() {
+    return isDue;
+  }
+
+  String finding() {
+    return finding;
+  }
+
+  /** The size of the state when it was last written. */
+  int lastBytes() {
+    return lastBytes;
+  }
+
+  void check(Object state) {
+    try {
+      var unused = write(state);
+    } catch (UnserializableException expected) {
+      // It is the finding now.
+    }
+  }
+
   /** As {@link SerializedValues#writeReadable}. */
   byte[] write(Object state) {
-    return values.writeReadable(
-        STATE,
-        state,
-        copy -> {
-          compare(state, copy);
-          return true;
-        });
-  }
-
-  private void compare(Object state, Object copy) {
-    if (!compares || areEqual(state, copy)) {
-      return;
-    }
-    compares = false;
-    // If two copies differ as well, the state has a part that is compared by identity.
-    if (areEqual(copy, values.read(STATE, values.write(STATE, copy)))) {
-      LOG.warn(
-          "'{}': the state {} is not equal to the copy that its serializer reads back, so a member"
-              + " that restores a snapshot may behave differently from the others. Look for a"
-              + " field that is left out, or that comes back with another type, such as a Long as"
-              + " an Integer or a Set as a List.",
-          name,
-          state.getClass().getName());
-    }
-  }
-
-  private static boolean areEqual(Object one, Object other) {
+    List<Object> copy = new ArrayList<>(1);
     try {
-      return one.equals(other);
-    } catch (Throwable e) { // such as a StackOverflowError in a state with cycles
-      UserCode.rethrowIfFatal(e);
-      return false;
+      byte[] bytes = values.writeReadable(STATE, state, copy::add);
+      lastBytes = bytes.length;
+      report(differences(state, copy.get(0), bytes));
+      return bytes;
+    } catch (UnserializableException e) {
+      report(e);
+      throw e;
+    } finally {
+      isDue = false;
     }
+  }
+
+  private List<String> differences(Object state, Object copy, byte[] bytes) {
+    try {
+      Set<String> found = CopyComparison.differences(state, copy, changes);
+      if (!found.isEmpty()) {
+        // What differs between two copies as well is compared by identity, and shows nothing.
+        Object second = values.read(STATE, bytes);
+        found.removeAll(CopyComparison.differences(copy, second, new ChangesInPlace()));
+      }
+      return found.stream().limit(DIFFERENCES_SHOWN).toList();
+    } catch (Throwable e) { // such as a StackOverflowError in the equals of a state with cycles
+      UserCode.rethrowIfFatal(e);
+      LOG.debug("'{}': the state cannot be compared with its copy", name, e);
+      return List.of();
+    } finally {
+      changes.checkEnds();
+    }
+  }
+
+  private void report(List<String> differences) {
+    String now =
+        differences.isEmpty()
+            ? ""
+            : "the state is not equal to the copy that its serializer reads back, so a member that"
+                + " restores a snapshot may give other replies than the others. "
+                + String.join(". ", differences);
+    if (!now.isEmpty() && !now.equals(finding)) {
+      LOG.warn("'{}': {}", name, now);
+    }
+    hasFailed = false;
+    finding = now;
+  }
+
+  private void report(UnserializableException failure) {
+    String error = String.valueOf(failure.getMessage());
+    finding =
+        "no snapshot can be written, so the log will fill up. Send a command that removes the"
+            + " value, or correct the serializer. The cause is that "
+            + error.substring(0, Math.min(error.length(), MOST_ERROR_CHARS));
+    if (!hasFailed) {
+      LOG.warn("'{}': {}", name, finding);
+    }
+    hasFailed = true;
   }
 }

@@ -136,7 +136,8 @@ public final class Follower extends Role {
   private boolean holdsBack(List<LogEntry> entries) {
     return !entries.isEmpty()
         && subsystems.compaction.budget().holdsBack(subsystems.fetch.hasWillingSource())
-        && entries.stream().anyMatch(entry -> entry.kind().mayHoldCommand());
+        && entries.stream().anyMatch(entry -> entry.kind().mayHoldCommand())
+        && !subsystems.compaction.budget().takesForRepair(entries);
   }
 
   private Role accept(Header header, AppendEntries append, AppendRule.Accept accept) {
@@ -179,7 +180,7 @@ public final class Follower extends Role {
       subsystems.reads.provenFresh(heartbeat.commitIndex(), heartbeat.provenNanos());
     }
     subsystems.lateLeader.heard(from, heartbeat);
-    subsystems.results.compare(from, heartbeat);
+    subsystems.results.compare(header, heartbeat);
     subsystems.compaction.absent().allHave(heartbeat.sharedIndex());
     replies.answer(from, heartbeat, matched);
     subsystems.forwarding.repeatLost(from);
@@ -355,7 +356,8 @@ public final class Follower extends Role {
     return !subsystems.requests.forwards().isEmpty()
         || !reads.isEmpty()
         || subsystems.held.isOpen()
-        || subsystems.fetch.isUnderWay();
+        || subsystems.fetch.isUnderWay()
+        || subsystems.awaitsStateCheck();
   }
 
   /** The leader gets a whole election timeout to show that it is alive. */

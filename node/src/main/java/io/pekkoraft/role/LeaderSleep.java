@@ -101,6 +101,7 @@ final class LeaderSleep {
         && !parts.transfer.isUnderWay()
         && !parts.membership.isUnderWay()
         && !duties.hasEffects()
+        && !subsystems.awaitsStateCheck()
         && parts.logTime.nanosUntilDue() > node.settings().electionTimeoutNanos();
   }
 

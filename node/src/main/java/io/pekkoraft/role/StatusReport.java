@@ -54,7 +54,8 @@ record StatusReport(Role role, Subsystems subsystems) {
             subsystems.receiver.trouble(),
             subsystems.applying.damage(),
             stopped == null ? "" : stopped.toString(),
-            subsystems.results.hashes().trouble())
+            subsystems.results.hashes().trouble(),
+            subsystems.stateTrouble())
         .filter(why -> !why.isEmpty())
         .distinct() // a removed member without a leader gives the same reason twice
         .collect(Collectors.joining("; "));

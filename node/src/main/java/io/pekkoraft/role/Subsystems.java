@@ -81,7 +81,7 @@ public final class Subsystems {
     forwarding = new Forwarding(node, requests.forwards(), replies);
 
     applying = new Applying(node, ports, requests);
-    results = new ResultCheck(node);
+    results = new ResultCheck(node, ports.features(), requests.forwards());
 
     compaction = new LogCompaction(node, ports, applying);
     applying.listen(compaction);
@@ -124,6 +124,23 @@ public final class Subsystems {
 
   public boolean isAsleep() {
     return sleeping.isAsleep();
+  }
+
+  /** Whether a report about the state may yet come or go. That needs a member that is awake. */
+  boolean awaitsStateCheck() {
+    return ports.awaitsStateCheck();
+  }
+
+  /**
+   * Why no snapshot, or no faithful one, can be written of the state; empty if it can. Only voters
+   * say so: any reason makes another member unready, and this one is no cause for that.
+   */
+  String stateTrouble() {
+    if (!node.state().configuration().isVoter(node.self())) {
+      return "";
+    }
+    String unwritable = compaction.budget().trouble();
+    return unwritable.isEmpty() ? ports.stateFinding() : unwritable;
   }
 
   /** Why this node is no member; empty if it is one. */

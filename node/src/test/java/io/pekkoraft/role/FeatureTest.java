@@ -41,6 +41,15 @@ class FeatureTest {
   }
 
   @Test
+  void a_member_of_an_earlier_release_is_told_chained_hashes_and_no_single_ones() {
+    leader.deliver(new NodeCommand.Applied(1, 0, 0, 0, 1, new int[] {7}));
+
+    assertThat(resultsToldTo(100, Feature.ALL)).containsExactly(7);
+    assertThat(resultsToldTo(101, Feature.SINGLE_RESULTS.removeFrom(Feature.ALL)))
+        .containsExactly((int) (7L * 0x9E3779B1L + 1));
+  }
+
+  @Test
   void what_is_switched_off_is_missing() {
     assertThat(Feature.RESULTS.isIn(Feature.ALL)).isTrue();
     assertThat(Feature.RESULTS.isIn(Feature.allBut(List.of("results", "of-another-version"))))

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.Explanation;
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.machine.SnapshotLaterException;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -126,7 +127,7 @@ class SharedLogBudgetTest {
   private static final class CounterWithoutSnapshots extends Counter {
     @Override
     public void writeSnapshot(OutputStream out) throws IOException {
-      throw new IOException("no snapshot");
+      throw new SnapshotLaterException("no snapshot"); // a failure would move the log to disk
     }
   }
 }

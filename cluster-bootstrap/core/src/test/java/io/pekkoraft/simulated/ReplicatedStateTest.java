@@ -86,6 +86,7 @@ final class ReplicatedStateTest {
       cluster =
           ApplicationTestKit.of(system -> refs.put(system, PekkoRaft.get(system).start(definition)))
               .config(Ledger.BINDING)
+              .toleratingLossyStates()
               .start();
     }
 
@@ -550,6 +551,7 @@ final class ReplicatedStateTest {
         new ThreeMembers(
             ApplicationTestKit.of(
                     system -> refs.put(system, PekkoRaft.get(system).start(definition)))
+                .toleratingLossyStates()
                 .config(Ledger.BINDING))) {
       ApplicationCluster cluster = group.cluster;
       String leader = Objects.requireNonNull(group.status("a").leader()).value();
@@ -712,15 +714,17 @@ final class ReplicatedStateTest {
   void no_snapshot_is_written_of_a_state_that_cannot_be_read_back() {
     var definition =
         Replicated.<Long, Object>of("x", 0L, long.class, (s, c) -> new Ledger.Unreadable(1, 2));
-    Cluster cluster =
-        RaftTestKit.replicating(definition, shared.cluster.system("a"))
-            .settings("retained-log-bytes = 1 MiB")
-            .comparedEvery(1_000)
-            .start();
+    ActorSystem<?> system = shared.cluster.system("a");
+    StateMachine machine = definition.stateMachine(system);
+    machine.apply(unusedContext(), ReplicatedInternals.commandWriter(definition, system).apply(1L));
+    assertThatThrownBy(() -> machine.writeSnapshot(OutputStream.nullOutputStream()))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("not read back");
+
+    Cluster cluster = RaftTestKit.replicating(definition, system).start();
     assertThatThrownBy(() -> cluster.await(cluster.ref("a", definition).ask(1L)))
-        .hasMessageContaining("was applied");
-    assertThatThrownBy(cluster::awaitConverged)
-        .hasMessageContainingAll("writeSnapshot", "not read back");
+        .isInstanceOf(AssertionError.class)
+        .hasMessageContaining("not read back");
   }
 
   @Test

@@ -402,7 +402,7 @@ public final class Applying {
 
   /** The next entries are read while the state machine applies those before. */
   private void handUnloaded(NodeState state, long through) {
-    if (answered >= handed) {
+    if (answered >= handed || handed == 0) { // a start without a snapshot restores nothing
       aheadBytes = 0;
       hand(state, loader.load(handed, through), loader::entry);
     }

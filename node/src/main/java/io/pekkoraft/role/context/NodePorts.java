@@ -151,6 +151,16 @@ public interface NodePorts {
     return 0;
   }
 
+  /** {@link io.pekkoraft.machine.CheckedState#needsCheck}. The check follows a later message. */
+  default boolean awaitsStateCheck() {
+    return false;
+  }
+
+  /** {@link io.pekkoraft.machine.CheckedState#finding}. */
+  default String stateFinding() {
+    return "";
+  }
+
   /** Which features it may use, one bit each, as {@link Feature} has them. */
   default long features() {
     return Feature.ALL;

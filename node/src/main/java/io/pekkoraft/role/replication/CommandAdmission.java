@@ -66,7 +66,12 @@ public final class CommandAdmission {
     if (bytes > settings.maxCommandBytes()) {
       return new Outcome.TooLarge(settings.maxCommandBytes());
     }
-    boolean full = uncommittedBytes + bytes > settings.maxUncommittedBytes() || !budget.isLeft();
+    boolean tooManyWait = uncommittedBytes + bytes > settings.maxUncommittedBytes();
+    if (!tooManyWait && budget.awaitsRepair()) {
+      // Overloaded has no room for the cause, and would make clients repeat the command.
+      return budget.takesForRepair(bytes) ? null : new Outcome.MemberFailed(budget.trouble());
+    }
+    boolean full = tooManyWait || !budget.isLeft();
     return full ? new Outcome.Overloaded(settings.heartbeatInterval()) : null;
   }
 

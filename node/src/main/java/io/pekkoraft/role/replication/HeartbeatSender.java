@@ -19,6 +19,8 @@ import java.util.function.Predicate;
  * the hashes by which the results of commands are compared.
  */
 final class HeartbeatSender {
+  private static final int MOST_RESULTS_AHEAD = 256;
+
   private final NodeContext node;
   private final PeerCheck peers;
   private final ResultHashes results;
@@ -82,9 +84,7 @@ final class HeartbeatSender {
     LogPosition committed = state.committed();
     boolean knowsCommitted = committed.term() == state.term();
     Long heard = progress.clockNanos();
-    boolean compares =
-        progress.differsAt() == 0 && node.isUnderstoodBy(progress.follower, Feature.RESULTS);
-    long differsBy = compares ? progress.differsBy() : 0;
+    Results told = resultsFor(progress, nowNanos);
     return new Heartbeat(
         state.term(),
         knowsCommitted ? committed.index() : 0,
@@ -95,10 +95,33 @@ final class HeartbeatSender {
         knowsCommitted && heard != null
             ? heard - (nowNanos - replication.ledUntilNanos())
             : Heartbeat.NOTHING_PROVEN,
-        differsBy,
-        differsBy == 0 ? List.of() : results.since(progress.agreedIndex(), differsBy),
+        told.hashes().isEmpty() ? 0 : told.through(),
+        told.hashes(),
         node.durableIndex(),
         replication.sharedIndex());
+  }
+
+  private record Results(long through, List<Integer> hashes) {
+    static final Results NONE = new Results(0, List.of());
+  }
+
+  /**
+   * Single results run ahead of what the follower is known to have applied. So the heartbeat that
+   * begins a leadership transfer lets the successor compare all that this leader has confirmed.
+   */
+  private Results resultsFor(Progress progress, long nowNanos) {
+    long differsBy = progress.differsBy();
+    if ((differsBy == 0 && !progress.needsSingles())
+        || progress.differsAt() != 0
+        || !node.isUnderstoodBy(progress.follower, Feature.RESULTS)) {
+      return Results.NONE;
+    }
+    if (!node.isUnderstoodBy(progress.follower, Feature.SINGLE_RESULTS)) {
+      return new Results(differsBy, results.since(progress.agreedIndex(), differsBy));
+    }
+    long through = Math.min(results.newest(), progress.appliedIndex() + MOST_RESULTS_AHEAD);
+    progress.singlesSent(through, nowNanos);
+    return new Results(through, results.singles(progress.agreedIndex(), through));
   }
 
   /**
@@ -131,6 +154,10 @@ final class HeartbeatSender {
     int own = results.hashAt(reply.appliedIndex());
     if (own != 0 && reply.resultHash() != 0) {
       progress.compared(reply.appliedIndex(), own == reply.resultHash());
+    } else if (!progress.isWitness()
+        && node.isUnderstoodBy(progress.follower, Feature.RESULTS)
+        && node.isUnderstoodBy(progress.follower, Feature.SINGLE_RESULTS)) {
+      progress.notCompared(reply.sentNanos());
     }
     if (reply.differsAt() > 0 && reply.differsAt() != progress.differsAt()) {
       node.observer().resultsDiffer(reply.differsAt(), progress.follower);

@@ -41,6 +41,14 @@ public final class Progress {
   private long differsBy;
 
   private long differsAt;
+
+  /** Whether it or the leader has no hash to compare, so that it is sent each result. */
+  private boolean needsSingles;
+
+  /** All heartbeats since {@link #singlesNanos} have had the results up to here; or 0. */
+  private long singlesThrough;
+
+  private long singlesNanos;
   private long tookNanos;
   private boolean probeOut;
   private boolean probesKnownMatch;
@@ -235,11 +243,34 @@ public final class Progress {
   void compared(long index, boolean same) {
     agreedIndex = same ? index : agreedIndex;
     differsBy = same ? 0 : index;
+    needsSingles = false;
+    singlesThrough = 0;
   }
 
-  /** Whether its results differ from the leader's, and heartbeats have yet to find out where. */
+  /** Its answer to the heartbeat of this time has no hash that the leader could compare. */
+  void notCompared(long sentNanos) {
+    needsSingles = true;
+    differsBy = 0;
+    if (singlesThrough > 0 && sentNanos - singlesNanos >= 0) {
+      agreedIndex = Math.max(agreedIndex, Math.min(singlesThrough, appliedIndex()));
+      singlesThrough = 0;
+    }
+  }
+
+  boolean needsSingles() {
+    return needsSingles;
+  }
+
+  void singlesSent(long through, long nowNanos) {
+    if (singlesThrough == 0) {
+      singlesThrough = through;
+      singlesNanos = nowNanos;
+    }
+  }
+
+  /** Whether heartbeats have yet to find out if, or where, its results differ from the leader's. */
   public boolean isLookingForDifference() {
-    return differsBy != 0 && differsAt == 0;
+    return differsAt == 0 && (differsBy != 0 || (needsSingles && agreedIndex < appliedIndex()));
   }
 
   long agreedIndex() {
@@ -306,7 +337,7 @@ public final class Progress {
     contradicted = false;
     clockNanos = null;
     version = 0;
-    differsBy = 0;
+    compared(0, true);
   }
 
   /**

@@ -157,6 +157,12 @@ public final class Forwards {
 
   private List<ClientRequest> notDone = new ArrayList<>();
   private long nextRequestId = 1;
+  private boolean distrustsOwnResults;
+
+  /** While this node's results differ from a leader's, only the leader answers its clients. */
+  public void distrustOwnResults(boolean so) {
+    distrustsOwnResults = so;
+  }
 
   /**
    * Remembers a request that is being forwarded to the leader of this term, and numbers it.
@@ -292,6 +298,10 @@ public final class Forwards {
     Forward placed = forwarded.placed.remove(entry.index());
     if (placed != null) {
       placed.applying = true;
+      if (distrustsOwnResults) {
+        placed.doubted("it is committed, but this member's results differ from the leader's");
+        return null;
+      }
       return placed;
     }
     if (entry.index() > forwarded.toldThrough && entry.kind() != LogEntry.Kind.NO_OP) {

@@ -1,11 +1,13 @@
 package io.pekkoraft.role.snapshot;
 
+import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.UnloadRule;
 import io.pekkoraft.machine.Applier;
 import io.pekkoraft.role.apply.Applying;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.context.NodePorts;
 import io.pekkoraft.state.RaftLog;
+import java.util.List;
 
 /**
  * How large the log may be. Its room in the heap is {@code retained-log-bytes}, or less if the
@@ -23,6 +25,8 @@ public final class LogBudget {
   /** So many of them are used before the next snapshot while a follower needs the last one. */
   private static final int ROOMS_FOR_FOLLOWERS = 3;
 
+  private static final int MOST_ERROR_CHARS = 800;
+
   private final NodeContext node;
   private final NodePorts ports;
   private final Applying applying;
@@ -30,6 +34,10 @@ public final class LogBudget {
   private final StateSize stateSize;
   private final long configuredBytes;
   private final UnloadRule unloading;
+  private final Trickle trickle = new Trickle();
+
+  /** What the state machine threw at its last snapshot; empty if it has not. */
+  private String unwritable = "";
 
   LogBudget(
       NodeContext node,
@@ -105,8 +113,63 @@ public final class LogBudget {
   public boolean holdsBack(boolean stateIsComing) {
     boolean fillsHeap =
         !isLeft() && isWorthASnapshot(node.state().snapshotIndex(), node.state().commitIndex());
-    return (fillsHeap || fillsDisk()) && !applying.needsMoreEntries(stateIsComing);
+    // A leader that cannot write its state either has slowed down before its followers do.
+    boolean isFull =
+        fillsHeap || fillsDisk() || keepsMoreThanAllowed(node.settings().maxUncommittedBytes());
+    return isFull && !applying.needsMoreEntries(stateIsComing);
   }
+
+  // --- while the state machine cannot write its state
+
+  /**
+   * @param error empty if the state can be written again
+   */
+  void unwritable(String error) {
+    unwritable = error.substring(0, Math.min(error.length(), MOST_ERROR_CHARS));
+  }
+
+  boolean isUnwritable() {
+    return !unwritable.isEmpty();
+  }
+
+  /** The log may take as much more of the disk as the log for an absent member may. */
+  private boolean keepsMoreThanAllowed(long extraBytes) {
+    long beyondRooms = log().retainedBytes() + log().unloadedBytes() - MAX_ROOMS * diskBytes();
+    return isUnwritable()
+        && beyondRooms - mostBytes() - extraBytes > node.settings().snapshots().keptLogBytes();
+  }
+
+  /** Whether the log is full for that reason, and takes only a {@link Trickle} of commands. */
+  public boolean awaitsRepair() {
+    return isUnwritable() && (!isLeft() || keepsMoreThanAllowed(0));
+  }
+
+  /** Whether a leader that {@link #awaitsRepair} appends a command of this size. */
+  public boolean takesForRepair(int bytes) {
+    return trickle.admits(bytes, node.monotonicNanos());
+  }
+
+  /** Whether a follower that {@link #holdsBack} takes these entries all the same. */
+  public boolean takesForRepair(List<LogEntry> entries) {
+    return isUnwritable() && trickle.admits(entries, node.monotonicNanos());
+  }
+
+  /** Describes the failure and the remedy; empty if the state can be written. */
+  public String trouble() {
+    if (!isUnwritable()) {
+      return "";
+    }
+    return "no snapshot can be written, so the log "
+        + (awaitsRepair()
+            ? "has filled pekko-raft.retained-log-bytes and snapshots.kept-log-bytes, and takes"
+                + " only a few commands a second. Pause the other senders, and repeat a command"
+                + " that repairs the state until it is taken"
+            : "is filling up. Send a command that repairs the state, or correct the code")
+        + ". The cause is: "
+        + unwritable;
+  }
+
+  // --- the rooms
 
   /** A stopped member may take as much more of the disk as the log for an absent member may. */
   private boolean fillsDisk() {
@@ -154,9 +217,12 @@ public final class LogBudget {
     return log().heapBytes(after, through) >= heapBytes(1) / 2;
   }
 
-  /** If snapshots fail or lag, the log fills its rooms on disk, and then those in the heap. */
+  /**
+   * If snapshots lag or the disk fails, the log fills its rooms on disk, and then those in the
+   * heap. While the state cannot be written, commands go on leaving the heap.
+   */
   void unload(long appliedIndex) {
-    if (log().unloadedBytes() < MAX_ROOMS * diskBytes()) {
+    if (log().unloadedBytes() < MAX_ROOMS * diskBytes() || (isUnwritable() && !isHalfEmpty())) {
       node.state().unload(Math.min(appliedIndex, node.durableIndex()), heapBytes(1) / 2);
     }
   }

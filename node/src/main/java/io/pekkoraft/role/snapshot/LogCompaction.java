@@ -8,6 +8,7 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.machine.Applier;
 import io.pekkoraft.machine.SnapshotLaterException;
+import io.pekkoraft.machine.UnwritableStateException;
 import io.pekkoraft.message.NodeCommand.SnapshotTaken;
 import io.pekkoraft.message.NodeCommand.TakeSnapshot;
 import io.pekkoraft.message.NodeCommand.TakeSnapshotThrough;
@@ -160,6 +161,10 @@ public final class LogCompaction implements Applying.Listener {
    * is asked for again when the next entries are applied; one that has failed, after a pause.
    */
   public void notTaken(Throwable cause) {
+    if (taking && cause instanceof UnwritableStateException) {
+      budget.unwritable(String.valueOf(cause.getMessage()));
+      budget.unload(applying.appliedIndex());
+    }
     taking = false;
     export.failed();
     if (!(cause instanceof SnapshotLaterException)) {
@@ -291,6 +296,7 @@ public final class LogCompaction implements Applying.Listener {
     }
     boolean isAskedFor = askedFor > state.snapshotIndex() && askedFor <= applying.appliedIndex();
     if ((isAskedFor
+            || budget.isUnwritable()
             || isDue(state)
             || budget.needsSnapshot(applying.appliedIndex(), followerCatchesUp))
         && mayTake()) {
@@ -416,6 +422,7 @@ public final class LogCompaction implements Applying.Listener {
 
   public void taken(SnapshotTaken snapshot) {
     failedNanos = null;
+    budget.unwritable("");
     if (export.ends(snapshot)) {
       answerWanted();
       return;
@@ -432,6 +439,7 @@ public final class LogCompaction implements Applying.Listener {
    */
   @Override
   public void received(SnapshotDescriptor snapshot) {
+    budget.unwritable("");
     waitingForJournal =
         new SnapshotTaken(
             snapshot.index(), snapshot.file(), snapshot.length(), snapshot.contentHash());
@@ -444,6 +452,7 @@ public final class LogCompaction implements Applying.Listener {
    */
   void installed(SnapshotDescriptor snapshot) {
     installed = snapshot;
+    budget.unwritable("");
     retention.startsAt(snapshot.index() + 1);
   }
 

@@ -157,6 +157,21 @@ class ForwardsTest {
     }
   }
 
+  /** The leader's result is there before this member has applied the entry. */
+  @Test
+  void a_member_whose_results_differ_leaves_the_answer_to_the_leader() {
+    RoleUnderTest node = followerOfB();
+    node.from(B, new Heartbeat(2, 1, 0, 0, 0, Heartbeat.NOTHING_PROVEN, 1, List.of(7), 1));
+    node.deliver(new NodeCommand.Applied(1, 0, Long.MAX_VALUE, 0, 1, new int[] {8}));
+    OutcomeTest.Request request = propose(node, 5);
+    long number = numberOfLastTo(node, B);
+    append(node, B, 2, log(2, 0, 2, 5), 1, 2, new Placed(2, number));
+    assertThat(node.ports.appliedRequests).containsExactly(null, null);
+
+    node.from(B, new ForwardReply(2, number, new Outcome.Committed(2, new byte[0])));
+    assertThat(request.outcomes).singleElement().isInstanceOf(Outcome.Committed.class);
+  }
+
   @Test
   void a_request_that_was_not_appended_goes_to_the_next_leader_once_that_is_certain() {
     RoleUnderTest node = followerOfB();

@@ -2,6 +2,7 @@ package io.pekkoraft.testkit.fullstack;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.pekkoraft.replicated.StrictStates;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -42,6 +43,7 @@ public final class ApplicationTestKit {
   private Config config = ConfigFactory.empty();
   private Map<String, String> configs = Map.of();
   private ActorSystemSetup setup = ActorSystemSetup.empty();
+  private boolean checksStates = true;
 
   private ApplicationTestKit(
       Function<String, ? extends Behavior<?>> guardian, Consumer<ActorSystem<?>> started) {
@@ -78,6 +80,7 @@ public final class ApplicationTestKit {
     copy.config = config;
     copy.configs = configs;
     copy.setup = setup;
+    copy.checksStates = checksStates;
     return copy;
   }
 
@@ -168,12 +171,23 @@ public final class ApplicationTestKit {
     return copy;
   }
 
+  /**
+   * Returns a copy in which a replicated state that does not survive its serializer is only
+   * reported in the members' status, as in production. By default it fails the test.
+   */
+  public ApplicationTestKit toleratingLossyStates() {
+    ApplicationTestKit copy = copy();
+    copy.checksStates = false;
+    return copy;
+  }
+
   /** Creates the machines and starts a process on each. */
   public ApplicationCluster start() {
     VirtualWorld world =
         VirtualWorld.of(seed, replay.isEmpty() ? "ApplicationTestKit seed " + seed : replay);
+    ActorSystemSetup all = checksStates ? setup.and(new StrictStates(world::problem)) : setup;
     ApplicationCluster cluster =
-        new ApplicationCluster(world, size, drift, config, setup, guardian, started);
+        new ApplicationCluster(world, size, drift, config, all, guardian, started);
     configs.forEach(cluster::configure);
     cluster.names().forEach(cluster::start);
     return cluster;

@@ -1,0 +1,228 @@
+package io.pekkoraft.simulated;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.pekkoraft.api.RaftHealth;
+import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.cluster.RaftMember;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.replicated.Command;
+import io.pekkoraft.replicated.Handlers;
+import io.pekkoraft.replicated.Replicated;
+import io.pekkoraft.replicated.ReplicatedRef;
+import io.pekkoraft.replicated.Update;
+import io.pekkoraft.testkit.Cluster;
+import io.pekkoraft.testkit.RaftTestKit;
+import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A replicated state that Jackson does not give back as it was, in whole processes. */
+@ExtendWith(QuietLog.class)
+final class ChangedCopyTest {
+  private static final List<String> NAMES =
+      List.of("zoe", "ann", "max", "bob", "eve", "kim", "joe", "ida");
+
+  record Lines(Map<String, Set<String>> lists) implements Ledger.Json {}
+
+  /** An empty line is stored under the key null, which Jackson cannot write. */
+  record Join(String line, String name) implements Command<String>, Ledger.Json {}
+
+  record Serve() implements Command<String>, Ledger.Json {}
+
+  record Close() implements Command<String>, Ledger.Json {}
+
+  private static final class Waiting extends Replicated<Lines> {
+    Waiting() {
+      super(ThreeMembers.GROUP);
+    }
+
+    @Override
+    protected Lines emptyState() {
+      return new Lines(new HashMap<>());
+    }
+
+    @Override
+    protected Handlers<Lines> handlers() {
+      return newHandlers()
+          .onCommand(
+              Join.class,
+              (state, join) -> {
+                String key = join.line().isEmpty() ? null : join.line();
+                state.lists().computeIfAbsent(key, any -> new LinkedHashSet<>()).add(join.name());
+                return Update.of(state, join.name());
+              })
+          .onCommand(
+              Serve.class,
+              (state, serve) -> {
+                var line = Objects.requireNonNull(state.lists().get("tea")).iterator();
+                String first = line.next();
+                line.remove();
+                return Update.of(state, first);
+              })
+          .onCommand(Close.class, (state, close) -> Update.of(emptyState(), "closed"));
+    }
+  }
+
+  private final IdentityHashMap<ActorSystem<?>, ReplicatedRef<Lines>> refs =
+      new IdentityHashMap<>();
+  private final ApplicationTestKit kit =
+      ApplicationTestKit.of(system -> refs.put(system, PekkoRaft.get(system).start(new Waiting())))
+          .config(Ledger.BINDING);
+
+  private ThreeMembers asInProduction(String config) {
+    return new ThreeMembers(kit.config(config).toleratingLossyStates());
+  }
+
+  private String ask(ThreeMembers group, String at, Command<String> command) {
+    var ref = Objects.requireNonNull(refs.get(group.cluster.system(at)));
+    return group.ask(at, member -> ref.ask(command));
+  }
+
+  private static String leader(ThreeMembers group) {
+    return Objects.requireNonNull(group.status("a").leader()).value();
+  }
+
+  /** Eight wait, and the follower that is returned has read them from its snapshot. */
+  private String restoredFollower(ThreeMembers group) {
+    String follower = group.cluster.others(leader(group)).get(0);
+    NAMES.forEach(name -> ask(group, follower, new Join("tea", name)));
+    group.cluster.elapse(Duration.ofMillis(100));
+    group.ask(follower, member -> member.snapshot(ThreeMembers.TIMEOUT));
+    group.cluster.elapse(Duration.ofMillis(100));
+    group.cluster.crash(follower);
+    group.cluster.start(follower);
+    group.ask(follower, member -> member.whenReady(ThreeMembers.TIMEOUT));
+    return follower;
+  }
+
+  private static void transfer(ThreeMembers group, String to) {
+    group.ask(
+        leader(group), member -> member.transferLeadership(NodeId.of(to), ThreeMembers.TIMEOUT));
+  }
+
+  @Test
+  void a_restored_member_knows_that_it_differs_before_it_answers_as_the_leader() {
+    try (ThreeMembers group = asInProduction("")) {
+      String restored = restoredFollower(group);
+      String leader = leader(group);
+      assertThat(ask(group, leader, new Serve())).isEqualTo("zoe");
+      transfer(group, restored);
+      assertThat(group.status(restored).reason()).contains("other results than that of " + leader);
+    }
+  }
+
+  @Test
+  void followers_compare_their_results_with_those_of_a_restored_leader() {
+    try (ThreeMembers group = asInProduction("pekko-raft.sleep.after = 1 ms")) {
+      String restored = restoredFollower(group);
+      transfer(group, restored);
+      assertThat(group.cluster.others(restored))
+          .as("the round trip has shown it before any result could")
+          .allSatisfy(at -> assertThat(group.status(at).reason()).contains("lists[*]"));
+
+      ask(group, restored, new Serve());
+      group.cluster.elapse(Duration.ofSeconds(1));
+      assertThat(group.cluster.others(restored))
+          .allSatisfy(at -> assertThat(group.status(at).reason()).contains("other results"));
+    }
+  }
+
+  @Test
+  void members_without_single_results_work_beside_the_others() {
+    String old = "pekko-raft.without-features = [single-results]";
+    try (ThreeMembers group = new ThreeMembers(kit.config("b", old).toleratingLossyStates())) {
+      for (String restored : group.cluster.names()) {
+        ask(group, restored, new Close());
+        group.ask(restored, member -> member.snapshot(ThreeMembers.TIMEOUT));
+        group.cluster.elapse(Duration.ofMillis(100));
+        group.cluster.crash(restored);
+        group.cluster.start(restored);
+        group.ask(restored, member -> member.whenReady(ThreeMembers.TIMEOUT));
+        for (String leader : group.cluster.names()) {
+          transfer(group, leader);
+          ask(group, leader, new Close());
+          group.cluster.elapse(Duration.ofMillis(300));
+          assertThat(group.cluster.names()).allMatch(at -> group.status(at).reason().isEmpty());
+        }
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "pekko-raft.sleep.after = 1 ms"})
+  void all_members_name_the_field_and_the_remedy_until_the_state_is_repaired(String config) {
+    try (ThreeMembers group = asInProduction(config)) {
+      ask(group, "a", new Close());
+      ask(group, "a", new Join("tea", "zoe"));
+      group.cluster.elapse(Duration.ofSeconds(3));
+      for (String at : group.cluster.names()) {
+        assertThat(group.ask(at, RaftMember::why).toString())
+            .contains("Lines.lists[*]", "comes back as a java.util.HashSet", "Declare");
+        assertThat(RaftHealth.of(group.status(at)).ready()).isTrue();
+      }
+
+      ask(group, "a", new Close());
+      group.cluster.elapse(Duration.ofSeconds(3));
+      assertThat(group.cluster.names()).allMatch(at -> group.status(at).reason().isEmpty());
+    }
+  }
+
+  @Test
+  void the_error_of_the_serializer_is_named_before_any_snapshot_is_due() {
+    try (ThreeMembers group = asInProduction("")) {
+      ask(group, "a", new Join("", "zoe"));
+      group.cluster.elapse(Duration.ofSeconds(3));
+      assertThat(group.status("b").reason()).contains("Null key", "lists", "Send a command");
+    }
+  }
+
+  @Test
+  void a_typed_command_repairs_the_state_after_the_log_has_filled_and_all_have_restarted() {
+    String small = "pekko-raft { retained-log-bytes = 8 KiB, snapshots.kept-log-bytes = 0 }";
+    try (ThreeMembers group = asInProduction(small)) {
+      ask(group, "a", new Join("", "zoe"));
+      assertThatThrownBy(
+              () -> {
+                for (int i = 0; i < 1_000; i++) {
+                  ask(group, "a", new Join("tea", "z".repeat(500)));
+                }
+              })
+          .hasMessageContainingAll("not done", "Null key", "retained-log-bytes");
+      group.cluster.elapse(Duration.ofSeconds(1));
+      assertThat(ask(group, "a", new Join("tea", "ann"))).isEqualTo("ann");
+
+      group.restartAll();
+      assertThat(ask(group, "b", new Close())).isEqualTo("closed");
+      group.cluster.elapse(Duration.ofSeconds(7));
+      assertThat(group.cluster.names()).allMatch(at -> group.status(at).reason().isEmpty());
+    }
+  }
+
+  @Test
+  void both_test_kits_fail_at_the_command_that_has_made_such_a_state() {
+    try (ThreeMembers group = new ThreeMembers(kit)) {
+      Cluster cluster = RaftTestKit.replicating(new Waiting(), group.cluster.system("a")).start();
+      assertThatThrownBy(() -> cluster.ask("a", new Join("tea", "zoe")))
+          .isInstanceOf(AssertionError.class)
+          .hasMessageContainingAll("Lines.lists[*]", "Join");
+
+      assertThatThrownBy(() -> ask(group, "a", new Join("tea", "zoe")))
+          .isInstanceOf(AssertionError.class)
+          .hasMessageContainingAll("Lines.lists[*]", "Join");
+    }
+  }
+}

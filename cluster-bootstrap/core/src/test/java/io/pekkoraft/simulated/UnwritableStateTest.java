@@ -1,0 +1,98 @@
+package io.pekkoraft.simulated;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.Explanation;
+import io.pekkoraft.api.Outcome;
+import io.pekkoraft.api.RaftRequestException;
+import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.cluster.RaftMember;
+import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.Objects;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A state that no member can write, until a command repairs it. */
+@ExtendWith(QuietLog.class)
+final class UnwritableStateTest {
+  private static final byte[] BREAK = {1};
+  private static final byte[] REPAIR = {2};
+  private static final String ERROR = "a key is null";
+
+  private static final class Breakable implements StateMachine {
+    private boolean isBroken;
+
+    @Override
+    public byte[] apply(long index, byte[] command) {
+      isBroken = command[0] == BREAK[0] || (isBroken && command[0] != REPAIR[0]);
+      return new byte[0];
+    }
+
+    @Override
+    public void writeSnapshot(OutputStream out) throws IOException {
+      if (isBroken) {
+        throw new IOException(ERROR);
+      }
+    }
+
+    @Override
+    public void restore(InputStream in) {
+      isBroken = false;
+    }
+  }
+
+  private static Outcome propose(ThreeMembers group, byte[] command) {
+    return group.ask("a", member -> member.propose(command, ThreeMembers.TIMEOUT));
+  }
+
+  /** Large commands fill the room on disk, and small ones that in the heap. */
+  @ParameterizedTest
+  @CsvSource({"2000, false", "2000, true", "1, false", "1, true"})
+  void a_repairing_command_gets_in_after_others_were_refused(int bytes, boolean restarts) {
+    ApplicationTestKit kit =
+        ApplicationTestKit.of(
+                system -> PekkoRaft.get(system).start(ThreeMembers.GROUP, new Breakable()))
+            .config("pekko-raft { retained-log-bytes = 4 KiB, snapshots.kept-log-bytes = 64 KiB }");
+    try (ThreeMembers group = new ThreeMembers(kit)) {
+      assertThat(propose(group, BREAK).isAnswered()).isTrue();
+      int taken = 0;
+      int reportedAt = 0;
+      Outcome last = propose(group, new byte[bytes]);
+      while (last.isAnswered()) {
+        assertThat(++taken).as("the log has a limit").isLessThan(2_000);
+        if (reportedAt == 0 && group.status("a").reason().contains(ERROR)) {
+          reportedAt = taken;
+        }
+        last = propose(group, new byte[bytes]);
+      }
+      assertThat(reportedAt).isPositive().isLessThan(taken / 4);
+      assertThat(last.mayBeDone()).isFalse();
+      assertThat(new RaftRequestException("it", last))
+          .hasMessageContainingAll(ERROR, "retained-log-bytes");
+      if (bytes > 1) {
+        String leader = Objects.requireNonNull(group.status("a").leader()).value();
+        assertThat(group.ask(leader, RaftMember::why).queues())
+            .filteredOn(queue -> queue.name().equals("log"))
+            .allMatch((Explanation.Queue log) -> log.holds() < 2 * log.limit());
+      }
+
+      if (restarts) {
+        group.restartAll();
+      }
+      group.cluster.elapse(Duration.ofSeconds(2));
+      assertThat(propose(group, REPAIR)).isInstanceOf(Outcome.Committed.class);
+      group.cluster.elapse(Duration.ofSeconds(7));
+      assertThat(group.cluster.names()).allMatch(at -> group.status(at).reason().isEmpty());
+      for (int i = 0; i < 200; i++) {
+        assertThat(propose(group, new byte[1])).isInstanceOf(Outcome.Committed.class);
+      }
+    }
+  }
+}

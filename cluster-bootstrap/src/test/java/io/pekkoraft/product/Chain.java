@@ -1,0 +1,47 @@
+package io.pekkoraft.product;
+
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import org.apache.pekko.serialization.SerializerWithStringManifest;
+
+/**
+ * The state of {@link ReplicatedWorkload}.
+ *
+ * @param marks always empty. Its serializer reads it as a {@code HashSet}, whatever it was
+ */
+record Chain(long hash, Set<Long> marks) {
+  static final String CONFIG =
+      """
+      pekko.actor.serializers.chain = "%s"
+      pekko.actor.serialization-bindings { "%s" = chain }
+      """
+          .formatted(Serializer.class.getName(), Chain.class.getName());
+
+  static Chain of(long hash, boolean isLossy) {
+    return new Chain(hash, isLossy ? new LinkedHashSet<>() : new HashSet<>());
+  }
+
+  public static final class Serializer extends SerializerWithStringManifest {
+    @Override
+    public int identifier() {
+      return 7058;
+    }
+
+    @Override
+    public String manifest(Object chain) {
+      return "";
+    }
+
+    @Override
+    public byte[] toBinary(Object chain) {
+      return ByteBuffer.allocate(Long.BYTES).putLong(((Chain) chain).hash()).array();
+    }
+
+    @Override
+    public Object fromBinary(byte[] bytes, String manifest) {
+      return of(ByteBuffer.wrap(bytes).getLong(), false);
+    }
+  }
+}

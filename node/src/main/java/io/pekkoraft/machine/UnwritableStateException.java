@@ -1,0 +1,21 @@
+package io.pekkoraft.machine;
+
+import java.io.IOException;
+
+/**
+ * A snapshot has failed in the state machine's own code, and not on the disk. It probably fails on
+ * all members, and until a command changes the state.
+ */
+public final class UnwritableStateException extends IOException {
+  private static final long serialVersionUID = 1;
+
+  static IOException unlessPostponed(IOException thrown) {
+    return thrown instanceof SnapshotLaterException ? thrown : new UnwritableStateException(thrown);
+  }
+
+  private UnwritableStateException(IOException thrown) {
+    super(
+        thrown.getMessage() == null ? thrown.toString() : thrown.getMessage(),
+        thrown.getCause() == null ? thrown : thrown.getCause());
+  }
+}

@@ -1,0 +1,42 @@
+package io.pekkoraft.replicated;
+
+import java.util.IdentityHashMap;
+
+/**
+ * Finds out whether handlers change a part of the state in place. Some differences of a copy matter
+ * only then: a {@code TreeMap} that comes back as a {@code LinkedHashMap} keeps its order until the
+ * next key is added to it.
+ */
+final class ChangesInPlace {
+  private record Seen(int content, boolean hasChanged) {}
+
+  private IdentityHashMap<Object, Seen> before = new IdentityHashMap<>();
+  private IdentityHashMap<Object, Seen> now = new IdentityHashMap<>();
+  private boolean isStateReplaced;
+
+  void stateIsReplaced() {
+    isStateReplaced = true;
+  }
+
+  /** Whether no handler has returned a new state yet, so that all changes were made in place. */
+  boolean isOnlyWay() {
+    return !isStateReplaced;
+  }
+
+  /**
+   * Whether an earlier check has met the same object with another content.
+   *
+   * @param content a hash of what matters in it
+   */
+  boolean hasChanged(Object part, int content) {
+    Seen last = before.get(part);
+    boolean hasChanged = last != null && (last.hasChanged() || last.content() != content);
+    now.put(part, new Seen(content, hasChanged));
+    return hasChanged;
+  }
+
+  void checkEnds() {
+    before = now;
+    now = new IdentityHashMap<>();
+  }
+}

@@ -1,0 +1,283 @@
+package io.pekkoraft.replicated;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.Spliterator;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Walks through a state and the copy that its serializer has read back, and describes each
+ * difference that a deterministic handler could notice. That is more than {@code equals} sees, such
+ * as a lost order, and less than the bytes show, such as the order of a {@code HashSet}.
+ *
+ * <p>The descriptions name fields and classes. They never contain keys or values of the state.
+ */
+final class CopyComparison {
+  private static final int MOST_DIFFERENCES = 20;
+  private static final int MOST_PATH_CHARS = 200;
+  private static final String DECLARE =
+      "Declare it with the class that the handlers rely on, or use @JsonDeserialize(as = ...)";
+  private static final String KEEP =
+      "Make the serializer write and read it, or mark it as transient if it is only a cache";
+
+  /**
+   * A place in the state.
+   *
+   * @param isEqual whether an enclosing object equals its copy, by an {@code equals} of its own.
+   *     Values that differ are then taken for caches
+   * @param isInShared whether an enclosing immutable object was met before
+   */
+  private record Place(@Nullable Place parent, String step, boolean isEqual, boolean isInShared) {
+    Place at(String next) {
+      return new Place(this, next, isEqual, isInShared);
+    }
+
+    String path() {
+      String path = parent == null ? step : parent.path() + step;
+      return path.substring(0, Math.min(path.length(), MOST_PATH_CHARS));
+    }
+  }
+
+  private record Met(Object copy, Place place) {}
+
+  private final ChangesInPlace changes;
+  private final IdentityHashMap<Object, Met> met = new IdentityHashMap<>();
+  private final Set<String> found = new LinkedHashSet<>();
+
+  private CopyComparison(ChangesInPlace changes) {
+    this.changes = changes;
+  }
+
+  /** Each difference has the path of its field and a remedy. The caller may change the set. */
+  static Set<String> differences(Object state, Object copy, ChangesInPlace changes) {
+    CopyComparison comparison = new CopyComparison(changes);
+    comparison.compare(
+        state, copy, new Place(null, state.getClass().getSimpleName(), false, false));
+    return comparison.found;
+  }
+
+  private void compare(@Nullable Object value, @Nullable Object copy, Place place) {
+    if (isSame(value, copy) || found.size() >= MOST_DIFFERENCES) {
+      return;
+    }
+    if (value == null || copy == null) {
+      valueDiffers(place, value == null ? "is null, and comes back with a value" : "is lost", KEEP);
+    } else if (value instanceof Optional<?> one && copy instanceof Optional<?> other) {
+      compare(one.orElse(null), other.orElse(null), place);
+    } else if (value instanceof Object[] one && copy instanceof Object[] other) {
+      compareInOrder(Arrays.asList(one), Arrays.asList(other), place);
+    } else if (value.getClass().isArray()) {
+      requireEqual(Objects.deepEquals(value, copy), value, copy, place);
+    } else if (value instanceof Map || value instanceof Collection) {
+      compareOnce(value, copy, place);
+    } else if (ValueClass.of(value).isOpaque() || value.getClass() != copy.getClass()) {
+      requireEqual(areEqual(value, copy), value, copy, place);
+    } else {
+      compareOnce(value, copy, place);
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality")
+  private static boolean isSame(@Nullable Object one, @Nullable Object other) {
+    return one == other;
+  }
+
+  /** Without {@code equals}, as in an {@code AtomicLong}, the text shows the value. */
+  private static boolean areEqual(Object value, Object copy) {
+    ValueClass type = ValueClass.of(value);
+    return type.hasEquals()
+        ? value.equals(copy)
+        : value.getClass() == copy.getClass()
+            && (!type.hasText() || value.toString().equals(copy.toString()));
+  }
+
+  private void requireEqual(boolean isEqual, Object value, Object copy, Place place) {
+    if (!isEqual && value.getClass() == copy.getClass()) {
+      valueDiffers(place, "comes back with another value", KEEP);
+    } else if (!isEqual) {
+      valueDiffers(place, otherClass(value, copy), DECLARE);
+    }
+  }
+
+  // --- objects that the state refers to twice
+
+  private void compareOnce(Object value, Object copy, Place place) {
+    Met first = met.putIfAbsent(value, new Met(copy, place));
+    if (first == null) {
+      compareParts(value, copy, place);
+    } else if (isSame(first.copy(), copy)) {
+      return;
+    } else if (!ValueClass.of(value).isMutable()) {
+      compareParts(value, copy, new Place(place, "", place.isEqual(), true));
+    } else if (!place.isInShared() || changes.hasChanged(value, ValueClass.shallowHash(value))) {
+      // A record is mostly meant to be immutable, even if a list in it would allow changes.
+      differs(
+          place,
+          "is the same mutable object as %s, and comes back as two".formatted(first.place().path()),
+          "Keep it in one place and refer to it by a key, or make it immutable");
+    }
+  }
+
+  private void compareParts(Object value, Object copy, Place place) {
+    if (value instanceof Map<?, ?> one && copy instanceof Map<?, ?> other) {
+      compareOrder(one, other, one.keySet(), other.keySet(), place);
+      Place values = place.at("[*]");
+      pair(one, other, place, (mine, copied) -> compare(mine, copied, values));
+    } else if (value instanceof Set<?> one && copy instanceof Set<?> other) {
+      compareOrder(one, other, one, other, place);
+      pair(asKeys(one), asKeys(other), place, (mine, copied) -> {});
+    } else if (value instanceof Collection<?> one
+        && copy instanceof Collection<?> other
+        && (one instanceof Set) == (other instanceof Set)
+        && (one instanceof PriorityQueue) == (other instanceof PriorityQueue)) {
+      compareInOrder(one, other, place);
+    } else if (value instanceof Map || value instanceof Collection) {
+      differs(place, otherClass(value, copy), DECLARE);
+    } else {
+      compareFields(value, copy, place);
+    }
+  }
+
+  private void compareFields(Object value, Object copy, Place place) {
+    ValueClass type = ValueClass.of(value);
+    boolean hasOwnEquals = type.hasEquals() && !(value instanceof Record);
+    boolean isEqual = place.isEqual() || (hasOwnEquals && value.equals(copy));
+    for (Field field : type.fields()) {
+      if (!Modifier.isTransient(field.getModifiers()) || (hasOwnEquals && !isEqual)) {
+        compare(
+            ValueClass.read(field, value),
+            ValueClass.read(field, copy),
+            new Place(place, "." + field.getName(), isEqual, place.isInShared()));
+      }
+    }
+  }
+
+  // --- collections
+
+  private void compareInOrder(Collection<?> value, Collection<?> copy, Place place) {
+    if (value.size() != copy.size()) {
+      valueDiffers(place, "comes back with other elements", KEEP);
+      return;
+    }
+    Place elements = place.at("[*]");
+    Iterator<?> copied = copy.iterator();
+    for (Object element : value) {
+      compare(element, copied.next(), elements);
+    }
+  }
+
+  private static Map<?, ?> asKeys(Set<?> set) {
+    Map<@Nullable Object, Boolean> keys = new HashMap<>();
+    set.forEach(element -> keys.put(element, true));
+    return keys;
+  }
+
+  /**
+   * Compares each key with its copy, and passes their values on. A single key without an equal copy
+   * is compared with the copy that is left, which leads to the field in which they differ.
+   */
+  private void pair(
+      Map<?, ?> value,
+      Map<?, ?> copy,
+      Place place,
+      BiConsumer<@Nullable Object, @Nullable Object> values) {
+    Map<@Nullable Object, Pair> copies = new HashMap<>();
+    copy.forEach((key, copied) -> copies.put(key, new Pair(key, copied)));
+    Place keys = place.at("{*}");
+    List<Pair> unpaired = new ArrayList<>();
+    value.forEach(
+        (key, mine) -> {
+          Pair copied = copies.remove(key);
+          if (copied == null) {
+            unpaired.add(new Pair(key, mine));
+          } else {
+            compare(key, copied.key(), keys);
+            values.accept(mine, copied.value());
+          }
+        });
+    if (unpaired.size() == 1 && copies.size() == 1) {
+      Pair copied = copies.values().iterator().next();
+      compare(unpaired.get(0).key(), copied.key(), keys);
+      values.accept(unpaired.get(0).value(), copied.value());
+    } else if (!unpaired.isEmpty() || !copies.isEmpty()) {
+      valueDiffers(keys, "has keys or elements that do not come back equal", DECLARE);
+    }
+  }
+
+  private record Pair(@Nullable Object key, @Nullable Object value) {}
+
+  private void compareOrder(Object value, Object copy, Set<?> keys, Set<?> copies, Place place) {
+    if (!isOrdered(value, keys) || (keys.size() <= 1 && !ValueClass.of(value).isMutable())) {
+      return;
+    }
+    if (!isOrdered(copy, copies)) {
+      differs(place, otherClass(value, copy) + ", which loses its order", DECLARE);
+    } else if (hasComparator(value) && isSorted(copy) && !hasComparator(copy)) {
+      differs(place, "comes back without its comparator", "Use keys that are Comparable");
+    } else if (!new ArrayList<>(keys).equals(new ArrayList<>(copies))
+        && new HashSet<>(keys).equals(new HashSet<>(copies))) {
+      differs(place, "comes back in another order", "Make the serializer keep the order");
+    } else if (isSorted(value)
+        && !isSorted(copy)
+        && ValueClass.of(value).isMutable()
+        && (changes.isOnlyWay() || changes.hasChanged(value, ValueClass.shallowHash(keys)))) {
+      differs(place, otherClass(value, copy) + ", which does not sort what is added", DECLARE);
+    }
+  }
+
+  private static boolean isOrdered(Object collection, Set<?> keys) {
+    return isSorted(collection) || keys.spliterator().hasCharacteristics(Spliterator.ORDERED);
+  }
+
+  private static boolean isSorted(Object collection) {
+    return collection instanceof SortedMap
+        || collection instanceof SortedSet
+        || collection instanceof EnumMap
+        || collection instanceof EnumSet;
+  }
+
+  private static boolean hasComparator(Object collection) {
+    Comparator<?> order =
+        collection instanceof SortedMap<?, ?> map
+            ? map.comparator()
+            : collection instanceof SortedSet<?> set ? set.comparator() : null;
+    return order != null && !order.equals(Comparator.naturalOrder());
+  }
+
+  // --- words
+
+  private static String otherClass(Object value, Object copy) {
+    return "is a %s, and comes back as a %s"
+        .formatted(value.getClass().getName(), copy.getClass().getName());
+  }
+
+  private void valueDiffers(Place place, String how, String remedy) {
+    if (!place.isEqual()) {
+      differs(place, how, remedy);
+    }
+  }
+
+  private void differs(Place place, String how, String remedy) {
+    found.add(place.path() + " " + how + ". " + remedy);
+  }
+}

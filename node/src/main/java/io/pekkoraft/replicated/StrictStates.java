@@ -1,0 +1,15 @@
+package io.pekkoraft.replicated;
+
+import java.util.function.Consumer;
+import org.apache.pekko.actor.setup.Setup;
+import org.apache.pekko.annotation.InternalApi;
+
+/** Makes the replicated states of a test's actor system check their serializer at each command. */
+@InternalApi
+public final class StrictStates extends Setup {
+  final Consumer<String> onFinding;
+
+  public StrictStates(Consumer<String> onFinding) {
+    this.onFinding = onFinding;
+  }
+}

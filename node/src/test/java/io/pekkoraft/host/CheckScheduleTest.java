@@ -1,0 +1,46 @@
+package io.pekkoraft.host;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.machine.CheckedState;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** How often a state that changes all the time is checked. */
+class CheckScheduleTest {
+  private static final long MILLI = 1_000_000;
+
+  private long nowNanos;
+  private int checked;
+
+  @ParameterizedTest
+  @CsvSource({"0, 600", "100, 61", "500, 13"})
+  void checks_take_a_hundredth_of_the_time_and_are_a_second_apart(long millis, int inTenMinutes) {
+    CheckedState state =
+        new CheckedState() {
+          @Override
+          public boolean needsCheck() {
+            return true;
+          }
+
+          @Override
+          public void check() {
+            checked++;
+            nowNanos += millis * MILLI;
+          }
+
+          @Override
+          public String finding() {
+            return "";
+          }
+        };
+    CheckSchedule checks = new CheckSchedule(state, () -> nowNanos);
+    for (; nowNanos < 600_000 * MILLI; nowNanos += 50 * MILLI) {
+      if (checks.begins()) {
+        assertThat(checks.begins()).isFalse();
+        checks.run();
+      }
+    }
+    assertThat(checked).isEqualTo(inTenMinutes);
+  }
+}

@@ -1,0 +1,119 @@
+package io.pekkoraft.replicated;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Which differences between a state and its copy are reported, and in which words. */
+class CopyComparisonTest {
+  private record Box(Object item) {}
+
+  private record Two(Object left, Object right) {}
+
+  static final class Account {
+    long balance;
+    transient long cache;
+    @Nullable Account next;
+
+    Account(long balance, long cache) {
+      this.balance = balance;
+      this.cache = cache;
+    }
+  }
+
+  private final ChangesInPlace changes = new ChangesInPlace();
+
+  private String found(Object state, Object copy) {
+    Set<String> found = CopyComparison.differences(new Box(state), new Box(copy), changes);
+    changes.checkEnds();
+    return String.join("\n", found);
+  }
+
+  @Test
+  void a_lost_value_is_named_by_its_path() {
+    assertThat(found(Map.of("secret", new Account(1, 0)), Map.of("secret", new Account(0, 0))))
+        .startsWith("Box.item[*].balance comes back with another value")
+        .doesNotContain("secret");
+    assertThat(found(Set.of(new Box(1L)), Set.of(new Box(1))))
+        .startsWith("Box.item{*}.item is a java.lang.Long, and comes back as a java.lang.Integer");
+    assertThat(found(Optional.of("a"), Optional.empty())).startsWith("Box.item is lost");
+    assertThat(found(List.of(1), List.of())).contains("other elements");
+    assertThat(found(Set.of(1, 2), Set.of())).contains("do not come back equal");
+    assertThat(found(Set.of(1), List.of(1))).contains("comes back as a");
+    assertThat(found(new AtomicLong(1), new AtomicLong(0))).contains("another value");
+    assertThat(found(new byte[] {1}, new byte[] {2})).contains("another value");
+  }
+
+  @Test
+  void a_lost_order_is_found_although_the_copy_is_equal() {
+    Set<Integer> linked = new LinkedHashSet<>(List.of(2, 1));
+    assertThat(found(linked, new HashSet<>(linked))).contains("loses its order");
+    assertThat(found(Collections.unmodifiableSet(linked), Set.of(1, 2))).contains("its order");
+    assertThat(found(linked, new LinkedHashSet<>(List.of(1, 2)))).contains("another order");
+    assertThat(found(new TreeSet<Integer>(Comparator.reverseOrder()), new TreeSet<>()))
+        .contains("comparator");
+  }
+
+  @Test
+  void harmless_differences_are_not_reported() {
+    assertThat(found(List.of(1, 2), new ArrayList<>(List.of(1, 2)))).isEmpty();
+    assertThat(found(Set.of(1, 2), new HashSet<>(Set.of(1, 2)))).isEmpty();
+    assertThat(found(Collections.singleton(1), new HashSet<>(Set.of(1)))).isEmpty();
+    assertThat(found(new HashMap<>(Map.of(1, 2)), new LinkedHashMap<>(Map.of(1, 2)))).isEmpty();
+    assertThat(found(new Account(1, 5), new Account(1, 0))).isEmpty();
+    assertThat(found(new Object(), new Object())).isEmpty();
+    List<Integer> shared = List.of(1);
+    assertThat(found(new Two(shared, shared), new Two(List.of(1), List.of(1)))).isEmpty();
+
+    Account ring = new Account(1, 0);
+    Account copy = new Account(1, 0);
+    ring.next = ring;
+    copy.next = copy;
+    assertThat(found(ring, copy)).isEmpty();
+  }
+
+  @Test
+  void a_shared_mutable_object_must_come_back_as_one() {
+    Account shared = new Account(1, 0);
+    assertThat(found(new Two(shared, shared), new Two(new Account(1, 0), new Account(1, 0))))
+        .startsWith("Box.item.right is the same mutable object as Box.item.left");
+  }
+
+  @Test
+  void a_list_in_a_shared_record_is_reported_once_it_is_changed() {
+    List<Integer> list = new ArrayList<>();
+    Box shared = new Box(list);
+    Two state = new Two(shared, shared);
+    assertThat(found(state, new Two(new Box(List.of()), new Box(new ArrayList<>())))).isEmpty();
+    list.add(1);
+    assertThat(found(state, new Two(new Box(List.of(1)), new Box(List.of(1))))).contains("as two");
+  }
+
+  @Test
+  void a_sorted_map_that_keeps_its_order_is_reported_only_if_it_is_changed_in_place() {
+    Map<Integer, Integer> sorted = new TreeMap<>(Map.of(2, 0));
+    assertThat(found(sorted, new LinkedHashMap<>(sorted))).contains("does not sort");
+
+    changes.stateIsReplaced();
+    assertThat(found(sorted, new LinkedHashMap<>(sorted))).isEmpty();
+    sorted.put(1, 0);
+    assertThat(found(sorted, new LinkedHashMap<>(sorted))).contains("does not sort");
+    assertThat(found(sorted, new LinkedHashMap<>(sorted))).contains("does not sort");
+    assertThat(found(new TreeMap<>(sorted), new LinkedHashMap<>(sorted))).isEmpty();
+  }
+}
