@@ -26,6 +26,9 @@ public enum Feature {
   /** {@link PeerMessage.AboutSleep}. */
   SLEEP(4),
 
+  /** {@link PeerMessage.Heartbeat#results} has the hash of each result alone, and not a chain. */
+  SINGLE_RESULTS(5),
+
   /** The entry {@link io.pekkoraft.layout.SessionRequest.LimitKeys}, and snapshots behind it. */
   KEY_LIMIT(6);
 

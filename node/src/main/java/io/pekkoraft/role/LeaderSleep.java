@@ -102,6 +102,7 @@ final class LeaderSleep {
         && !parts.membership.isUnderWay()
         && !parts.first.mustWait()
         && !duties.hasEffects()
+        && !subsystems.awaitsStateCheck()
         && parts.logTime.nanosUntilDue() > node.settings().electionTimeoutNanos();
   }
 

@@ -162,6 +162,16 @@ public interface NodePorts {
     return KeyRoom.FIRST_LIMIT_BYTES;
   }
 
+  /** {@link io.pekkoraft.machine.CheckedState#needsCheck}. The check follows a later message. */
+  default boolean awaitsStateCheck() {
+    return false;
+  }
+
+  /** {@link io.pekkoraft.machine.CheckedState#finding}. */
+  default String stateFinding() {
+    return "";
+  }
+
   /** Which features it may use, one bit each, as {@link Feature} has them. */
   default long features() {
     return Feature.ALL;
