@@ -49,9 +49,11 @@ class OvertakenRecoveryTest {
   void events_are_left_out_if_the_entity_has_no_newer_snapshot_or_does_not_want_it() {
     writeHistory();
     delete(2);
-    recover(Recovery.create()).expect(cluster, "snapshot one", "3: three", "recovered");
+    ClassicEntity owner = recover(Recovery.create());
+    owner.expect(cluster, "snapshot one", "3: three", "recovered");
 
-    saveSnapshot("three");
+    owner.run(actor -> actor.saveSnapshot("three"));
+    owner.expect(cluster, "saved");
     recover(Recovery.create(SnapshotSelectionCriteria.create(1, Long.MAX_VALUE)))
         .expect(cluster, "snapshot one", "3: three", "recovered");
     recover(Recovery.create(SnapshotSelectionCriteria.none()))
