@@ -10,8 +10,10 @@ import org.apache.pekko.serialization.SerializerWithStringManifest;
  * The state of {@link ReplicatedWorkload}.
  *
  * @param marks always empty. Its serializer reads it as a {@code HashSet}, whatever it was
+ * @param isSpoiled whether its serializer refuses to write it
  */
-record Chain(long hash, Set<Long> marks) {
+record Chain(long hash, Set<Long> marks, boolean isSpoiled) {
+  static final String ERROR = "this chain is spoiled";
   static final String CONFIG =
       """
       pekko.actor.serializers.chain = "%s"
@@ -20,7 +22,11 @@ record Chain(long hash, Set<Long> marks) {
           .formatted(Serializer.class.getName(), Chain.class.getName());
 
   static Chain of(long hash, boolean isLossy) {
-    return new Chain(hash, isLossy ? new LinkedHashSet<>() : new HashSet<>());
+    return new Chain(hash, isLossy ? new LinkedHashSet<>() : new HashSet<>(), false);
+  }
+
+  Chain spoiled() {
+    return new Chain(hash, marks, true);
   }
 
   public static final class Serializer extends SerializerWithStringManifest {
@@ -36,6 +42,9 @@ record Chain(long hash, Set<Long> marks) {
 
     @Override
     public byte[] toBinary(Object chain) {
+      if (((Chain) chain).isSpoiled()) {
+        throw new IllegalArgumentException(ERROR);
+      }
       return ByteBuffer.allocate(Long.BYTES).putLong(((Chain) chain).hash()).array();
     }
 

@@ -23,15 +23,21 @@ import java.util.function.Function;
  *
  * <p>In half of the runs, the state often has a set whose order its serializer loses. Members must
  * report that in no other run, and must never find that their results differ.
+ *
+ * <p>In a third of the runs, most commands that are sent during faults leave a state that cannot be
+ * written, and any other command repairs it. Members must name the serializer's error in no other
+ * run, and their reports must end after the repair.
  */
 final class ReplicatedWorkload implements Workload {
   private static final String COMMAND = "a typed command";
   private static final String KEYED = "a typed command with a key";
   private static final String READ = "a typed read";
+  private static final String UNWRITABLE = "no snapshot can be written";
   private static final int ATTEMPTS = 4;
 
   private final Run run;
   private final History history;
+  private final boolean spoils;
 
   /** This group's sequence in each era of the ledger. Only what clients have seen is in it. */
   private final IdentityHashMap<Era, Era> eras = new IdentityHashMap<>();
@@ -39,6 +45,7 @@ final class ReplicatedWorkload implements Workload {
   ReplicatedWorkload(Run run) {
     this.run = run;
     this.history = run.replicatedHistory;
+    this.spoils = run.mix.stream("unwritable state").nextInt(3) == 0;
   }
 
   /** A command is its id. */
@@ -51,7 +58,8 @@ final class ReplicatedWorkload implements Workload {
         Long.class,
         (chain, command) -> {
           long hash = history.apply(history.state(chain.hash()), command, 1).hash;
-          return Chain.of(hash, isLossy && hash % 2 == 0);
+          Chain next = Chain.of(hash, isLossy && hash % 2 == 0);
+          return run.spoilingCommands.contains(command) ? next.spoiled() : next;
         });
   }
 
@@ -82,6 +90,22 @@ final class ReplicatedWorkload implements Workload {
     if (namesCopy) {
       run.story.reached(Situation.LOSSY_STATE_REPORTED);
     }
+    if (reason.contains(UNWRITABLE)) {
+      run.require(
+          spoils && reason.contains(Chain.ERROR),
+          Invariant.TRUE_ANSWERS,
+          () -> status.node() + " blames the serializer wrongly: " + reason);
+      run.story.reached(Situation.UNWRITABLE_STATE_REPORTED);
+    }
+  }
+
+  @Override
+  public List<String> missing(long since) {
+    return run.deployment.members().stream()
+        .filter(node -> spoils && node.process().isAlive())
+        .filter(node -> node.process().status(Group.REPLICATED).reason().contains(UNWRITABLE))
+        .map(node -> node + " still says that " + UNWRITABLE)
+        .toList();
   }
 
   /** What was known when a request began. */
@@ -96,7 +120,11 @@ final class ReplicatedWorkload implements Workload {
   }
 
   private long newCommand() {
-    return history.newCommand(LedgerCommand.Kind.PLAIN, 0).id();
+    long command = history.newCommand(LedgerCommand.Kind.PLAIN, 0).id();
+    if (spoils && run.isStormy && command % 100 < 90) {
+      run.spoilingCommands.add(command);
+    }
+    return command;
   }
 
   private void ask(AppProcess process) {

@@ -7,8 +7,10 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -33,6 +35,12 @@ final class Run {
   final OldRelease oldRelease;
   final Service service;
   final List<Workload> workloads = new ArrayList<>();
+
+  /** The typed commands that leave a state which cannot be written. */
+  final Set<Long> spoilingCommands = new HashSet<>();
+
+  /** Whether faults strike at present. No operation is under way then. */
+  boolean isStormy;
 
   /**
    * @param violated the name of the invariant; null if the run has passed
@@ -104,7 +112,9 @@ final class Run {
       story.count(operation.name());
       operation.perform(this);
       oldRelease.goOnWithUpgrade();
+      isStormy = true;
       Storm.blow(this);
+      isStormy = false;
       checkAtRest();
     }
     if (!files.scheduledBackups().isEmpty()) {

@@ -99,7 +99,9 @@ public sealed interface Outcome {
   /**
    * The command did not take effect, because the member cannot work. Either its storage has failed,
    * or it is the leader and its state machine threw an exception at an earlier command. In the
-   * second case it applies nothing until the code is fixed or that command is skipped.
+   * second case it applies nothing until the code is fixed or that command is skipped. A leader
+   * also answers so if its log is full because its state cannot be written; it then takes only a
+   * few commands a second.
    */
   record MemberFailed(String reason) implements Outcome {}
 

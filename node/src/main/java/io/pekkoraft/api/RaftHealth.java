@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  *     that the member has caught up and votes again, so that the next member may be stopped. The
  *     time in which a member sleeps does not count towards the two seconds, nor does the delay of
  *     the order to sleep beyond a second
- * @param reason why the member is not ready, or an empty string if it is ready
+ * @param reason why the member is not ready. If it is ready, this is empty unless its state cannot
+ *     be written to a snapshot, so that its log is filling up
  */
 @ApiMayChange
 public record RaftHealth(boolean alive, boolean ready, String reason) {
@@ -22,13 +23,21 @@ public record RaftHealth(boolean alive, boolean ready, String reason) {
   /** A member whose state may be older is not ready. */
   private static final Duration OLDEST = Duration.ofSeconds(2);
 
+  /** How a status begins to describe that trouble. */
+  private static final String UNWRITABLE = "no snapshot can be written";
+
   /** Alive and ready. This is also the health of a process without members. */
   public static final RaftHealth GOOD = new RaftHealth(true, true, "");
 
   /** Derives the health of a member from its status. */
   public static RaftHealth of(RaftStatus status) {
     String why = whyNotReady(status);
-    return why == null ? GOOD : new RaftHealth(status.role() != RaftStatus.Role.FAILED, false, why);
+    if (why != null) {
+      return new RaftHealth(status.role() != RaftStatus.Role.FAILED, false, why);
+    }
+    return status.reason().contains(UNWRITABLE)
+        ? new RaftHealth(true, true, status.reason())
+        : GOOD;
   }
 
   /** Null if the member is ready. */
@@ -58,9 +67,10 @@ public record RaftHealth(boolean alive, boolean ready, String reason) {
    * Combines two results. The combination is alive if both are alive, and ready if both are ready.
    */
   public RaftHealth and(RaftHealth other) {
+    String separator = reason.isEmpty() || other.reason.isEmpty() ? "" : "; ";
     return new RaftHealth(
         alive && other.alive,
         ready && other.ready,
-        ready ? other.reason : other.ready ? reason : reason + "; " + other.reason);
+        ready == other.ready ? reason + separator + other.reason : ready ? other.reason : reason);
   }
 }

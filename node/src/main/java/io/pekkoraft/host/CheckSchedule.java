@@ -6,11 +6,14 @@ import java.util.function.LongSupplier;
 
 /**
  * Has a {@link CheckedState} checked soon after it has changed. A check holds up commands, so a
- * pause of a hundred times its length follows it.
+ * pause of a thousand times its length follows it. The pause is cut to less than a minute, unless
+ * the checks would then take more than a hundredth of the time.
  */
 final class CheckSchedule {
   private static final long LEAST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final int PAUSE_FACTOR = 100;
+  private static final long MOST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(50);
+  private static final long LONG_CHECK_NANOS = MOST_PAUSE_NANOS / 100;
+  private static final int PAUSE_FACTOR = 1000;
 
   private final CheckedState state;
   private final LongSupplier monotonicNanos;
@@ -40,7 +43,9 @@ final class CheckSchedule {
     // One slow check says little: it may have loaded classes, or met a pause of the process.
     long usualNanos = Math.min(tookNanos, now - beganNanos);
     tookNanos = now - beganNanos;
-    dueNanos = now + Math.max(LEAST_PAUSE_NANOS, PAUSE_FACTOR * usualNanos);
+    long pauseNanos = Math.max(LEAST_PAUSE_NANOS, PAUSE_FACTOR * usualNanos);
+    dueNanos =
+        now + (usualNanos > LONG_CHECK_NANOS ? pauseNanos : Math.min(pauseNanos, MOST_PAUSE_NANOS));
     isUnderWay = false;
   }
 

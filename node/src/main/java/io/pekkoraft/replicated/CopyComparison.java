@@ -24,6 +24,7 @@ import java.util.SortedSet;
 import java.util.Spliterator;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
+import scala.Product;
 
 /**
  * Walks through a state and the copy that its serializer has read back, and describes each
@@ -35,6 +36,10 @@ import org.jspecify.annotations.Nullable;
 final class CopyComparison {
   private static final int MOST_DIFFERENCES = 20;
   private static final int MOST_PATH_CHARS = 200;
+
+  /** An immutable value with fewer parts is compared again sooner than it is remembered. */
+  private static final int MANY_PARTS = 64;
+
   private static final String DECLARE =
       "Declare it with the class that the handlers rely on, or use @JsonDeserialize(as = ...)";
   private static final String KEEP =
@@ -45,15 +50,16 @@ final class CopyComparison {
    *
    * @param isEqual whether an enclosing object equals its copy, by an {@code equals} of its own.
    *     Values that differ are then taken for caches
-   * @param isInShared whether an enclosing immutable object was met before
+   * @param isInRecord whether it is a field of an immutable object other than the state itself
    */
-  private record Place(@Nullable Place parent, String step, boolean isEqual, boolean isInShared) {
+  private record Place(@Nullable Place parent, String step, boolean isEqual, boolean isInRecord) {
     Place at(String next) {
-      return new Place(this, next, isEqual, isInShared);
+      return new Place(this, next, isEqual, false);
     }
 
     String path() {
-      String path = parent == null ? step : parent.path() + step;
+      String path =
+          parent == null ? step : parent.path() + (step.contains("*") ? step : "." + step);
       return path.substring(0, Math.min(path.length(), MOST_PATH_CHARS));
     }
   }
@@ -63,6 +69,7 @@ final class CopyComparison {
   private final ChangesInPlace changes;
   private final IdentityHashMap<Object, Met> met = new IdentityHashMap<>();
   private final Set<String> found = new LinkedHashSet<>();
+  private long compared;
 
   private CopyComparison(ChangesInPlace changes) {
     this.changes = changes;
@@ -77,7 +84,8 @@ final class CopyComparison {
   }
 
   private void compare(@Nullable Object value, @Nullable Object copy, Place place) {
-    if (isSame(value, copy) || found.size() >= MOST_DIFFERENCES) {
+    compared++;
+    if (isSame(value, copy) || isSameScalar(value, copy) || found.size() >= MOST_DIFFERENCES) {
       return;
     }
     if (value == null || copy == null) {
@@ -85,10 +93,13 @@ final class CopyComparison {
     } else if (value instanceof Optional<?> one && copy instanceof Optional<?> other) {
       compare(one.orElse(null), other.orElse(null), place);
     } else if (value instanceof Object[] one && copy instanceof Object[] other) {
-      compareInOrder(Arrays.asList(one), Arrays.asList(other), place);
+      compareInOrder(Arrays.asList(one), Arrays.asList(other), place, place.at("[*]"));
     } else if (value.getClass().isArray()) {
       requireEqual(Objects.deepEquals(value, copy), value, copy, place);
-    } else if (value instanceof Map || value instanceof Collection) {
+    } else if (value instanceof Map
+        || value instanceof Collection
+        || (ScalaValues.isCollection(value) && ScalaValues.isCollection(copy))
+        || (value instanceof Product && value.getClass() == copy.getClass())) {
       compareOnce(value, copy, place);
     } else if (ValueClass.of(value).isOpaque() || value.getClass() != copy.getClass()) {
       requireEqual(areEqual(value, copy), value, copy, place);
@@ -100,6 +111,11 @@ final class CopyComparison {
   @SuppressWarnings("ReferenceEquality")
   private static boolean isSame(@Nullable Object one, @Nullable Object other) {
     return one == other;
+  }
+
+  private static boolean isSameScalar(@Nullable Object value, @Nullable Object copy) {
+    return (value instanceof String || value instanceof Long || value instanceof Integer)
+        && value.equals(copy);
   }
 
   /** Without {@code equals}, as in an {@code AtomicLong}, the text shows the value. */
@@ -122,15 +138,22 @@ final class CopyComparison {
   // --- objects that the state refers to twice
 
   private void compareOnce(Object value, Object copy, Place place) {
-    Met first = met.putIfAbsent(value, new Met(copy, place));
-    if (first == null) {
-      compareParts(value, copy, place);
-    } else if (isSame(first.copy(), copy)) {
+    Met first = met.get(value);
+    if (first != null && isSame(first.copy(), copy)) {
       return;
-    } else if (!ValueClass.of(value).isMutable()) {
-      compareParts(value, copy, new Place(place, "", place.isEqual(), true));
-    } else if (!place.isInShared() || changes.hasChanged(value, ValueClass.shallowHash(value))) {
-      // A record is mostly meant to be immutable, even if a list in it would allow changes.
+    }
+    if (!ValueClass.of(value).isMutable()) {
+      long before = compared;
+      compareParts(value, copy, place);
+      if (compared - before > MANY_PARTS) {
+        met.put(value, new Met(copy, place));
+      }
+    } else if (first == null) {
+      met.put(value, new Met(copy, place));
+      compareParts(value, copy, place);
+    } else if ((changes.isOnlyWay() && !place.isInRecord())
+        || changes.hasChanged(value, ValueClass.shallowHash(value))) {
+      // Records, and states that are copied for each change, often share what nobody changes.
       differs(
           place,
           "is the same mutable object as %s, and comes back as two".formatted(first.place().path()),
@@ -139,10 +162,20 @@ final class CopyComparison {
   }
 
   private void compareParts(Object value, Object copy, Place place) {
-    if (value instanceof Map<?, ?> one && copy instanceof Map<?, ?> other) {
+    if (ScalaValues.isCollection(value) && ScalaValues.isCollection(copy)) {
+      if (ScalaValues.isOrdered(value) && !ScalaValues.isOrdered(copy)) {
+        differs(place, otherClass(value, copy) + ", which loses its order", DECLARE);
+      }
+      compareParts(ScalaValues.asJava(value), ScalaValues.asJava(copy), place);
+    } else if (value instanceof Map<?, ?> one && copy instanceof Map<?, ?> other) {
       compareOrder(one, other, one.keySet(), other.keySet(), place);
       Place values = place.at("[*]");
-      pair(one, other, place, (mine, copied) -> compare(mine, copied, values));
+      if (areEqualInOrder(one.keySet(), other.keySet())) { // the usual case needs no table
+        compareInOrder(one.keySet(), other.keySet(), place, place.at("{*}"));
+        compareInOrder(one.values(), other.values(), place, values);
+      } else {
+        pair(one, other, place, (mine, copied) -> compare(mine, copied, values));
+      }
     } else if (value instanceof Set<?> one && copy instanceof Set<?> other) {
       compareOrder(one, other, one, other, place);
       pair(asKeys(one), asKeys(other), place, (mine, copied) -> {});
@@ -150,11 +183,23 @@ final class CopyComparison {
         && copy instanceof Collection<?> other
         && (one instanceof Set) == (other instanceof Set)
         && (one instanceof PriorityQueue) == (other instanceof PriorityQueue)) {
-      compareInOrder(one, other, place);
+      compareInOrder(one, other, place, place.at("[*]"));
     } else if (value instanceof Map || value instanceof Collection) {
       differs(place, otherClass(value, copy), DECLARE);
+    } else if (value instanceof Product one && copy instanceof Product other) {
+      compareElements(one, other, place);
     } else {
       compareFields(value, copy, place);
+    }
+  }
+
+  /** Of a case class, option or tuple. Its other fields are mostly lazy values. */
+  private void compareElements(Product value, Product copy, Place place) {
+    for (int i = 0; i < value.productArity(); i++) {
+      compare(
+          value.productElement(i),
+          copy.productElement(i),
+          new Place(place, value.productElementName(i), place.isEqual(), place.parent() != null));
     }
   }
 
@@ -162,28 +207,42 @@ final class CopyComparison {
     ValueClass type = ValueClass.of(value);
     boolean hasOwnEquals = type.hasEquals() && !(value instanceof Record);
     boolean isEqual = place.isEqual() || (hasOwnEquals && value.equals(copy));
+    boolean isRecord = !type.isMutable() && place.parent() != null;
     for (Field field : type.fields()) {
       if (!Modifier.isTransient(field.getModifiers()) || (hasOwnEquals && !isEqual)) {
         compare(
             ValueClass.read(field, value),
             ValueClass.read(field, copy),
-            new Place(place, "." + field.getName(), isEqual, place.isInShared()));
+            new Place(place, field.getName(), isEqual, isRecord));
       }
     }
   }
 
   // --- collections
 
-  private void compareInOrder(Collection<?> value, Collection<?> copy, Place place) {
+  private void compareInOrder(
+      Collection<?> value, Collection<?> copy, Place place, Place elements) {
     if (value.size() != copy.size()) {
       valueDiffers(place, "comes back with other elements", KEEP);
       return;
     }
-    Place elements = place.at("[*]");
     Iterator<?> copied = copy.iterator();
     for (Object element : value) {
       compare(element, copied.next(), elements);
     }
+  }
+
+  private static boolean areEqualInOrder(Set<?> keys, Set<?> copies) {
+    if (keys.size() != copies.size()) {
+      return false;
+    }
+    Iterator<?> copied = copies.iterator();
+    for (Object key : keys) {
+      if (!Objects.equals(key, copied.next())) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private static Map<?, ?> asKeys(Set<?> set) {
@@ -234,7 +293,7 @@ final class CopyComparison {
       differs(place, otherClass(value, copy) + ", which loses its order", DECLARE);
     } else if (hasComparator(value) && isSorted(copy) && !hasComparator(copy)) {
       differs(place, "comes back without its comparator", "Use keys that are Comparable");
-    } else if (!new ArrayList<>(keys).equals(new ArrayList<>(copies))
+    } else if (!areEqualInOrder(keys, copies)
         && new HashSet<>(keys).equals(new HashSet<>(copies))) {
       differs(place, "comes back in another order", "Make the serializer keep the order");
     } else if (isSorted(value)

@@ -52,6 +52,13 @@ public final class ReplicatedInternals {
    * does not survive its serializer.
    */
   public static StateMachine checkedStateMachine(Replicated<?> definition, ActorSystem<?> system) {
+    return new ReplicatedMachine<>(definition, system).checkingRefusals().throwingAtFindings();
+  }
+
+  /**
+   * As {@link #checkedStateMachine}, but it accepts a state that does not survive its serializer.
+   */
+  public static StateMachine tolerantStateMachine(Replicated<?> definition, ActorSystem<?> system) {
     return new ReplicatedMachine<>(definition, system).checkingRefusals();
   }
 

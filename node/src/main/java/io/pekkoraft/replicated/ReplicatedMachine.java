@@ -86,6 +86,10 @@ final class ReplicatedMachine<S>
   /** See {@link ReplicatedInternals#checkedStateMachine}. */
   ReplicatedMachine<S> checkingRefusals() {
     checksRefusals = true;
+    return this;
+  }
+
+  ReplicatedMachine<S> throwingAtFindings() {
     onFinding =
         finding -> {
           throw new IllegalStateException(finding);

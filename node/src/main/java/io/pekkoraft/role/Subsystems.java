@@ -128,7 +128,7 @@ public final class Subsystems {
 
   /** Whether a report about the state may yet come or go. That needs a member that is awake. */
   boolean awaitsStateCheck() {
-    return ports.awaitsStateCheck();
+    return ports.awaitsStateCheck() || compaction.budget().isUnwritable();
   }
 
   /**

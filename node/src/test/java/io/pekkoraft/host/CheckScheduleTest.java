@@ -14,8 +14,8 @@ class CheckScheduleTest {
   private int checked;
 
   @ParameterizedTest
-  @CsvSource({"0, 600", "100, 61", "500, 13"})
-  void checks_take_a_hundredth_of_the_time_and_are_a_second_apart(long millis, int inTenMinutes) {
+  @CsvSource({"0, 600", "10, 61", "100, 13", "500, 13", "3000, 2"})
+  void checks_come_within_a_minute_unless_commands_would_wait_long(long millis, int inTenMinutes) {
     CheckedState state =
         new CheckedState() {
           @Override

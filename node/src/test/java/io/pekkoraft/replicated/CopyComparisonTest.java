@@ -18,6 +18,8 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import scala.Option;
+import scala.Some;
 
 /** Which differences between a state and its copy are reported, and in which words. */
 class CopyComparisonTest {
@@ -90,8 +92,42 @@ class CopyComparisonTest {
   @Test
   void a_shared_mutable_object_must_come_back_as_one() {
     Account shared = new Account(1, 0);
-    assertThat(found(new Two(shared, shared), new Two(new Account(1, 0), new Account(1, 0))))
+    List<Account> copies = List.of(new Account(1, 0), new Account(1, 0));
+    assertThat(found(List.of(shared, shared), copies))
+        .startsWith("Box.item[*] is the same mutable object as Box.item[*]");
+  }
+
+  @Test
+  void in_a_state_that_is_copied_a_shared_object_is_reported_once_it_is_changed() {
+    changes.stateIsReplaced();
+    Account shared = new Account(1, 0);
+    Two state = new Two(shared, shared);
+    assertThat(found(state, new Two(new Account(1, 0), new Account(1, 0)))).isEmpty();
+    shared.balance++;
+    assertThat(found(state, new Two(new Account(2, 0), new Account(2, 0))))
         .startsWith("Box.item.right is the same mutable object as Box.item.left");
+  }
+
+  @Test
+  void values_of_scala_are_compared_by_their_parts() {
+    assertThat(found(new Some<>(1L), new Some<>(1)))
+        .startsWith("Box.item.value is a java.lang.Long");
+    assertThat(found(new Some<>(1L), Option.empty())).contains("comes back as a scala.None");
+    var linked = new scala.collection.mutable.LinkedHashSet<String>().addOne("a");
+    assertThat(found(linked, linked.toSet())).contains("loses its order");
+    assertThat(found(linked.toList(), linked.toVector())).isEmpty();
+    assertThat(found(linked.toSet(), linked.toList())).contains("comes back as a");
+  }
+
+  @Test
+  void a_value_that_the_copy_shares_too_is_not_compared_for_each_way_to_it() {
+    Object state = 1;
+    Object copy = 1;
+    for (int i = 0; i < 60; i++) {
+      state = new Two(state, state);
+      copy = new Two(copy, copy);
+    }
+    assertThat(found(state, copy)).isEmpty();
   }
 
   @Test

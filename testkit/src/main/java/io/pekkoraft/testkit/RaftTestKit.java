@@ -70,7 +70,7 @@ public final class RaftTestKit {
           + " max-inflight-appends = 8, max-command-bytes = 1 MiB, retained-log-bytes = 1 KiB,"
           + " snapshot-part-bytes = 4 KiB";
 
-  private final Function<String, ? extends StateMachine> newStateMachine;
+  private Function<String, ? extends StateMachine> newStateMachine;
   private @Nullable ReplicatedClients replicated;
   private int members = 3;
   private long seed = 1;
@@ -296,6 +296,20 @@ public final class RaftTestKit {
     return comparedBy(
         StateMachine.class,
         machine -> ofState.apply(type.cast(ReplicatedInternals.copyOfState(machine))));
+  }
+
+  /**
+   * Returns a copy that accepts a {@link Replicated} state which does not come back from its
+   * serializer as it was. Use it if the handlers cannot notice the difference.
+   *
+   * @throws IllegalStateException if this kit runs no replicated state
+   */
+  public RaftTestKit toleratingLossyStates() {
+    ReplicatedClients clients = ReplicatedClients.required(replicated);
+    RaftTestKit copy = copy();
+    copy.newStateMachine =
+        member -> ReplicatedInternals.tolerantStateMachine(clients.definition(), clients.system());
+    return copy;
   }
 
   /**

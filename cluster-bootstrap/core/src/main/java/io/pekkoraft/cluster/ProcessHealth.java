@@ -56,6 +56,13 @@ final class ProcessHealth {
   private static RaftHealth combined(List<OfGroup> all) {
     List<OfGroup> unready = new ArrayList<>(all);
     unready.removeIf(group -> group.health().ready());
+    if (unready.isEmpty()) {
+      return joined(
+          all.stream()
+              .filter(group -> !group.health().reason().isEmpty())
+              .limit(REASONS_SHOWN)
+              .toList());
+    }
     if (unready.size() <= GroupNames.FEW) {
       return joined(unready);
     }
@@ -104,8 +111,8 @@ final class ProcessHealth {
 
   private static RaftHealth ofMember(String group, RaftStatus status) {
     RaftHealth health = RaftHealth.of(status);
-    return health.ready()
+    return health.equals(RaftHealth.GOOD)
         ? health
-        : new RaftHealth(health.alive(), false, group + ": " + health.reason());
+        : new RaftHealth(health.alive(), health.ready(), group + ": " + health.reason());
   }
 }

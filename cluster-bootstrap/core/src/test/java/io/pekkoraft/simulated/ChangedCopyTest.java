@@ -142,6 +142,18 @@ final class ChangedCopyTest {
   }
 
   @Test
+  void a_follower_that_differs_gives_its_callers_the_replies_of_the_leader() {
+    try (ThreeMembers group = asInProduction("")) {
+      String restored = restoredFollower(group);
+      ask(group, leader(group), new Serve());
+      group.cluster.elapse(Duration.ofMillis(300));
+      for (String next : NAMES.subList(1, NAMES.size())) {
+        assertThat(ask(group, restored, new Serve())).isEqualTo(next);
+      }
+    }
+  }
+
+  @Test
   void members_without_single_results_work_beside_the_others() {
     String old = "pekko-raft.without-features = [single-results]";
     try (ThreeMembers group = new ThreeMembers(kit.config("b", old).toleratingLossyStates())) {
@@ -187,6 +199,10 @@ final class ChangedCopyTest {
       ask(group, "a", new Join("", "zoe"));
       group.cluster.elapse(Duration.ofSeconds(3));
       assertThat(group.status("b").reason()).contains("Null key", "lists", "Send a command");
+      RaftHealth health =
+          group.ask("b", member -> PekkoRaft.get(group.cluster.system("b")).health());
+      assertThat(health.ready()).isTrue();
+      assertThat(health.reason()).startsWith("group: ").contains("Null key");
     }
   }
 

@@ -15,6 +15,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Objects;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -48,6 +49,11 @@ final class UnwritableStateTest {
     }
   }
 
+  private final ApplicationTestKit kit =
+      ApplicationTestKit.of(
+              system -> PekkoRaft.get(system).start(ThreeMembers.GROUP, new Breakable()))
+          .config("pekko-raft { retained-log-bytes = 4 KiB, snapshots.kept-log-bytes = 64 KiB }");
+
   private static Outcome propose(ThreeMembers group, byte[] command) {
     return group.ask("a", member -> member.propose(command, ThreeMembers.TIMEOUT));
   }
@@ -56,10 +62,6 @@ final class UnwritableStateTest {
   @ParameterizedTest
   @CsvSource({"2000, false", "2000, true", "1, false", "1, true"})
   void a_repairing_command_gets_in_after_others_were_refused(int bytes, boolean restarts) {
-    ApplicationTestKit kit =
-        ApplicationTestKit.of(
-                system -> PekkoRaft.get(system).start(ThreeMembers.GROUP, new Breakable()))
-            .config("pekko-raft { retained-log-bytes = 4 KiB, snapshots.kept-log-bytes = 64 KiB }");
     try (ThreeMembers group = new ThreeMembers(kit)) {
       assertThat(propose(group, BREAK).isAnswered()).isTrue();
       int taken = 0;
@@ -93,6 +95,43 @@ final class UnwritableStateTest {
       for (int i = 0; i < 200; i++) {
         assertThat(propose(group, new byte[1])).isInstanceOf(Outcome.Committed.class);
       }
+    }
+  }
+
+  @Test
+  void the_report_ends_after_the_repair_although_the_group_would_sleep() {
+    try (ThreeMembers group = new ThreeMembers(kit.config("pekko-raft.sleep.after = 1 ms"))) {
+      propose(group, BREAK);
+      group.cluster.elapse(Duration.ofMillis(300));
+      group.ask("a", member -> member.snapshot(ThreeMembers.TIMEOUT).exceptionally(refused -> 0L));
+      assertThat(group.status("a").reason()).contains(ERROR);
+      propose(group, REPAIR);
+      group.cluster.elapse(Duration.ofSeconds(15));
+      assertThat(group.status("a").reason()).isEmpty();
+    }
+  }
+
+  /** The repair needs that member, which has to get the last good snapshot and the whole log. */
+  @ParameterizedTest
+  @CsvSource({"2000", "1"})
+  void a_member_that_needs_a_snapshot_catches_up_while_none_can_be_written(int bytes) {
+    try (ThreeMembers group = new ThreeMembers(kit)) {
+      group.cluster.crash("c");
+      group.cluster.elapse(Duration.ofSeconds(5));
+      for (int i = 0; i < 100; i++) {
+        propose(group, new byte[2000]);
+      }
+      assertThat(propose(group, BREAK).isAnswered()).isTrue();
+      for (int i = 0; propose(group, new byte[bytes]).isAnswered(); i++) {
+        assertThat(i).as("the log has a limit").isLessThan(2_000);
+      }
+      group.cluster.start("c");
+      group.ask("c", member -> member.whenReady(ThreeMembers.TIMEOUT));
+      group.cluster.crash("b");
+      group.cluster.elapse(Duration.ofSeconds(5));
+      assertThat(propose(group, REPAIR)).isInstanceOf(Outcome.Committed.class);
+      group.cluster.elapse(Duration.ofSeconds(7));
+      assertThat(group.status("c").reason()).isEmpty();
     }
   }
 }

@@ -128,7 +128,10 @@ public final class LogBudget {
     unwritable = error.substring(0, Math.min(error.length(), MOST_ERROR_CHARS));
   }
 
-  boolean isUnwritable() {
+  /**
+   * Whether the last snapshot has failed in the state machine. It is then tried again and again.
+   */
+  public boolean isUnwritable() {
     return !unwritable.isEmpty();
   }
 

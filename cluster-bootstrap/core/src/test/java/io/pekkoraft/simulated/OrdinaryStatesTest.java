@@ -1,0 +1,142 @@
+package io.pekkoraft.simulated;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.ConfigFactory;
+import io.pekkoraft.replicated.Replicated;
+import io.pekkoraft.replicated.ReplicatedValue;
+import io.pekkoraft.testkit.Cluster;
+import io.pekkoraft.testkit.RaftTestKit;
+import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
+import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import scala.jdk.javaapi.CollectionConverters;
+
+/** What the test kit says about states as Java and Scala applications write them for Jackson. */
+@ExtendWith(QuietLog.class)
+final class OrdinaryStatesTest {
+  private static final ActorTestKit SERIALIZERS =
+      ActorTestKit.create(ConfigFactory.parseString(Ledger.BINDING));
+
+  record Item(String name, List<String> tags) {}
+
+  record Items(Map<String, Item> byName) implements Ledger.Json {}
+
+  /** A bean that no handler changes. */
+  static final class User {
+    public String name = "";
+    public transient int cache;
+  }
+
+  record Users(Map<String, User> byId, List<User> newest) implements Ledger.Json {}
+
+  record Values(Map<UUID, Value> all) implements Ledger.Json {}
+
+  record Value(
+      BigDecimal price,
+      Instant at,
+      LocalDate day,
+      Duration length,
+      Optional<Long> count,
+      AtomicLong counter,
+      Map<Long, Double> rates) {}
+
+  record Seen(Set<String> names) implements Ledger.Json {}
+
+  /** This is what Jackson sees of a {@code Map[String, Long]}. */
+  record Balances(scala.collection.immutable.Map<String, Object> all) implements Ledger.Json {}
+
+  @AfterAll
+  static void stop() {
+    SERIALIZERS.shutdownTestKit();
+  }
+
+  private static <S> void run(S empty, UnaryOperator<S> handler) {
+    run(empty, handler, kit -> kit);
+  }
+
+  private static <S> void run(S empty, UnaryOperator<S> handler, UnaryOperator<RaftTestKit> with) {
+    ReplicatedValue<String, S> definition =
+        Replicated.of("state", empty, String.class, (state, command) -> handler.apply(state));
+    Cluster cluster = with.apply(RaftTestKit.replicating(definition, SERIALIZERS.system())).start();
+    for (int i = 0; i < 2; i++) {
+      var reply = cluster.ref("a", definition).ask("go").toCompletableFuture();
+      cluster.elapse(Duration.ofSeconds(5));
+      assertThat(reply).isCompleted();
+    }
+  }
+
+  @Test
+  void records_may_share_a_list_that_nobody_changes() {
+    run(
+        new Items(new HashMap<>()),
+        state -> {
+          List<String> ofCommand = new ArrayList<>(List.of("new"));
+          state.byName().put("tea", new Item("tea", ofCommand));
+          state.byName().put("jam", new Item("jam", ofCommand));
+          return state;
+        });
+  }
+
+  @Test
+  void a_state_that_is_copied_for_each_change_may_have_a_bean_in_two_places() {
+    run(
+        new Users(Map.of(), List.of()),
+        state -> {
+          User user = new User();
+          user.cache = 1;
+          return new Users(Map.of("1", user), List.of(user));
+        });
+  }
+
+  @Test
+  void the_usual_classes_of_the_jdk_raise_no_alarm() {
+    Value value =
+        new Value(
+            new BigDecimal("1.50"),
+            Instant.ofEpochSecond(1, 5),
+            LocalDate.of(2026, 1, 1),
+            Duration.ofMillis(1500),
+            Optional.of(1L),
+            new AtomicLong(3),
+            new ConcurrentHashMap<>(Map.of(1L, Double.NaN, 2L, -0.0)));
+    run(new Values(Map.of()), state -> new Values(Map.of(new UUID(1, 2), value)));
+  }
+
+  @Test
+  void a_long_in_a_map_of_scala_is_found_although_it_equals_its_copy() {
+    assertThatThrownBy(() -> run(balances(Map.of()), state -> balances(Map.of("ann", 1L))))
+        .hasMessageContaining(
+            "Balances.all[*] is a java.lang.Long, and comes back as a java.lang.Integer");
+    run(balances(Map.of()), state -> balances(Map.of("ann", 1, "bob", "text")));
+  }
+
+  private static Balances balances(Map<String, Object> all) {
+    return new Balances(scala.collection.immutable.Map.from(CollectionConverters.asScala(all)));
+  }
+
+  @Test
+  void a_test_can_accept_a_difference_that_its_handlers_do_not_notice() {
+    UnaryOperator<Seen> add = state -> new Seen(new LinkedHashSet<>(List.of("ann", "bob")));
+    assertThatThrownBy(() -> run(new Seen(Set.of()), add)).hasMessageContaining("Seen.names");
+    run(new Seen(Set.of()), add, RaftTestKit::toleratingLossyStates);
+  }
+}
