@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.pekko.Done;
 
 /**
  * The caller's side of a request for a lock or a key. The request ends with its outcome, at its
@@ -18,6 +19,9 @@ final class HoldingRequest {
 
   /** Only the library's code depends on this one. */
   private final CompletableFuture<TypedOutcome<RaftHolding>> outcome = new CompletableFuture<>();
+
+  /** The caller may do all its work in a callback of its stage, so a shutdown waits for this. */
+  private final CompletableFuture<Done> callerHasReturned = new CompletableFuture<>();
 
   HoldingRequest(RaftStructures structures) {
     this.structures = structures;
@@ -44,6 +48,7 @@ final class HoldingRequest {
               if (!stage.complete(forCaller.apply(result)) && result.isAnswered()) {
                 result.answer().abandon();
               }
+              callerHasReturned.complete(Done.done());
             },
             structures.callbacks());
     var unusedToo = stage.whenComplete((any, failure) -> reject("the caller has stopped waiting"));
@@ -57,6 +62,7 @@ final class HoldingRequest {
    * @param otherwise how the request ends if that cannot be made certain
    */
   void grant(long index, RaftHolding holding, Outcome otherwise) {
+    holding.useUntil(callerHasReturned);
     structures.holdings().add(holding);
     var unused =
         holding

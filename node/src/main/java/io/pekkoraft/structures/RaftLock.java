@@ -95,6 +95,10 @@ public final class RaftLock {
    * Waits for the lock, for at most the timeout. The caller must {@linkplain RaftHolding#release()
    * release} it; {@link #withLock} does that for you.
    *
+   * <p>An orderly shutdown frees the lock when the callbacks of this stage and of {@link
+   * RaftHolding#lost} have returned. It cannot see work on another thread, so stop that in a
+   * callback of {@code lost}, or use {@code withLock}.
+   *
    * @return the holding. If the outcome is not answered, the caller does not hold the lock, and a
    *     grant that arrives later is released automatically
    */

@@ -9,6 +9,7 @@ import io.pekkoraft.api.RaftSession;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.message.Refusal;
+import io.pekkoraft.testing.Waiting;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -118,12 +119,41 @@ class BlockedCallbacksTest {
     var unused = slow.lost().thenRun(mayReturn::join);
 
     var ended = structures.shutDown(new CompletableFuture<>(), LIMIT);
+    boolean isOtherFreed = Waiting.within(LIMIT, () -> !isTaken(structures, "b"));
     boolean wasKept = isTaken(structures, "a") && !group.closed.isDone();
-    boolean isOtherTaken = isTaken(structures, "b");
     mayReturn.complete(true);
 
     assertThat(wasKept).isTrue();
-    assertThat(isOtherTaken).isFalse();
+    assertThat(isOtherFreed).isTrue();
+    assertThat(ended).succeedsWithin(LIMIT);
+    assertThat(isTaken(structures, "a")).isFalse();
+  }
+
+  @Test
+  void a_shutdown_does_not_free_a_lock_beside_the_callback_that_was_given_it() {
+    RaftStructures structures = RaftStructures.of(kit.system(), new Group(), LIMIT);
+    // While this is held, the next request waits, and so its callback runs on another thread.
+    RaftHolding before = structures.lock("a").acquire(LIMIT).toCompletableFuture().join().answer();
+    CompletableFuture<RaftHolding> working = new CompletableFuture<>();
+    CompletableFuture<Boolean> mayReturn = new CompletableFuture<>();
+    var unused =
+        structures
+            .lock("a")
+            .acquire(LIMIT)
+            .thenAccept(
+                outcome -> {
+                  working.complete(outcome.answer());
+                  mayReturn.join();
+                });
+    var unusedToo = before.release();
+    assertThat(working).succeedsWithin(LIMIT);
+
+    var ended = structures.shutDown(new CompletableFuture<>(), LIMIT);
+    boolean wasKept = isTaken(structures, "a");
+    mayReturn.complete(true);
+
+    assertThat(wasKept).isTrue();
+    assertThat(working.join().isHeld()).isFalse();
     assertThat(ended).succeedsWithin(LIMIT);
     assertThat(isTaken(structures, "a")).isFalse();
   }

@@ -206,7 +206,7 @@ final class HoldersAtShutdownTest {
     var ended = beginShutdown(follower);
 
     cluster.await("the holder is told", SOON, told);
-    // The member's own stop waits for the release too, which ends after the time to live.
+    // The phase waits for 2 s, and then the member's own stop gives the release some more time.
     cluster.await("the end", TIME_TO_LIVE.plus(SOON), ended);
   }
 
