@@ -19,7 +19,8 @@ import org.apache.pekko.annotation.ApiMayChange;
  * }</pre>
  *
  * <p>Each command is decoded once before it is sent, and is {@code Rejected} if that fails. So only
- * a member with another codec can meet a command that it cannot read.
+ * a member with another codec can meet a command that it cannot read. A codec that only encodes has
+ * to throw {@link UnsupportedOperationException} from {@link Codec#fromBytes}.
  *
  * <p>A member's client does not wait for a leader, so first wait for {@link
  * RaftClient#whenReady()}. For a new state, prefer {@link io.pekkoraft.replicated.Replicated},
@@ -85,7 +86,11 @@ public final class TypedRaftClient<C, Q, A> {
       // Earlier releases never asked a client's codec to read commands, so it need not be able to.
     } catch (Throwable e) {
       UserCode.rethrowIfFatal(e);
-      return rejected("the command was not sent, because its codec cannot read it back: " + e);
+      return rejected(
+          "the command was not sent, because its codec cannot read it back: "
+              + e
+              + ". Correct the codec. If it is meant only to encode, let its fromBytes throw"
+              + " UnsupportedOperationException");
     }
     return propose
         .apply(bytes)

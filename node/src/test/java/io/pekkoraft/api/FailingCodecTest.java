@@ -111,6 +111,12 @@ final class FailingCodecTest {
   }
 
   @Test
+  void a_client_whose_codec_cannot_read_commands_is_told_how_to_send_them() {
+    assertThat(why(unreadable(new AssertionError("not used here")), TEXT).toString())
+        .contains("not used here", "UnsupportedOperationException");
+  }
+
+  @Test
   void a_client_whose_codec_only_writes_commands_can_send_them() {
     Codec<String> writesOnly =
         Codec.of(
