@@ -168,6 +168,34 @@ final class NewGroupVersionTest {
   }
 
   @Test
+  void a_command_that_times_out_while_it_waits_never_enters_the_log() {
+    Cluster cluster = knowing(2).start();
+    cluster.crash("c");
+    String leader = elected(cluster);
+    cluster.elapse(ELECTION_TIMEOUT);
+    Operation late = cluster.propose(leader, COMMAND, ELECTION_TIMEOUT);
+    assertThat(outcome(cluster, late)).isInstanceOf(Outcome.TimedOut.class);
+    long before = cluster.status(leader).commitIndex();
+    cluster.elapse(ELECTION_TIMEOUT.multipliedBy(5));
+    assertThat(cluster.status(leader).commitIndex()).isEqualTo(before);
+  }
+
+  @Test
+  void a_waiting_command_follows_a_transfer_and_waits_at_the_next_leader() {
+    Cluster cluster = knowing(2).start();
+    cluster.crash("c");
+    String leader = elected(cluster);
+    String next = cluster.others(leader, "c").get(0);
+    cluster.elapse(ELECTION_TIMEOUT);
+    Operation waiting = cluster.propose(leader, COMMAND, TIMEOUT);
+    cluster.transfer(leader, next);
+    cluster.elapse(ELECTION_TIMEOUT);
+    assertThat(cluster.leader()).isEqualTo(next);
+    cluster.start("c");
+    assertThat(version(cluster, waiting)).isEqualTo(2);
+  }
+
+  @Test
   void a_test_may_crash_the_first_leader_before_the_first_command() {
     Cluster cluster = knowing(3).start();
     cluster.crash(cluster.awaitLeader());

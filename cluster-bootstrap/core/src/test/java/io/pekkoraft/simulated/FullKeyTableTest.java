@@ -14,6 +14,8 @@ import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The members a, b and c have room for 2, 3 and 4 MiB of keys. A large answer takes 1 MiB. */
 @ExtendWith(QuietLog.class)
@@ -115,6 +117,24 @@ class FullKeyTableTest {
       tallies.cluster.elapse(Duration.ofSeconds(5));
 
       assertThat(keys(tallies, "c").limit()).isEqualTo(2 * MIB);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', 2", "key-limit, 64"})
+  void the_log_names_a_limit_beside_a_witness_only_if_that_can_read_it(String lacks, long limit) {
+    String members = Tallies.LISTED.replace("host = c,", "host = c, witness = true,");
+    try (Tallies tallies =
+        new Tallies(
+            kit ->
+                kit.config("pekko-raft.idempotency-table-bytes = 2 MiB")
+                    .config("a", members)
+                    .config("b", members)
+                    .config("c", members + "pekko-raft.without-features = [" + lacks + "]"))) {
+      once(tallies, "a", "x", "large");
+      tallies.cluster.elapse(Duration.ofSeconds(3));
+
+      assertThat(keys(tallies, "a").limit()).isEqualTo(limit * MIB);
     }
   }
 }
