@@ -24,8 +24,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * mutant has found a fault of the product, and fails this test.
  *
  * <p>The recorded seed is tried first, with its recorded features. Almost any change of timing
- * gives a seed another run, so the search then goes on with the ordinary seeds that draw what the
- * mutant {@link Mutant#needs}. The options are:
+ * gives a seed another run, so the search then goes on with a few other seeds for these features,
+ * and then with the ordinary seeds that draw what the mutant {@link Mutant#needs}. The options are:
  *
  * <ul>
  *   <li>{@code -Draft.mutants.record=true}: records the new seeds, and prints their reports
@@ -93,6 +93,9 @@ class ProductMutantsTest {
     Set<Candidate> runs = new LinkedHashSet<>();
     if (known != null) {
       runs.add(new Candidate(known.seed(), known.features()));
+      for (long seed = 1; seed <= TRIES / 5; seed++) {
+        runs.add(new Candidate(seed, known.features()));
+      }
     }
     ProductTrial.seedsWith(mutant.needs(), CANDIDATES)
         .limit(TRIES)
