@@ -4,9 +4,13 @@ import io.pekkoraft.api.RaftStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** Checks that, once nothing is wrong any more, every workload is served in every process. */
 final class Service {
+  private static final Pattern NO_ROOM_FOR_LOG =
+      Pattern.compile("the node cannot start: .* cannot be read: .* No space left on device");
+
   private static final long LIMIT_NANOS = Duration.ofSeconds(25).toNanos();
 
   /** Further time for the moves of partitions, once all else is served. */
@@ -63,10 +67,14 @@ final class Service {
     return missing;
   }
 
-  /** The manual has the operator restart a member that has stopped beside a foreign store. */
+  /**
+   * The manual has the operator restart a member that has stopped beside a foreign store, or that
+   * could not create its log on a full disk.
+   */
   private void supervise(Node node) {
     AppProcess process = node.process();
-    if (node.kind == Node.Kind.CLIENT || !node.store.isForeign) {
+    boolean isOverdue = run.now() - checkBegan > LIMIT_NANOS / 2;
+    if (node.kind == Node.Kind.CLIENT || !(node.store.isForeign || isOverdue)) {
       return;
     }
     for (Group group : run.mix.groupsAndPartitions()) {
@@ -74,10 +82,12 @@ final class Service {
         continue;
       }
       RaftStatus status = process.status(group);
-      if (node.runs(group)
-          && (status.role() == RaftStatus.Role.FAILED || status.stopped() != null)) {
+      boolean hasFailed = status.role() == RaftStatus.Role.FAILED;
+      boolean isRefused = node.store.isForeign && (hasFailed || status.stopped() != null);
+      boolean lacksLog = hasFailed && NO_ROOM_FOR_LOG.matcher(status.reason()).find();
+      if (node.runs(group) && (isRefused || lacksLog)) {
         run.story.tell("the operator restarts " + node + ": " + status.reason());
-        node.store = new StoredLedger.Store();
+        node.store = isRefused ? new StoredLedger.Store() : node.store;
         run.deployment.restart(node);
         return;
       }
