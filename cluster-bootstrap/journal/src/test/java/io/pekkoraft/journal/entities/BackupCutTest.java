@@ -184,7 +184,7 @@ class BackupCutTest {
     String group = GROUPS.get(number % PARTITIONS);
     var unused =
         member(system, group)
-            .propose(new JournalBatch(1, 0, 0, 0, List.of()).encode(), Duration.ofSeconds(2))
+            .propose(emptyBatch(), Duration.ofSeconds(2))
             .thenAccept(
                 outcome -> {
                   if (outcome instanceof Outcome.Committed done) {
@@ -288,6 +288,37 @@ class BackupCutTest {
           .hasStackTraceContaining("went on writing");
       assertThat(backups).isEmptyDirectory();
     }
+  }
+
+  @Test
+  void writes_go_on_if_the_driver_dies_while_it_holds_them() throws Exception {
+    try (SimulatedEntities entities = SimulatedEntities.start(FOUR)) {
+      ApplicationCluster cluster = entities.cluster();
+      entities.awaitReady("a");
+      GROUPS.forEach(group -> lead(entities, group, "a"));
+      delayDriver(cluster, Duration.ofMillis(200));
+      var written =
+          new OfflineTools(cluster, work)
+              .beginSet("b", "a", backups, Tolerance.NONE, new BackupProgress());
+      CompletableFuture<Outcome> write;
+      do {
+        assertThat(written).as("the set, before any write was held").isNotDone();
+        write =
+            cluster
+                .on("a", system -> member(system, GROUPS.get(0)).propose(emptyBatch(), LIMIT))
+                .toCompletableFuture();
+        cluster.elapse(Duration.ofMillis(50));
+      } while (write.isDone());
+
+      cluster.crash("b");
+
+      cluster.await("the held write", Duration.ofSeconds(3), write::isDone);
+      assertThat(write.join()).isInstanceOf(Outcome.Committed.class);
+    }
+  }
+
+  private static byte[] emptyBatch() {
+    return new JournalBatch(1, 0, 0, 0, List.of()).encode();
   }
 
   private static void strike(SimulatedEntities entities, Fault fault) {
