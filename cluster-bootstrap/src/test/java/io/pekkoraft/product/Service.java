@@ -4,13 +4,9 @@ import io.pekkoraft.api.RaftStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /** Checks that, once nothing is wrong any more, every workload is served in every process. */
 final class Service {
-  private static final Pattern NO_ROOM_FOR_LOG =
-      Pattern.compile("the node cannot start: .* cannot be read: .* No space left on device");
-
   private static final long LIMIT_NANOS = Duration.ofSeconds(25).toNanos();
 
   /** Further time for the moves of partitions, once all else is served. */
@@ -67,14 +63,10 @@ final class Service {
     return missing;
   }
 
-  /**
-   * The manual has the operator restart a member that has stopped beside a foreign store, or that
-   * could not create its log on a full disk.
-   */
+  /** The manual has the operator restart a member that has stopped beside a foreign store. */
   private void supervise(Node node) {
     AppProcess process = node.process();
-    boolean isOverdue = run.now() - checkBegan > LIMIT_NANOS / 2;
-    if (node.kind == Node.Kind.CLIENT || !(node.store.isForeign || isOverdue)) {
+    if (node.kind == Node.Kind.CLIENT || !node.store.isForeign) {
       return;
     }
     for (Group group : run.mix.groupsAndPartitions()) {
@@ -82,12 +74,10 @@ final class Service {
         continue;
       }
       RaftStatus status = process.status(group);
-      boolean hasFailed = status.role() == RaftStatus.Role.FAILED;
-      boolean isRefused = node.store.isForeign && (hasFailed || status.stopped() != null);
-      boolean lacksLog = hasFailed && NO_ROOM_FOR_LOG.matcher(status.reason()).find();
-      if (node.runs(group) && (isRefused || lacksLog)) {
+      if (node.runs(group)
+          && (status.role() == RaftStatus.Role.FAILED || status.stopped() != null)) {
         run.story.tell("the operator restarts " + node + ": " + status.reason());
-        node.store = isRefused ? new StoredLedger.Store() : node.store;
+        node.store = new StoredLedger.Store();
         run.deployment.restart(node);
         return;
       }

@@ -15,7 +15,14 @@ public final class Warnings {
    * @param type the name of the class that logs, below the package of the journal
    */
   public static List<String> of(String type, Runnable action) {
-    Logger logger = (Logger) LoggerFactory.getLogger("io.pekkoraft.journal." + type);
+    return of((Logger) LoggerFactory.getLogger("io.pekkoraft.journal." + type), action);
+  }
+
+  public static List<String> of(Class<?> type, Runnable action) {
+    return of((Logger) LoggerFactory.getLogger(type), action);
+  }
+
+  private static List<String> of(Logger logger, Runnable action) {
     ListAppender<ILoggingEvent> said = new ListAppender<>();
     said.start();
     logger.setLevel(Level.WARN);

@@ -1,16 +1,21 @@
 package io.pekkoraft.persistence.wal;
 
+import io.pekkoraft.persistence.file.NoSpaceException;
 import io.pekkoraft.persistence.wal.format.WalDamagedException;
 import io.pekkoraft.persistence.wal.format.WalException;
 import io.pekkoraft.persistence.wal.store.WalStore;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The current store of a directory, which changes when the store is reopened. Safe for any thread.
+ * The current store of a directory, which changes when the store is reopened. A store that cannot
+ * be opened because its disk is full is tried again until there is room. Safe for any thread.
  */
 public final class WalHandle {
   /** How to open the store; blocks while it is verified. */
@@ -19,25 +24,34 @@ public final class WalHandle {
     Opened open();
   }
 
-  /** A store, or why it could not be opened: asked again, the answer is the same. */
+  /** A store, or why it could not be opened. */
   public record Opened(@Nullable WalStore store, @Nullable RuntimeException failure) {}
 
   private record Watcher(String persistenceId, Consumer<RuntimeException> onLoss) {}
 
   private final Opening opening;
+  private final Executor afterPause;
   private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
   private volatile Opened opened;
   private boolean isClosed;
 
-  public WalHandle(Opening opening) {
+  /** Incomplete while the store cannot be opened because its disk is full. */
+  private volatile CompletableFuture<Done> room = CompletableFuture.completedFuture(Done.done());
+
+  /**
+   * @param afterPause runs the next attempt to open the store, which blocks
+   */
+  public WalHandle(Opening opening, Executor afterPause) {
     this.opening = opening;
+    this.afterPause = afterPause;
     this.opened = opening.open();
     awaitDamage();
+    awaitRoom();
   }
 
   /** A handle that was never openable. */
   static WalHandle failed(RuntimeException failure) {
-    return new WalHandle(() -> new Opened(null, failure));
+    return new WalHandle(() -> new Opened(null, failure), attempt -> {});
   }
 
   /** The store, or the reason why there is none is thrown. */
@@ -52,6 +66,15 @@ public final class WalHandle {
 
   @Nullable WalStore storeOrNull() {
     return opened.store();
+  }
+
+  boolean waitsForRoom() {
+    return !room.isDone();
+  }
+
+  /** Runs the task at once, or when a full disk no longer keeps the store from being opened. */
+  void afterWaitForRoom(Runnable task) {
+    var unused = room.thenRun(task);
   }
 
   /** Opens the store again, after the old one is closed; one that is sound is left as it is. */
@@ -100,6 +123,24 @@ public final class WalHandle {
     }
   }
 
+  private void awaitRoom() {
+    Opened attempt = opened;
+    if (!NoSpaceException.isCauseOf(attempt.failure())) {
+      room.complete(Done.done());
+      return;
+    }
+    if (room.isDone()) {
+      room = new CompletableFuture<>();
+    }
+    afterPause.execute(() -> repeat(attempt));
+  }
+
+  private synchronized void repeat(Opened attempt) {
+    if (!isClosed && opened.equals(attempt)) {
+      openAgain();
+    }
+  }
+
   private synchronized void reopenForWatchers() {
     if (!isClosed && !watchers.isEmpty()) {
       reopenIfDamaged();
@@ -119,6 +160,7 @@ public final class WalHandle {
     opened = opening.open();
     awaitDamage();
     watchers.forEach(this::tellIfLost);
+    awaitRoom();
   }
 
   private void tellIfLost(Watcher watcher) {

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.dispatch.Futures;
@@ -36,8 +35,9 @@ import scala.util.control.NonFatal;
  * must be, for another writes under its id. An event that cannot be serialized is rejected alone.
  * After an error of the storage, and if the store cannot be opened, every request fails with the
  * cause until the actor system is started again or {@link WalStores#reopen} is called; but what was
- * durable before such an error can be replayed. Events that wait for the disk are bounded in bytes:
- * those beyond wait unserialized with their actors, which have one write in flight at most.
+ * durable before such an error can be replayed. If only a full disk keeps the store from being
+ * opened, recoveries wait for room. Events that wait for the disk are bounded in bytes: those
+ * beyond wait unserialized with their actors, which have one write in flight at most.
  */
 public final class WalJournal extends AsyncWriteJournal {
   private final EventSerialization serialization;
@@ -195,12 +195,19 @@ public final class WalJournal extends AsyncWriteJournal {
 
   @Override
   public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long fromSequenceNr) {
-    WalStore store = store();
     Promise<Long> promise = Futures.promise();
-    LongSupplier highest = () -> store.highest(persistenceId);
-    store.whenRoom(
-        () -> store.afterOutstanding(failure -> complete(promise, failure, highest::getAsLong)));
+    handle.afterWaitForRoom(() -> readHighest(persistenceId, promise)); // each recovery begins here
     return promise.future();
+  }
+
+  private void readHighest(String persistenceId, Promise<Long> promise) {
+    try {
+      WalStore store = store();
+      Supplier<Long> highest = () -> store.highest(persistenceId);
+      store.whenRoom(() -> store.afterOutstanding(failure -> complete(promise, failure, highest)));
+    } catch (RuntimeException notOpen) {
+      promise.failure(notOpen);
+    }
   }
 
   @Override

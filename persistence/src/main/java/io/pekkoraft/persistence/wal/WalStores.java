@@ -1,6 +1,7 @@
 package io.pekkoraft.persistence.wal;
 
 import com.typesafe.config.Config;
+import io.pekkoraft.persistence.file.NoSpaceException;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageProvider;
 import io.pekkoraft.persistence.wal.format.WalException;
@@ -41,6 +42,7 @@ public final class WalStores implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(WalStores.class);
   private static final Id ID = new Id();
   private static final Duration REPORT_EVERY = Duration.ofSeconds(10);
+  private static final Duration OPEN_AGAIN_AFTER = Duration.ofSeconds(5);
 
   private final ExtendedActorSystem system;
   private final Map<Path, WalHandle> opened = new ConcurrentHashMap<>();
@@ -154,6 +156,11 @@ public final class WalStores implements Extension {
     }
   }
 
+  /** Whether a log could not be opened because its disk is full, so that its recoveries wait. */
+  public boolean waitsForRoom() {
+    return opened.values().stream().anyMatch(WalHandle::waitsForRoom);
+  }
+
   private static boolean isWal(Config journal) {
     return journal.getString("class").equals(WalJournal.class.getName());
   }
@@ -231,8 +238,12 @@ public final class WalStores implements Extension {
   WalHandle open(Config config) {
     try {
       WalSettings settings = WalSettings.from(config, system.settings().config());
+      ExecutionContext background =
+          system.dispatchers().lookup(config.getString("background-dispatcher"));
+      Executor afterPause = attempt -> schedule(OPEN_AGAIN_AFTER, attempt, background);
       return opened.computeIfAbsent(
-          settings.directory(), directory -> new WalHandle(() -> tryOpen(settings, config)));
+          settings.directory(),
+          directory -> new WalHandle(() -> tryOpen(settings, config), afterPause));
     } catch (RuntimeException wrongSetting) {
       LOG.error("The write-ahead log is not configured properly", wrongSetting);
       return WalHandle.failed(wrongSetting);
@@ -247,7 +258,14 @@ public final class WalStores implements Extension {
       return new WalHandle.Opened(
           WalStore.open(settings, provider(settings), executors, progress), null);
     } catch (IOException failure) {
-      LOG.error("Write-ahead log [{}] cannot be opened", settings.directory(), failure);
+      if (NoSpaceException.isCauseOf(failure)) {
+        LOG.warn(
+            "Write-ahead log [{}] cannot be opened, because its disk is full. Free some space; its"
+                + " members then start by themselves",
+            settings.directory());
+      } else {
+        LOG.error("Write-ahead log [{}] cannot be opened", settings.directory(), failure);
+      }
       return new WalHandle.Opened(
           null, new WalFailedException(settings.directory().toString(), failure));
     } catch (RuntimeException failure) {

@@ -6,6 +6,7 @@ import io.pekkoraft.cluster.formation.Formation.Settings;
 import io.pekkoraft.cluster.formation.StartFacts.Fact;
 import io.pekkoraft.host.Host;
 import io.pekkoraft.host.Pacer;
+import io.pekkoraft.persistence.wal.WalStores;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class FormationSupervisor extends AbstractBehavior<Command> {
   private final FormationListener listener;
   private final MemberSleep sleep;
+  private final WalStores logs;
   private @Nullable ActorRef<Command> present;
   private @Nullable Settings next;
   private final Pacer.Turn turn;
@@ -41,6 +43,7 @@ final class FormationSupervisor extends AbstractBehavior<Command> {
     super(context);
     this.listener = listener;
     this.sleep = sleep;
+    this.logs = WalStores.get(context.getSystem().classicSystem());
     ActorRef<Command> self = context.getSelf();
     turn =
         Host.of(context.getSystem())
@@ -121,7 +124,9 @@ final class FormationSupervisor extends AbstractBehavior<Command> {
       start(queued);
     }
     ActorRef<Command> to = present;
-    if (to != null && next == null) {
+    // The actor would stash the repeated messages for as long as its recovery waits.
+    boolean isDropped = command instanceof FormationMessage && logs.waitsForRoom();
+    if (to != null && next == null && !isDropped) {
       to.tell(command);
     }
     return this;

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pekkoraft.cluster.Systems;
 import io.pekkoraft.journal.RaftJournal;
+import io.pekkoraft.persistence.wal.WalStores;
 import io.pekkoraft.testing.Program;
 import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
@@ -100,6 +101,20 @@ class FullDiskIT {
       fill();
       Systems.await("the disk is low", () -> reason(again).contains("low on space"));
       Files.delete(other);
+    }
+  }
+
+  @Test
+  void a_process_that_starts_without_room_for_its_log_goes_on_when_there_is_room()
+      throws Exception {
+    Path other = Files.write(mount.resolve("other"), new byte[63 << 20]);
+    try (Systems systems = new Systems(mount, "a")) {
+      ActorSystem<?> a = systems.start("a", SETTINGS);
+      Systems.await("the log waits", WalStores.get(a.classicSystem())::waitsForRoom);
+      assertThat(reason(a)).contains("is starting", "low on space");
+
+      Files.delete(other);
+      assertThat(await(new Diary(ready(a), "1").append("x"))).isEqualTo("x");
     }
   }
 

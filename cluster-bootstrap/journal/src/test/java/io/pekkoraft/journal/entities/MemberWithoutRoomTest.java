@@ -4,8 +4,11 @@ import static io.pekkoraft.journal.entities.PlacedJournal.each;
 import static io.pekkoraft.journal.entities.SimulatedEntities.KIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.cluster.formation.FormationActor;
+import io.pekkoraft.journal.Warnings;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.Disk;
 import java.time.Duration;
@@ -77,6 +80,45 @@ class MemberWithoutRoomTest {
   }
 
   @Test
+  void processes_that_restart_on_full_disks_wait_for_room() {
+    try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
+      ApplicationCluster cluster = entities.cluster();
+      entities.await(entities.diary("a", "1").append("x"));
+      cluster.names().forEach(entities::awaitReady);
+      cluster.names().forEach(cluster::crash);
+      var disks = cluster.names().stream().map(name -> fill(cluster, name)).toList();
+      cluster.names().forEach(cluster::start);
+      cluster.elapse(Duration.ofMinutes(1));
+      assertWaitsForRoom(entities, "a");
+
+      disks.forEach(Disk::heal);
+      cluster.names().forEach(entities::awaitReady);
+      assertThat(entities.await(entities.diary("a", "1").append("y"))).isEqualTo("xy");
+    }
+  }
+
+  @Test
+  void a_founder_without_room_for_its_first_segment_waits_for_room() {
+    try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
+      ApplicationCluster cluster = entities.cluster();
+      cluster.crash("a");
+      Disk disk = cluster.machine("a").disk();
+      disk.wipe();
+      disk.setUsable(4096);
+      cluster.start("a");
+      Runnable longWait = () -> cluster.elapse(Duration.ofMinutes(10));
+      assertThat(Warnings.of(FormationActor.class, longWait))
+          .as("the messages of the other founders do not fill the stash")
+          .isEmpty();
+      assertWaitsForRoom(entities, "a");
+
+      disk.heal();
+      entities.awaitReady("a");
+      assertThat(entities.await(entities.diary("a", "1").append("x"))).isEqualTo("x");
+    }
+  }
+
+  @Test
   void a_member_fetches_the_history_when_it_has_room_for_it() {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
       ApplicationCluster cluster = entities.cluster();
@@ -130,6 +172,14 @@ class MemberWithoutRoomTest {
       var health = entities.cluster().on("a", system -> PekkoRaft.get(system).health());
       assertThat(entities.await(health).ready()).isTrue();
     }
+  }
+
+  private static void assertWaitsForRoom(SimulatedEntities entities, String name) {
+    assertThat(why(entities, name).reason()).contains("is starting", "low on space");
+    RaftHealth health =
+        entities.await(entities.cluster().on(name, system -> PekkoRaft.get(system).health()));
+    assertThat(health.alive()).isTrue();
+    assertThat(health.ready()).isFalse();
   }
 
   private static Disk fill(ApplicationCluster cluster, String name) {

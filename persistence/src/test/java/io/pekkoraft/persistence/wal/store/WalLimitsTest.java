@@ -193,7 +193,8 @@ class WalLimitsTest {
               LogFixture run = new LogFixture(storage);
               runs.add(run);
               return new WalHandle.Opened(run.store, null);
-            });
+            },
+            Runnable::run);
     runs.get(0).write("a", 1, "one");
     assertThat(handle.reopen()).as("a sound store stays").isSameAs(runs.get(0).store);
 
