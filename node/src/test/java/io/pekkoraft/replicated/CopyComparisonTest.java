@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import scala.Option;
 import scala.Some;
+import scala.math.Ordering;
 
 /** Which differences between a state and its copy are reported, and in which words. */
 class CopyComparisonTest {
@@ -117,6 +118,34 @@ class CopyComparisonTest {
     assertThat(found(linked, linked.toSet())).contains("loses its order");
     assertThat(found(linked.toList(), linked.toVector())).isEmpty();
     assertThat(found(linked.toSet(), linked.toList())).contains("comes back as a");
+  }
+
+  @Test
+  void a_collection_of_scala_that_comes_back_in_another_order_is_found() {
+    Ordering<String> natural = Ordering.String$.MODULE$;
+    var rising = new scala.collection.immutable.TreeSet<>(natural).incl("a").incl("b");
+    var falling = new scala.collection.immutable.TreeSet<>(natural.reverse()).incl("a").incl("b");
+    assertThat(found(falling, rising)).contains("another order");
+    assertThat(found(rising, rising.incl("c").excl("c"))).isEmpty();
+
+    var bids = new scala.collection.immutable.TreeMap<String, Integer>(natural.reverse());
+    var copy = new scala.collection.immutable.TreeMap<String, Integer>(natural);
+    assertThat(found(bids.updated("a", 1).updated("b", 2), copy.updated("a", 1).updated("b", 2)))
+        .contains("another order");
+  }
+
+  @Test
+  void a_cycle_of_final_fields_hides_no_difference() {
+    assertThat(found(new Two(parentOfOne(), 1L), new Two(parentOfOne(), 1)))
+        .startsWith("Box.item.right is a java.lang.Long");
+  }
+
+  /** Its child refers back to it. */
+  private static Box parentOfOne() {
+    Object[] children = new Object[1];
+    Box parent = new Box(children);
+    children[0] = new Box(parent);
+    return parent;
   }
 
   @Test
