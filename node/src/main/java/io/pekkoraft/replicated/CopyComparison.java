@@ -42,6 +42,7 @@ final class CopyComparison {
 
   private static final String DECLARE =
       "Declare it with the class that the handlers rely on, or use @JsonDeserialize(as = ...)";
+  private static final String KEEP_ORDER = "Make the serializer keep the order";
   private static final String KEEP =
       "Make the serializer write and read it, or mark it as transient if it is only a cache";
 
@@ -144,9 +145,10 @@ final class CopyComparison {
     }
     if (!ValueClass.of(value).isMutable()) {
       long before = compared;
+      met.put(value, new Met(copy, place)); // one of its parts may refer back to it
       compareParts(value, copy, place);
-      if (compared - before > MANY_PARTS) {
-        met.put(value, new Met(copy, place));
+      if (compared - before <= MANY_PARTS) {
+        met.remove(value);
       }
     } else if (first == null) {
       met.put(value, new Met(copy, place));
@@ -165,6 +167,9 @@ final class CopyComparison {
     if (ScalaValues.isCollection(value) && ScalaValues.isCollection(copy)) {
       if (ScalaValues.isOrdered(value) && !ScalaValues.isOrdered(copy)) {
         differs(place, otherClass(value, copy) + ", which loses its order", DECLARE);
+      } else if (ScalaValues.isOrdered(value)
+          && isReordered(ScalaValues.keys(value), ScalaValues.keys(copy))) {
+        differs(place, "comes back in another order", KEEP_ORDER);
       }
       compareParts(ScalaValues.asJava(value), ScalaValues.asJava(copy), place);
     } else if (value instanceof Map<?, ?> one && copy instanceof Map<?, ?> other) {
@@ -293,15 +298,18 @@ final class CopyComparison {
       differs(place, otherClass(value, copy) + ", which loses its order", DECLARE);
     } else if (hasComparator(value) && isSorted(copy) && !hasComparator(copy)) {
       differs(place, "comes back without its comparator", "Use keys that are Comparable");
-    } else if (!areEqualInOrder(keys, copies)
-        && new HashSet<>(keys).equals(new HashSet<>(copies))) {
-      differs(place, "comes back in another order", "Make the serializer keep the order");
+    } else if (isReordered(keys, copies)) {
+      differs(place, "comes back in another order", KEEP_ORDER);
     } else if (isSorted(value)
         && !isSorted(copy)
         && ValueClass.of(value).isMutable()
         && (changes.isOnlyWay() || changes.hasChanged(value, ValueClass.shallowHash(keys)))) {
       differs(place, otherClass(value, copy) + ", which does not sort what is added", DECLARE);
     }
+  }
+
+  private static boolean isReordered(Set<?> keys, Set<?> copies) {
+    return !areEqualInOrder(keys, copies) && new HashSet<>(keys).equals(new HashSet<>(copies));
   }
 
   private static boolean isOrdered(Object collection, Set<?> keys) {

@@ -28,6 +28,13 @@ final class ScalaValues {
         : CollectionConverters.asJava((Seq<?>) collection);
   }
 
+  /** A view of a set, or of the keys of a map, in their order. */
+  static java.util.Set<?> keys(Object collection) {
+    return collection instanceof Map<?, ?> map
+        ? CollectionConverters.asJava(map).keySet()
+        : CollectionConverters.asJava((Set<?>) collection);
+  }
+
   /** Whether it is a set or map that promises an order. */
   static boolean isOrdered(Object collection) {
     return collection instanceof SortedOps
