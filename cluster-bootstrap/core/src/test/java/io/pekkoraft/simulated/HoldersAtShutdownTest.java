@@ -149,6 +149,24 @@ final class HoldersAtShutdownTest {
   }
 
   @Test
+  void a_job_that_needs_a_moment_to_stop_keeps_its_lock_until_it_releases_it() {
+    RaftHolding held = all.done(follower, one -> one.lock("job").acquire());
+    CompletableFuture<Done> jobHasEnded = new CompletableFuture<>();
+    var unused = held.lost().thenRun(() -> events.add("the job is asked to stop"));
+    var unusedToo = jobHasEnded.thenRun(held::release);
+    inPhase(follower, CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), () -> jobHasEnded);
+    var next = waitAtOther("job");
+
+    var ended = beginShutdown(follower);
+    cluster.elapse(SOON);
+
+    assertThat(next).as("the next grant, while the job runs").isNotDone();
+    all.on(follower, any -> jobHasEnded.complete(Done.done()));
+    assertThat(cluster.await("the lock", LIMIT, next).isAnswered()).isTrue();
+    cluster.await("the end", LIMIT, ended);
+  }
+
+  @Test
   void long_work_is_told_to_stop_after_half_of_the_phase() {
     var worked = all.ask(follower, one -> one.lock("work").withLock(RaftHolding::lost));
     cluster.elapse(SOON);
