@@ -75,12 +75,12 @@ final class Holdings {
   }
 
   /** {@linkplain RaftHolding#revoke Revokes} each by itself, so that none waits for another. */
-  CompletableFuture<?> revokeAll(CompletableFuture<?> patience) {
+  CompletableFuture<?> revokeAll(CompletableFuture<?> patience, CompletableFuture<?> grace) {
     List<RaftHolding> all;
     synchronized (this) {
       all = List.copyOf(held);
     }
     return CompletableFuture.allOf(
-        all.stream().map(one -> one.revoke(patience)).toArray(CompletableFuture<?>[]::new));
+        all.stream().map(one -> one.revoke(patience, grace)).toArray(CompletableFuture<?>[]::new));
   }
 }

@@ -33,6 +33,9 @@ public final class RaftHolding {
   private final CompletableFuture<Done> lost = new CompletableFuture<>();
   private final CompletableFuture<Done> givenBack = new CompletableFuture<>();
 
+  /** Unlike {@link #givenBack}, also completed by a release that follows the loss. */
+  private final CompletableFuture<Done> releaseCalled = new CompletableFuture<>();
+
   /** The end of the work of {@link RaftLock#withLock}; complete if there is none. */
   private volatile CompletableFuture<?> work = CompletableFuture.completedFuture(Done.done());
 
@@ -95,15 +98,17 @@ public final class RaftHolding {
    * Takes it from its holder, and releases it when the holder has stopped.
    *
    * @param patience completed when work has had enough time to end by itself
+   * @param grace completed when work that the library cannot see has had its time to stop
    * @return completed when the holder has stopped
    */
-  CompletableFuture<?> revoke(CompletableFuture<?> patience) {
+  CompletableFuture<?> revoke(CompletableFuture<?> patience, CompletableFuture<?> grace) {
     return CompletableFuture.anyOf(work, patience)
         .thenCompose(
             any -> {
               lose();
               return vacated();
             })
+        .thenCompose(vacated -> CompletableFuture.anyOf(releaseCalled, grace))
         .thenRun(this::abandon);
   }
 
@@ -144,8 +149,9 @@ public final class RaftHolding {
    * The exception is a registered key that somebody changes or removes: its holder learns of that
    * shortly afterwards. A callback that blocks or throws does not delay other holders.
    *
-   * <p>An orderly shutdown completes this stage, and frees the grant as soon as its callbacks have
-   * returned. So a callback should not return before the work has stopped.
+   * <p>An orderly shutdown completes this stage, and waits for half a second for your {@link
+   * #release()}. Then it frees the grant as soon as this stage's callbacks have returned. So if the
+   * work takes longer to stop, a callback should wait for it.
    */
   public CompletionStage<Done> lost() {
     CompletableFuture<Done> told = new CompletableFuture<>();
@@ -187,6 +193,7 @@ public final class RaftHolding {
                   }
                   return RaftStructures.map(structures.result(outcome), answer -> Done.done());
                 });
+    releaseCalled.complete(Done.done());
     return released.toCompletableFuture().copy(); // cancelling the original would skip the retry
   }
 }

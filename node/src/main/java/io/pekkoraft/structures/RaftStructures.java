@@ -229,17 +229,19 @@ public final class RaftStructures implements AutoCloseable {
    * new session.
    *
    * @param patience completed when work under a lock has had enough time to end by itself
+   * @param grace completed when holders have had their time to release by themselves
    * @param confirmation how long to wait for the group once all holders have stopped
    * @return with whether all is freed; incomplete as long as a holder has not stopped
    */
-  CompletableFuture<Boolean> shutDown(CompletableFuture<?> patience, Duration confirmation) {
+  CompletableFuture<Boolean> shutDown(
+      CompletableFuture<?> patience, CompletableFuture<?> grace, Duration confirmation) {
     holdings.close(SHUTTING_DOWN);
     if (!holdings.wasUsed()) {
       return CompletableFuture.completedFuture(true);
     }
     // The end of the session also frees what was granted to a request that is not answered yet.
     return holdings
-        .revokeAll(patience)
+        .revokeAll(patience, grace)
         .thenCompose(
             stopped ->
                 Deadlines.complete(

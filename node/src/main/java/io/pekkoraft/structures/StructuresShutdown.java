@@ -31,6 +31,9 @@ final class StructuresShutdown implements Extension {
   /** In tenths of the phase's timeout: how long work under a lock may go on undisturbed. */
   private static final int WORK = 5;
 
+  /** In tenths: how long a holder that was told may take to release by itself. */
+  private static final int GRACE = 1;
+
   /** In tenths: how long the group may take to confirm. */
   private static final int CONFIRMATION = 4;
 
@@ -69,16 +72,21 @@ final class StructuresShutdown implements Extension {
     return List.copyOf(instances);
   }
 
+  private CompletableFuture<Done> after(Duration delay) {
+    return Deadlines.complete(system, new CompletableFuture<>(), delay, Done::done);
+  }
+
   private CompletionStage<Done> run() {
     Duration tenth =
         Duration.ofMillis(CoordinatedShutdown.get(system).timeout(PHASE).toMillis()).dividedBy(10);
-    CompletableFuture<Done> patience =
-        Deadlines.complete(system, new CompletableFuture<>(), tenth.multipliedBy(WORK), Done::done);
+    CompletableFuture<Done> patience = after(tenth.multipliedBy(WORK));
+    CompletableFuture<Done> grace = after(tenth.multipliedBy(GRACE));
     CompletableFuture<Boolean> all = CompletableFuture.completedFuture(true);
     for (RaftStructures instance : instances()) {
       all =
           all.thenCombine(
-              instance.shutDown(patience, tenth.multipliedBy(CONFIRMATION)), Boolean::logicalAnd);
+              instance.shutDown(patience, grace, tenth.multipliedBy(CONFIRMATION)),
+              Boolean::logicalAnd);
     }
     return Deadlines.complete(system, all, tenth.multipliedBy(WORK + CONFIRMATION), () -> false)
         .thenApply(

@@ -118,7 +118,9 @@ class BlockedCallbacksTest {
     CompletableFuture<Boolean> mayReturn = new CompletableFuture<>();
     var unused = slow.lost().thenRun(mayReturn::join);
 
-    var ended = structures.shutDown(new CompletableFuture<>(), LIMIT);
+    var ended =
+        structures.shutDown(
+            new CompletableFuture<>(), CompletableFuture.completedFuture(true), LIMIT);
     boolean isOtherFreed = Waiting.within(LIMIT, () -> !isTaken(structures, "b"));
     boolean wasKept = isTaken(structures, "a") && !group.closed.isDone();
     mayReturn.complete(true);
@@ -148,7 +150,9 @@ class BlockedCallbacksTest {
     var unusedToo = before.release();
     assertThat(working).succeedsWithin(LIMIT);
 
-    var ended = structures.shutDown(new CompletableFuture<>(), LIMIT);
+    var ended =
+        structures.shutDown(
+            new CompletableFuture<>(), CompletableFuture.completedFuture(true), LIMIT);
     boolean wasKept = isTaken(structures, "a");
     mayReturn.complete(true);
 

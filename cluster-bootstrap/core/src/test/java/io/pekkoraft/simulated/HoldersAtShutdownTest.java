@@ -31,6 +31,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class HoldersAtShutdownTest {
   private static final Duration SOON = Duration.ofMillis(500);
 
+  /** How long a shutdown waits for a holder's own release. */
+  private static final Duration GRACE = Duration.ofMillis(500);
+
   private final SharedProcesses all = new SharedProcesses();
   private final ApplicationCluster cluster = all.cluster;
   private final String leader = all.leader();
@@ -76,7 +79,8 @@ final class HoldersAtShutdownTest {
 
   @ParameterizedTest
   @CsvSource({"true, true", "false, true", "true, false", "false, false"})
-  void all_holdings_pass_on_at_once_after_their_holders_were_told(boolean leads, boolean byMember) {
+  void all_holdings_pass_on_within_a_second_after_their_holders_were_told(
+      boolean leads, boolean byMember) {
     String ending = leads ? leader : follower;
     RaftStructures own = byMember ? all.on(ending, one -> one) : all.remote(ending);
     List<RaftHolding> held =
@@ -101,7 +105,7 @@ final class HoldersAtShutdownTest {
 
     var ended = beginShutdown(ending);
 
-    cluster.await("all has passed on", SOON, () -> events.size() == 9);
+    cluster.await("all has passed on", GRACE.plus(SOON), () -> events.size() == 9);
     assertThat(next).allMatch(one -> one.join().isAnswered());
     assertThat(events).containsSubsequence("told", "told", "told", "granted");
     assertThat(events).containsSubsequence("old has lost", "new leads");
@@ -136,7 +140,7 @@ final class HoldersAtShutdownTest {
     var afterIdle = waitAtOther("idle");
 
     var ended = beginShutdown(follower);
-    cluster.await("the idle lock", SOON, afterIdle);
+    cluster.await("the idle lock", GRACE.plus(SOON), afterIdle);
     cluster.elapse(Duration.ofMillis(1_500));
     assertThat(afterWork).isNotDone();
     assertThat(why(all.await(all.ask(follower, one -> one.lock("late").acquire()))).toString())
@@ -158,11 +162,11 @@ final class HoldersAtShutdownTest {
     var next = waitAtOther("job");
 
     var ended = beginShutdown(follower);
-    cluster.elapse(SOON);
+    cluster.elapse(GRACE.dividedBy(2));
 
     assertThat(next).as("the next grant, while the job runs").isNotDone();
     all.on(follower, any -> jobHasEnded.complete(Done.done()));
-    assertThat(cluster.await("the lock", LIMIT, next).isAnswered()).isTrue();
+    assertThat(cluster.await("the lock", GRACE.dividedBy(4), next).isAnswered()).isTrue();
     cluster.await("the end", LIMIT, ended);
   }
 
@@ -225,7 +229,7 @@ final class HoldersAtShutdownTest {
 
     cluster.await("the holder is told", SOON, told);
     // The phase waits for 2 s, and then the member's own stop gives the release some more time.
-    cluster.await("the end", TIME_TO_LIVE.plus(SOON), ended);
+    cluster.await("the end", GRACE.plus(TIME_TO_LIVE).plus(SOON), ended);
   }
 
   @Test
