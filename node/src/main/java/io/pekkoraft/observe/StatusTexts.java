@@ -27,8 +27,26 @@ public final class StatusTexts {
             progress ->
                 progress.member()
                     + " "
-                    + needs(progress, status.lag(progress.member()).isPresent()))
+                    + needs(progress, status.lag(progress.member()).isPresent())
+                    + heldBackVersion(status, progress))
         .toList();
+  }
+
+  /** Empty unless the leader knows a further version, which has to wait for this member. */
+  private static String heldBackVersion(RaftStatus status, MemberProgress member) {
+    int next = Math.max(1, status.version()) + 1;
+    boolean leaderKnowsIt =
+        status.progress().stream()
+            .anyMatch(own -> own.member().equals(status.node()) && own.version() >= next);
+    if (!leaderKnowsIt
+        || status.configuration().isWitness(member.member())
+        || (member.answers() && member.version() >= next)) {
+      return "";
+    }
+    return "; version "
+        + next
+        + " of the state machine waits until it is "
+        + (member.answers() ? "upgraded" : "back or removed");
   }
 
   private static String needs(MemberProgress progress, boolean lagIsKnown) {

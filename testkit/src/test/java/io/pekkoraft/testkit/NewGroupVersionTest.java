@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.observe.StatusTexts;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Which version of the state machine applies the first command of a group. */
@@ -127,6 +130,32 @@ final class NewGroupVersionTest {
     cluster.restart("c", () -> new Versions(1));
     cluster.awaitConverged();
     assertThat(cluster.status("c").stopped()).isNull();
+  }
+
+  @Test
+  void the_leader_names_the_member_that_the_next_version_waits_for() {
+    Cluster cluster = knowing(2).start();
+    cluster.crash("c");
+    firstVersion(cluster);
+    Supplier<Stream<String>> remarks =
+        () ->
+            StatusTexts.members(cluster.status(elected(cluster))).stream()
+                .filter(line -> line.contains("version"));
+    assertThat(remarks.get())
+        .singleElement()
+        .asString()
+        .startsWith("c ")
+        .endsWith("version 2 of the state machine waits until it is back or removed");
+
+    cluster.restart("c", () -> new Versions(1));
+    cluster.awaitConverged();
+    assertThat(remarks.get()).singleElement().asString().endsWith("until it is upgraded");
+
+    cluster.restart("c", () -> new Versions(2));
+    cluster.await("version 2", TIMEOUT, () -> cluster.status("c").version() == 2);
+    cluster.crash("c");
+    cluster.elapse(TIMEOUT);
+    assertThat(remarks.get()).isEmpty();
   }
 
   @Test
