@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.bootstrap.local.RaftTool;
+import io.pekkoraft.cli.admin.JsonFields;
 import io.pekkoraft.journal.JournalPlacement;
 import io.pekkoraft.journal.RaftJournal;
 import io.pekkoraft.testing.Waiting;
@@ -16,16 +17,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * {@code raft health}, {@code remove} and {@code replace} in an application with several groups.
- */
+/** The command {@code raft} in an application with several groups. */
 @Tag("slow")
 class AllGroupsToolTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -58,13 +60,25 @@ class AllGroupsToolTest {
 
     PekkoRaft d = start("d", JOINS);
     d.start("counter", new Counter());
-    assertThat(raft("add", "d").text()).contains("--group coordination").endsWith("d votes\n");
+    assertDone("d votes\n", "add", "d", "--group", "counter");
+    Said partly = raft("add", "d", "--wait", "3", "--json");
+    assertThat(partly.text()).contains("\"done\":\"partly\"", "It is done in [counter]");
+    assertThat(partly.code()).isEqualTo(1);
+    assertThat(raft("why", "d").text()).contains("group counter:").doesNotContain("group coord");
+    assertThat(raft("why", "nobody").code()).isEqualTo(2);
     Said early = raft("replace", "c", "d", "--wait", "5");
     assertThat(early.text()).contains("coordination: d has not asked to join");
     assertThat(early.code()).isEqualTo(1);
     assertThat(raft("members", "--group", "counter").text()).contains("\nc ");
 
     d.session();
+    assertDone("groups: counter, coordination\nd votes\n", "add", "d");
+    assertDone("groups: counter, coordination\nb leads\n", "transfer", "b");
+    assertDone("\"leaders\":{\"coordination\":", "transfer", "--json");
+    assertThat(
+            JsonFields.parse(raft("members", "--json").text())
+                .objects("members", member -> member.text("id")))
+        .containsExactly("a", "b", "c", "d");
     assertDone("groups: counter, coordination\nc is no member any more\n", "replace", "c", "d");
     systems.kill("c");
     assertDone("d is no member any more\n", "remove", "d", "--group", "counter");
@@ -90,10 +104,63 @@ class AllGroupsToolTest {
         .endsWith("\"writable\":false}\n");
     assertThat(said.code()).isEqualTo(1);
     assertThat(raft("health", "--group", "counter").code()).isZero();
+    Said status = raft("status", "--check", "--json");
+    assertThat(status.text()).contains("\"writable\":false},\"leader\":\"a\"");
+    assertThat(status.code()).isEqualTo(1);
   }
 
   @Test
-  void a_storage_node_has_to_be_retired_and_partitions_elsewhere_count() {
+  void a_new_member_is_added_to_the_groups_that_are_meant_for_all_whatever_their_names() {
+    PekkoRaft a = start("a", systems.members("a"));
+    a.start("order", new Counter());
+    a.start("order-placement", new Counter());
+    a.start(RaftGroupSetup.of("tenant", new Counter()).formedOn(List.of("a")));
+    awaitHealth("3 of 3 groups are healthy");
+
+    assertDone(
+        "d has not joined them: tenant\ngroups: order, order-placement\n", "add", "d", "--learner");
+  }
+
+  @Test
+  void a_dead_member_is_shown_in_each_of_many_groups() {
+    for (String id : List.of("a", "b")) {
+      PekkoRaft raft = start(id, systems.members("a", "b"));
+      IntStream.range(0, 22).forEach(n -> raft.start("g" + n, new Counter()));
+    }
+    awaitHealth("22 of 22 groups are healthy");
+    systems.kill("b");
+
+    assertThat(raft("status").text().lines()).filteredOn("b  does not answer"::equals).hasSize(22);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"all", "3"})
+  void a_journal_survives_a_further_loss_after_a_node_was_replaced(String replicas) {
+    String settings =
+        """
+        include classpath("pekko-raft-journal.conf")
+        pekko-raft.journal { partitions = 4, replicas = %s }
+        """
+                .formatted(replicas)
+            + JOINS
+            + COORDINATION;
+    List.of("a", "b", "c").forEach(id -> start(id, settings + systems.members("a", "b", "c")));
+    assertDone("formed: ", "init", "--yes");
+    start("d", settings + systems.members("a", "b", "d"));
+
+    assertDone("c is no member any more\n", "replace", "c", "d");
+    systems.kill("c");
+    systems.kill("b");
+
+    awaitHealth(
+        replicas.equals("all") ? "5 of 5 groups are degraded" : "6 of 6 groups are degraded");
+    assertThat(raft("members").text())
+        .contains("group journal-3-of-4:", "group coordination:")
+        .doesNotContain("\nc ");
+  }
+
+  @Test
+  void a_storage_node_is_vacated_before_its_removal_and_partitions_elsewhere_count() {
     String placed =
         """
         include classpath("pekko-raft-journal.conf")
@@ -105,18 +172,32 @@ class AllGroupsToolTest {
     awaitSettled(journal, 3);
     awaitHealth("5 of 5 groups are healthy");
 
-    // The process that is asked lacks one of the partitions of d, and has all of its own.
-    for (String command : List.of("remove d", "replace a b", "remove a")) {
-      String[] words = command.split(" ", -1);
-      Said early = raft(words);
-      assertThat(early.text()).contains(words[1] + " still stores the partitions [jou", "retire");
-      assertThat(early.code()).isEqualTo(1);
+    // The process that is asked lacks one of the partitions.
+    for (int n = 0; n < 4; n++) {
+      assertDone("leads", "members", "--group", "journal-" + n + "-of-4");
     }
-    assertThat(raft("members", "--group", "journal-placement").text()).contains("\na ", "\nd ");
 
-    journal.retire("d", PATIENCE).toCompletableFuture().join();
-    awaitSettled(journal, 4);
-    assertDone("groups: journal-placement\nd is no member any more\n", "remove", "d");
+    // One of the replicas of d can only move to c.
+    systems.kill("c");
+    Said early = raft("remove", "d", "--wait", "3");
+    assertThat(early.text()).contains("partly done: d still stores [jou", "repeat");
+    assertThat(early.code()).isEqualTo(1);
+    assertThat(raft("members", "--group", "journal-placement").text()).contains("\nd ");
+    Said tooFew = raft("remove", "a");
+    assertThat(tooFew.text()).contains("not done: 'a' cannot be retired");
+    assertThat(tooFew.code()).isEqualTo(1);
+
+    start("c", placed);
+    assertDone("groups: journal-placement\nd votes\n", "add", "d");
+    assertDone("groups: journal-placement\na is no member any more\n", "remove", "a");
+    assertThat(
+            RaftJournal.get(systems.running("b"))
+                .placement(PATIENCE)
+                .toCompletableFuture()
+                .join()
+                .replicas()
+                .values())
+        .containsOnly(List.of("b", "c", "d"));
   }
 
   @Test
@@ -134,8 +215,7 @@ class AllGroupsToolTest {
     assertDone("nothing to form", "init", "--yes");
 
     systems.kill("d");
-    journal.retire("d", PATIENCE).toCompletableFuture().join();
-    awaitSettled(journal, 4);
+
     assertDone("d is no member any more\n", "remove", "d");
     awaitHealth("6 of 6 groups are healthy");
   }

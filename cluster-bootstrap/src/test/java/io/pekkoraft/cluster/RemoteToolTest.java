@@ -163,7 +163,10 @@ class RemoteToolTest {
       Systems.await("all groups sleep", () -> sleepers.count().get() == 60);
       assertThat(raft(systems, "a", "groups"))
           .isEqualTo(new Said(0, "60 groups: 60 healthy\na leads 60\n"));
-      assertThat(raft(systems, "a", "why").text()).contains(" and 50 more. raft groups shows");
+      assertThat(raft(systems, "a", "why").text())
+          .contains("group g0:\na leads", "group g59:\na leads");
+      assertThat(raft(systems, "a", "why", "--group", "g").text())
+          .contains(" and 50 more. raft groups shows");
 
       members
           .subList(48, 60)
@@ -243,7 +246,7 @@ class RemoteToolTest {
   }
 
   @Test
-  void of_several_groups_one_has_to_be_named() {
+  void several_groups_are_all_shown_unless_one_is_named() {
     try (Systems systems = new Systems(temp, "a")) {
       PekkoRaft raft = PekkoRaft.get(systems.start("a", USUAL));
       Said none = raft(systems, "a", "members");
@@ -256,10 +259,11 @@ class RemoteToolTest {
       assertDone("a  leader", raft(systems, "a", "status"));
       assertDone("a  leader", raft(systems, "a", "status", "--group", "coordination"));
 
-      raft.start("orders", new Counter());
+      Systems.count(raft.start("orders", new Counter()), "first");
       Said several = raft(systems, "a", "members");
-      assertThat(several.text()).contains("--group NAME", "orders, stock, coordination");
-      assertThat(several.code()).isEqualTo(2);
+      assertThat(several.text())
+          .containsSubsequence("group orders:", "group stock:", "group coordination:");
+      assertThat(several.code()).isZero();
       assertThat(raft(systems, "a", "members", "--group", "order").text())
           .contains("no group order, but orders, stock, coordination");
     }

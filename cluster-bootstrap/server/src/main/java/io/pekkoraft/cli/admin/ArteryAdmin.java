@@ -96,24 +96,28 @@ final class ArteryAdmin implements Admin {
 
   @Override
   public Optional<Admin> at(NodeStatus.Peer peer) {
-    return peer.address().isEmpty() || silent.contains(peer.address())
+    return peer.address().isEmpty()
         ? Optional.empty()
         : Optional.of(new ArteryAdmin(system, peer.address(), group, timeout, silent));
   }
 
   @Override
   public NodeStatus status() {
+    boolean isSilent = silent.contains(process);
     silent.onAsked(process);
-    return NodeStatus.of(
-        await(
-            member
-                .status(group, timeout)
-                .whenComplete(
-                    (status, failure) -> {
-                      if (failure == null || failure.getCause() instanceof NoSuchElementException) {
-                        silent.onAnswered(process);
-                      }
-                    })));
+    CompletionStage<RaftStatus> answer =
+        member
+            .status(group, timeout)
+            .whenComplete(
+                (status, failure) -> {
+                  if (failure == null || failure.getCause() instanceof NoSuchElementException) {
+                    silent.onAnswered(process);
+                  }
+                });
+    if (isSilent) { // It was still asked, so a long command notices when it is back.
+      throw RequestFailedException.noAnswer(false, "");
+    }
+    return NodeStatus.of(await(answer));
   }
 
   /** Returns the names of all groups that have a member in this member's process. */
@@ -201,7 +205,7 @@ final class ArteryAdmin implements Admin {
   }
 
   /** Only reads time out with an exception. A change that does is reported in its outcome. */
-  private static <T> T await(CompletionStage<T> answer) {
+  static <T> T await(CompletionStage<T> answer) {
     try {
       return answer.toCompletableFuture().get();
     } catch (InterruptedException interrupted) {

@@ -1,9 +1,6 @@
 package io.pekkoraft.cli.admin;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigException;
-import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigResolveOptions;
 import io.pekkoraft.cluster.DistantMember;
 import io.pekkoraft.cluster.backup.BackupDriver;
 import io.pekkoraft.cluster.backup.BackupProgress;
@@ -11,7 +8,6 @@ import io.pekkoraft.cluster.remote.RemoteAdmin;
 import io.pekkoraft.cluster.remote.RemoteAnswer;
 import io.pekkoraft.cluster.remote.RemoteQuestion;
 import io.pekkoraft.observe.GroupsSummary;
-import io.pekkoraft.server.ConfigurationFile;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -54,8 +50,6 @@ public final class ArteryConnection implements AutoCloseable {
       Pattern.compile(
           "(?:pekko://)?(?:(?<system>[^@/:]+)@)?(?<host>[^@/\\[\\]:]+|\\[[^]]+]):(?<port>\\d{1,5})");
 
-  private static final String ARTERY = "pekko.remote.artery";
-
   private final ActorSystem<Void> system;
   private final String hostAndPort;
   private final Duration patience;
@@ -70,13 +64,13 @@ public final class ArteryConnection implements AutoCloseable {
 
   /**
    * @param member {@code HOST:PORT} or {@code SYSTEM@HOST:PORT}
-   * @param file the configuration of the application, for TLS; null if it uses none
+   * @param file the configuration of the application, for TLS; null for the one on the class path
    * @param wait how long an answer is worth waiting for
    */
   public static ArteryConnection open(String member, @Nullable Path file, Duration wait) {
     Matcher parts = parts(member);
     String hostAndPort = parts.group("host") + ':' + parts.group("port");
-    Config settings = transport(file).withFallback(settings(hostSeenFrom(parts)));
+    Config settings = ToolSettings.of(file, hostSeenFrom(parts));
     return new ArteryConnection(
         ActorSystem.create(Behaviors.empty(), RemoteAdmin.SEEKER, settings),
         hostAndPort,
@@ -95,7 +89,7 @@ public final class ArteryConnection implements AutoCloseable {
   }
 
   /** This machine's address on the way to the member, at which that can answer. */
-  private static String hostSeenFrom(Matcher member) {
+  private static InetAddress hostSeenFrom(Matcher member) {
     String host = member.group("host");
     String place = host + ':' + member.group("port");
     try (Socket socket = new Socket()) {
@@ -103,8 +97,7 @@ public final class ArteryConnection implements AutoCloseable {
       socket.connect(
           new InetSocketAddress(there, Integer.parseInt(member.group("port"))),
           (int) CONNECTS_WITHIN.toMillis());
-      String here = socket.getLocalAddress().getHostAddress().replaceFirst("%.*", "");
-      return here.contains(":") ? '[' + here + ']' : here;
+      return socket.getLocalAddress();
     } catch (UnknownHostException unknown) {
       throw notFound("there is no host " + host);
     } catch (IOException | IllegalArgumentException refused) {
@@ -115,42 +108,6 @@ public final class ArteryConnection implements AutoCloseable {
               + refused.getMessage()
               + "): is the application up, and is that its pekko.remote.artery.canonical.hostname"
               + " and port?");
-    }
-  }
-
-  private static Config settings(String host) {
-    return ConfigFactory.parseString(
-            """
-            include classpath("pekko-raft-application.conf")
-            pekko {
-              loglevel = OFF
-              stdout-loglevel = OFF
-              loggers = []
-              actor.provider = remote
-              remote.artery.canonical { hostname = "%s", port = 0 }
-              coordinated-shutdown { run-by-jvm-shutdown-hook = off, exit-jvm = off }
-            }
-            # Found over Artery in any case, and gone in a moment: nobody need remember this process.
-            pekko-raft.lane.enabled = off
-            """
-                .formatted(host))
-        .withFallback(ConfigFactory.load());
-  }
-
-  /** Of an application's configuration: how its processes speak to each other. */
-  private static Config transport(@Nullable Path file) {
-    if (file == null) {
-      return ConfigFactory.empty();
-    }
-    try {
-      Config all =
-          ConfigurationFile.read(file)
-              .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
-      return all.withOnlyPath(ARTERY + ".transport")
-          .withFallback(all.withOnlyPath(ARTERY + ".ssl"))
-          .resolve();
-    } catch (ConfigException wrong) {
-      throw new IllegalArgumentException(file + ": " + wrong.getMessage(), wrong);
     }
   }
 
@@ -182,12 +139,7 @@ public final class ArteryConnection implements AutoCloseable {
     if (found.groups().all().isEmpty()) {
       throw notFound("the process at " + hostAndPort + " is a member of no group");
     }
-    SilentProcesses silent = new SilentProcesses(grace);
-    return new ProcessGroups(
-        found.process(),
-        found.groups(),
-        (process, group) -> new ArteryAdmin(system, process, group, patience, silent),
-        grace);
+    return new ProcessGroups(system, found.process(), found.groups(), patience, grace);
   }
 
   /**

@@ -1,19 +1,25 @@
 package io.pekkoraft.cli.admin;
 
 import io.pekkoraft.cluster.directory.PartitionNames;
+import io.pekkoraft.cluster.remote.RemoteAdmin;
 import io.pekkoraft.cluster.remote.RemoteAnswer;
+import io.pekkoraft.cluster.remote.RemoteQuestion;
 import io.pekkoraft.observe.GroupNames;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.BiFunction;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
 
 /** The groups that have a member in one process of an application. */
 public final class ProcessGroups {
@@ -22,97 +28,165 @@ public final class ProcessGroups {
 
   private static final String PLACEMENT_SUFFIX = PartitionNames.placementGroupOf("");
 
+  private final ActorSystem<?> system;
   private final String process;
   private final RemoteAnswer.Groups names;
-  private final BiFunction<String, String, ArteryAdmin> members;
+  private final Duration patience;
   private final Duration grace;
+  private final SilentProcesses silent;
+  private @Nullable RemoteAnswer inventory;
 
   /**
-   * @param members takes the address of a process and the name of a group
+   * @param patience no request takes longer
+   * @param grace as for a {@link Group}
    */
   ProcessGroups(
+      ActorSystem<?> system,
       String process,
       RemoteAnswer.Groups names,
-      BiFunction<String, String, ArteryAdmin> members,
+      Duration patience,
       Duration grace) {
+    this.system = system;
     this.process = process;
     this.names = names;
-    this.members = members;
+    this.patience = patience;
     this.grace = grace;
+    this.silent = new SilentProcesses(grace);
+    silent.onAnswered(process);
   }
 
   /** Returns whether a command for all groups concerns more than one. */
   public boolean areSeveral() {
-    return names.all().size() > 1 || !placementGroups().isEmpty();
-  }
-
-  /** Returns the name of the coordination group; empty if the process has no member of it. */
-  public String coordination() {
-    return names.coordination();
+    return names.all().size() > 1 || placementGroup().isPresent();
   }
 
   /**
-   * @param wanted empty for the only group of the application, beside the coordination group
+   * Returns the name of the application's group, if it has just one beside the coordination group.
    */
-  public Group one(String wanted) {
-    List<String> candidates = names.names().isEmpty() ? names.all() : names.names();
-    if (wanted.isEmpty() && candidates.size() == 1) {
-      return group(process, candidates.get(0));
-    }
-    if (names.all().contains(wanted)) {
-      return group(process, wanted);
-    }
-    String known =
-        GroupNames.brief(names.all())
-            + (names.all().size() > GroupNames.FEW
-                ? ". raft groups shows which need attention"
-                : "");
-    throw new IllegalArgumentException(
-        wanted.isEmpty()
-            ? "say which group, by --group NAME; there are " + known
-            : "there is no group " + wanted + ", but " + known);
+  public Optional<String> only() {
+    return names.names().size() == 1 ? Optional.of(names.names().get(0)) : Optional.empty();
   }
 
-  /** Returns the groups by name. The coordination group comes last. */
+  /**
+   * @param wanted empty for the first group
+   */
+  public Group one(String wanted) {
+    if (wanted.isEmpty() || names.all().contains(wanted)) {
+      return group(process, wanted.isEmpty() ? names.all().get(0) : wanted);
+    }
+    Map<String, Group> all = all();
+    Group elsewhere = all.get(wanted);
+    if (elsewhere == null) {
+      throw new IllegalArgumentException(
+          "there is no group "
+              + wanted
+              + ", but "
+              + GroupNames.brief(all.keySet())
+              + (all.size() > GroupNames.FEW ? ". raft groups shows which need attention" : ""));
+    }
+    return elsewhere;
+  }
+
+  /** Returns the groups by name, and the journal's partitions wherever they are placed. */
   public Map<String, Group> all() {
     Map<String, Group> groups = new LinkedHashMap<>();
-    names.all().forEach(name -> groups.put(name, group(process, name)));
+    placementGroup().map(this::placedBy).ifPresent(groups::putAll);
+    groups.putAll(unplaced());
     return groups;
   }
 
-  /**
-   * Returns the partitions of a placed journal that this process does not store. It asks the other
-   * storage nodes. A partition that none of them names is included as a group that never answers.
-   */
-  public Map<String, Group> placedElsewhere() {
-    Map<String, Group> partitions = new TreeMap<>();
-    for (String placement : placementGroups()) {
-      Map<String, String> holders = new TreeMap<>();
-      List<Node> nodes = group(process, placement).survey().answering();
-      for (AdminReply<List<String>> reply :
-          AdminReply.ofAll(nodes, admin -> ((ArteryAdmin) admin).groupsOfProcess())) {
-        reply.value().orElse(List.of()).stream()
-            .filter(name -> placementGroupOf(name).equals(placement))
-            .forEach(name -> holders.putIfAbsent(name, reply.node().admin().address()));
-      }
-      PartitionNames.missingBeside(holders.keySet()).forEach(name -> holders.put(name, process));
-      holders.forEach((name, holder) -> partitions.put(name, group(holder, name)));
+  /** Returns the groups whose members no placement chooses. The coordination group comes last. */
+  public Map<String, Group> unplaced() {
+    String placement = placementGroup().orElse("");
+    Map<String, Group> groups = new LinkedHashMap<>();
+    names.all().stream()
+        .filter(name -> !placementGroupOf(name).equals(placement))
+        .forEach(name -> groups.put(name, group(process, name)));
+    return groups;
+  }
+
+  /** Returns the groups that are meant for every member process. For 0.3.0 these are all. */
+  public Set<String> meantForAll() {
+    return inventory() instanceof RemoteAnswer.Inventory
+            && ask(new RemoteQuestion.Founding(List.of(), Map.of()))
+                instanceof RemoteAnswer.Founding founding
+        ? founding.groups().keySet()
+        : Set.copyOf(names.all());
+  }
+
+  /** Returns the nodes on which the journal is placed; empty if all members store all of it. */
+  public Optional<StorageNodes> storageNodes() {
+    Optional<String> placement = placementGroup();
+    if (placement.isEmpty()) {
+      return Optional.empty();
     }
-    names.all().forEach(partitions::remove);
+    try {
+      return Optional.of(new StorageNodes(system, placement.get(), process));
+    } catch (NoClassDefFoundError missing) {
+      throw new IllegalArgumentException(
+          "the journal's partitions are placed, so this command needs pekko-raft-journal-plugin on"
+              + " its class path",
+          missing);
+    }
+  }
+
+  /** Asks the storage nodes. A partition that none of them names is a group that never answers. */
+  private Map<String, Group> placedBy(String placement) {
+    Map<String, List<Node>> holders = new TreeMap<>();
+    List<Node> nodes =
+        group(process, placement).survey().nodes().stream()
+            .filter(node -> node.named() || node.answers())
+            .toList();
+    for (AdminReply<List<String>> reply :
+        AdminReply.ofAll(nodes, admin -> ((ArteryAdmin) admin).groupsOfProcess())) {
+      for (String name : reply.value().orElse(List.of())) {
+        if (placementGroupOf(name).equals(placement)) {
+          holders
+              .computeIfAbsent(name, any -> new ArrayList<>())
+              .add(node(reply.node().admin().address(), name));
+        }
+      }
+    }
+    Map<String, Group> partitions = new TreeMap<>();
+    List<String> expected =
+        inventory() instanceof RemoteAnswer.Inventory known
+            ? known.partitions()
+            : PartitionNames.missingBeside(holders.keySet());
+    expected.forEach(name -> partitions.put(name, group(process, name)));
+    holders.forEach((name, ofPartition) -> partitions.put(name, new Group(ofPartition, grace)));
     return partitions;
   }
 
-  /** Returns all partitions of a placed journal, wherever they are stored. */
-  public Map<String, Group> placed() {
-    Map<String, Group> partitions = new TreeMap<>(all());
-    List<String> placements = placementGroups();
-    partitions.keySet().removeIf(name -> !placements.contains(placementGroupOf(name)));
-    partitions.putAll(placedElsewhere());
-    return partitions;
+  private Optional<String> placementGroup() {
+    return names.all().stream()
+        .filter(name -> name.endsWith(PLACEMENT_SUFFIX))
+        .filter(this::placesJournal)
+        .findFirst();
   }
 
-  private List<String> placementGroups() {
-    return names.all().stream().filter(name -> name.endsWith(PLACEMENT_SUFFIX)).toList();
+  /**
+   * An application's own group can have such a name too. With 0.3.0, only names tell them apart.
+   */
+  private boolean placesJournal(String name) {
+    return inventory() instanceof RemoteAnswer.Inventory known
+        ? known.partitions().stream().map(ProcessGroups::placementGroupOf).anyMatch(name::equals)
+        : !placedBy(name).isEmpty();
+  }
+
+  /** A process of 0.3.0 answers with its groups instead. */
+  private RemoteAnswer inventory() {
+    if (inventory == null) {
+      inventory = ask(new RemoteQuestion.Inventory());
+    }
+    return inventory;
+  }
+
+  private RemoteAnswer ask(RemoteQuestion question) {
+    try {
+      return ArteryAdmin.await(RemoteAdmin.of(system).ask(process, question, patience));
+    } catch (RequestFailedException failed) {
+      throw failed.withDetail(process + ": " + failed.detail());
+    }
   }
 
   private static String placementGroupOf(String partition) {
@@ -120,7 +194,24 @@ public final class ProcessGroups {
   }
 
   private Group group(String at, String name) {
-    return new Group(List.of(new Node("", members.apply(at, name), true)), grace);
+    return new Group(List.of(node(at, name)), grace);
+  }
+
+  private Node node(String at, String group) {
+    return new Node("", new ArteryAdmin(system, at, group, patience, silent), true);
+  }
+
+  /** Returns the groups that have this member, or do not say who their members are. */
+  public static Map<String, Group> mayHave(String id, Map<String, Group> groups) {
+    Map<String, Group> found = new LinkedHashMap<>(groups);
+    inEach(groups, (name, group) -> group.survey().members())
+        .forEach(
+            (name, members) -> {
+              if (members.filter(present -> present.member(id).isEmpty()).isPresent()) {
+                found.remove(name);
+              }
+            });
+    return found;
   }
 
   /** Does blocking work for {@link #AT_ONCE} groups at a time. The results keep their order. */

@@ -1,6 +1,7 @@
 package io.pekkoraft.cli.admin;
 
 import io.pekkoraft.cluster.membership.MembersResponse;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A request was refused, or got no answer. The message is for people. */
@@ -64,6 +65,11 @@ public final class RequestFailedException extends RuntimeException {
   /** Returns what is known beyond the fact that a node is silent; empty if it is just down. */
   public String advice() {
     return advice;
+  }
+
+  /** Returns the fields that {@code --json} prints. */
+  public Map<String, String> fields() {
+    return Map.of("outcome", outcome, "done", done, "detail", detail());
   }
 
   public boolean is(String expected) {

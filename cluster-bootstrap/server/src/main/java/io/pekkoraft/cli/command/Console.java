@@ -114,9 +114,7 @@ public final class Console {
   /** Reports a failure as JSON, or else in exactly these lines. */
   public synchronized int fail(RequestFailedException failure, List<String> lines) {
     if (json) {
-      result(
-          Map.of("outcome", failure.outcome(), "done", failure.done(), "detail", failure.detail()),
-          List.of());
+      result(failure.fields(), List.of());
     } else {
       lines.forEach(this::say);
     }

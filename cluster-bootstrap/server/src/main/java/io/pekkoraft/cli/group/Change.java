@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +54,7 @@ final class Change {
   int add(String id, boolean learner) {
     return until(
         id,
-        (node, mayBeDone) ->
+        (group, node, mayBeDone) ->
             node.admin()
                 .add(id, !learner)
                 .member(id)
@@ -71,7 +73,7 @@ final class Change {
   int remove(String id) {
     return until(
         "",
-        (node, mayBeDone) -> {
+        (group, node, mayBeDone) -> {
           try {
             node.admin().remove(id);
             return true;
@@ -98,12 +100,12 @@ final class Change {
             : id + " is no member of any of the groups [" + GroupNames.brief(groups) + "]");
   }
 
-  /** For one group. */
   int transfer(String to) {
-    Set<String> formerLeaders = new HashSet<>();
+    Map<Group, Set<String>> formerByGroup = new ConcurrentHashMap<>();
     return until(
         "",
-        (node, mayBeDone) -> {
+        (group, node, mayBeDone) -> {
+          Set<String> formerLeaders = formerByGroup.computeIfAbsent(group, any -> new HashSet<>());
           // Without a name, any new leader shows that an unanswered attempt has succeeded.
           boolean isWanted =
               to.isEmpty() ? mayBeDone && !formerLeaders.contains(node.id()) : to.equals(node.id());
@@ -113,17 +115,23 @@ final class Change {
           }
           return leadsAlready ? node.id() : node.admin().transfer(to);
         },
-        leaders -> {
-          String leader = leaders.values().iterator().next();
-          return report(leaders.keySet(), Map.of("leader", leader), leader + " leads");
-        });
+        this::reportLeaders);
+  }
+
+  private int reportLeaders(Map<String, String> leaders) {
+    String first = leaders.values().iterator().next();
+    Set<String> all = new TreeSet<>(leaders.values());
+    return report(
+        leaders.keySet(),
+        isUnnamed() ? Map.of("leader", first) : Map.of("leader", first, "leaders", leaders),
+        String.join(", ", all) + (all.size() == 1 ? " leads" : " lead"));
   }
 
   private interface Attempt<T> {
     /**
      * @param mayBeDone whether an earlier attempt may have had its effect
      */
-    T at(Node node, boolean mayBeDone);
+    T at(Group group, Node node, boolean mayBeDone);
   }
 
   /**
@@ -193,7 +201,7 @@ final class Change {
       }
       for (Node node : survey.leaderFirst()) {
         try {
-          result = attempt.at(node, failure != null && failure.mayBeDone());
+          result = attempt.at(group, node, failure != null && failure.mayBeDone());
           return true;
         } catch (RequestFailedException failed) {
           failure = explained(failed, node).after(failure);

@@ -37,15 +37,17 @@ abstract class GroupCommand extends Subcommand {
       order = 53,
       paramLabel = "NAME",
       description =
-          "With --member: the group, if there are several. Without it, health, remove and replace"
-              + " cover all of them. The group behind singletons and leases is \"coordination\".")
+          "With --member: only this group. Without it, a command covers all groups of the process."
+              + " The group behind singletons and leases is \"coordination\".")
   String groupName = "";
 
   @Option(
       names = "--config",
       order = 54,
       paramLabel = "FILE",
-      description = "With --member: the application's configuration, if its Artery uses TLS.")
+      description =
+          "With --member: the application's configuration, if its Artery uses TLS. Default: the"
+              + " application.conf on the class path.")
   @Nullable Path config;
 
   @Option(
@@ -73,7 +75,10 @@ abstract class GroupCommand extends Subcommand {
     }
   }
 
-  /** Runs if the process has several groups, and the user has named none of them. */
+  /**
+   * Runs if the process has several groups, and the user has named none of them. Only a command
+   * that applications refuse in any case may keep this default.
+   */
   int runWithSeveral(Console console, ProcessGroups groups) throws IOException {
     return run(console, groups.one(""));
   }

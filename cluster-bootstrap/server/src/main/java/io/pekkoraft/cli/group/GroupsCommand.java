@@ -36,7 +36,9 @@ public final class GroupsCommand extends Subcommand {
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description = "The application's configuration, if its Artery uses TLS.")
+      description =
+          "The application's configuration, if its Artery uses TLS. Default: the application.conf"
+              + " on the class path.")
   @Nullable Path config;
 
   @Option(

@@ -38,10 +38,9 @@ public final class HealthCommand extends GroupCommand {
 
   @Override
   int runWithSeveral(Console console, ProcessGroups process) {
-    Map<String, Group> groups = new LinkedHashMap<>(process.all());
-    groups.putAll(process.placedElsewhere());
+
     return report(
-        console, ProcessGroups.inEach(groups, (name, group) -> Health.of(group.survey())));
+        console, ProcessGroups.inEach(process.all(), (name, group) -> Health.of(group.survey())));
   }
 
   /** The first line and the JSON have the form of one group's, with the worst group's headline. */

@@ -46,7 +46,9 @@ public final class InitCommand extends Subcommand {
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description = "The nodes' configuration, if their Artery uses TLS.")
+      description =
+          "The nodes' configuration, if their Artery uses TLS. Default: the application.conf on the"
+              + " class path.")
   @Nullable Path config;
 
   @Option(

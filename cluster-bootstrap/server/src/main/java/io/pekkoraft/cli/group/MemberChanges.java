@@ -3,11 +3,11 @@ package io.pekkoraft.cli.group;
 import io.pekkoraft.cli.admin.Deadline;
 import io.pekkoraft.cli.admin.Group;
 import io.pekkoraft.cli.admin.ProcessGroups;
-import io.pekkoraft.cli.admin.RequestFailedException;
+import io.pekkoraft.cli.admin.StorageNodes;
 import io.pekkoraft.cli.command.Console;
 import io.pekkoraft.observe.GroupNames;
-import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -23,37 +23,13 @@ public final class MemberChanges {
 
   private MemberChanges() {}
 
-  /** Returns the groups that have this member, or do not say who their members are. */
-  private static Map<String, Group> mayHave(String id, Map<String, Group> groups) {
-    Map<String, Group> found = new LinkedHashMap<>(groups);
-    ProcessGroups.inEach(groups, (name, group) -> group.survey().members())
-        .forEach(
-            (name, members) -> {
-              if (members.filter(present -> present.member(id).isEmpty()).isPresent()) {
-                found.remove(name);
-              }
-            });
-    return found;
-  }
-
-  /**
-   * Returns the groups to take a node out of. Only the placement changes the members of placed
-   * partitions, so the node must have left them all.
-   */
-  private static Map<String, Group> groupsToLeave(String id, ProcessGroups groups) {
-    Map<String, Group> placed = groups.placed();
-    Set<String> stored = mayHave(id, placed).keySet();
-    if (!stored.isEmpty()) {
-      throw RequestFailedException.refused(
-          "Refused",
-          ("%s still stores the partitions [%s], or their members do not answer, so no group was"
-                  + " changed. Call RaftJournal.retire, wait until the placement is settled, and"
-                  + " then repeat this")
-              .formatted(id, GroupNames.brief(stored)));
+  /** Returns the groups that may have this member, and fails if there are none. */
+  private static Map<String, Group> groupsOf(String id, Map<String, Group> groups) {
+    Map<String, Group> found = ProcessGroups.mayHave(id, groups);
+    if (found.isEmpty()) {
+      throw Change.noMember(id, groups.keySet());
     }
-    Map<String, Group> others = new LinkedHashMap<>(groups.all());
-    others.keySet().removeAll(placed.keySet());
-    return others;
+    return found;
   }
 
   abstract static class ChangeCommand extends GroupCommand {
@@ -68,7 +44,8 @@ public final class MemberChanges {
       name = "add",
       description = {
         "Make a node a voter, or a learner.",
-        "Start the node so that it joins. This command waits until it has caught up and votes."
+        "Start the node so that it joins. This command waits until it has caught up and votes.",
+        "With --member, this covers all groups of that process, and undoes a retirement."
       },
       footer = {"  raft add d", "  raft add d --learner"})
   public static final class Add extends ChangeCommand {
@@ -83,16 +60,29 @@ public final class MemberChanges {
       return new Change(console, group, Deadline.in(wait)).add(id, learner);
     }
 
-    /** Only the application knows which of its groups the node is meant for. */
     @Override
-    int runWithSeveral(Console console, ProcessGroups groups) {
-      Group chosen = groups.one("");
-      if (!groups.coordination().isEmpty()) {
+    int runWithSeveral(Console console, ProcessGroups process) {
+      Deadline deadline = Deadline.in(wait);
+      Map<String, Group> groups = process.unplaced();
+      Set<String> others = meantForOthers(process);
+      if (!others.isEmpty() && others.size() < groups.size()) {
+        groups.keySet().removeAll(others);
         console.note(
-            "The group %s is left as it is. To change it too, repeat this with --group %<s."
-                .formatted(groups.coordination()));
+            "left out, because they run on a part of the processes and %s has not joined them: %s"
+                .formatted(id, GroupNames.brief(others)));
       }
-      return run(console, chosen);
+      if (!learner) {
+        process.storageNodes().ifPresent(storage -> storage.reinstate(id, deadline));
+      }
+      return new Change(console, groups, deadline).add(id, learner);
+    }
+
+    private Set<String> meantForOthers(ProcessGroups process) {
+      Map<String, Group> groups = process.unplaced();
+      groups.keySet().removeAll(process.meantForAll());
+      process.only().ifPresent(groups::remove);
+      groups.keySet().removeAll(ProcessGroups.mayHave(id, groups).keySet());
+      return groups.keySet();
     }
   }
 
@@ -101,7 +91,8 @@ public final class MemberChanges {
       name = "remove",
       description = {
         "Remove a member from the group.",
-        "With --member, it is removed from all groups of that process."
+        "With --member, it is removed from all groups of that process. Its placed partitions first"
+            + " move to other nodes."
       },
       footer = {"  raft remove d", "  raft remove d --member 10.0.0.1:2551"})
   public static final class Remove extends ChangeCommand {
@@ -115,7 +106,9 @@ public final class MemberChanges {
 
     @Override
     int runWithSeveral(Console console, ProcessGroups groups) {
-      return new Change(console, groupsToLeave(id, groups), Deadline.in(wait)).remove(id);
+      Deadline deadline = Deadline.in(wait);
+      groups.storageNodes().ifPresent(storage -> storage.vacate(id, deadline, console::progress));
+      return new Change(console, groups.unplaced(), deadline).remove(id);
     }
   }
 
@@ -124,7 +117,8 @@ public final class MemberChanges {
       name = "replace",
       description = {
         "Wait until a new member votes, then remove an old one.",
-        "With --member, this covers all groups of that process that have the old member."
+        "With --member, this covers all groups of that process that have the old member, and moves"
+            + " its placed partitions."
       },
       footer = "  raft replace a e")
   public static final class Replace extends ChangeCommand {
@@ -139,33 +133,44 @@ public final class MemberChanges {
 
     @Override
     int run(Console console, Group group) {
-      return replace(console, Map.of(Change.UNNAMED, group));
+      return replace(console, Map.of(Change.UNNAMED, group), Optional.empty());
     }
 
     @Override
     int runWithSeveral(Console console, ProcessGroups groups) {
-      return replace(console, groupsToLeave(old, groups));
+      return replace(console, groups.unplaced(), groups.storageNodes());
     }
 
     /** The old member stays in all groups until the new one is in all of them. */
-    private int replace(Console console, Map<String, Group> groups) {
+    private int replace(
+        Console console, Map<String, Group> groups, Optional<StorageNodes> storage) {
       if (old.equals(next)) {
         throw new IllegalArgumentException("replace takes two members, not one twice");
       }
-      Map<String, Group> concerned = mayHave(old, groups);
-      if (concerned.isEmpty()) {
-        throw Change.noMember(old, groups.keySet());
+      Map<String, Group> concerned = groupsOf(old, groups);
+      Deadline deadline = Deadline.in(wait);
+      Change change = new Change(console, concerned, deadline);
+      if (change.add(next, learner) != DONE) {
+        return NOT_DONE;
       }
-      Change change = new Change(console, concerned, Deadline.in(wait));
-      int added = change.add(next, learner);
-      return added == DONE ? change.remove(old) : added;
+      if (storage.isPresent()) {
+        if (!learner) {
+          storage.get().reinstate(next, deadline);
+          storage.get().awaitSuccessor(old, next, deadline);
+        }
+        storage.get().vacate(old, deadline, console::progress);
+      }
+      return change.remove(old);
     }
   }
 
   /** {@code raft transfer}. */
   @Command(
       name = "transfer",
-      description = "Hand the leadership to another member.",
+      description = {
+        "Hand the leadership to another member.",
+        "With --member, this covers all groups of that process that have the new leader."
+      },
       footer = {"  raft transfer", "  raft transfer b"})
   public static final class Transfer extends ChangeCommand {
     @Parameters(
@@ -179,6 +184,12 @@ public final class MemberChanges {
     @Override
     int run(Console console, Group group) {
       return new Change(console, group, Deadline.in(wait)).transfer(id);
+    }
+
+    @Override
+    int runWithSeveral(Console console, ProcessGroups process) {
+      Map<String, Group> groups = id.isEmpty() ? process.all() : groupsOf(id, process.all());
+      return new Change(console, groups, Deadline.in(wait)).transfer(id);
     }
   }
 }

@@ -4,6 +4,7 @@ import io.pekkoraft.cli.admin.Group;
 import io.pekkoraft.cli.admin.Membership;
 import io.pekkoraft.cli.admin.Node;
 import io.pekkoraft.cli.admin.NodeStatus;
+import io.pekkoraft.cli.admin.ProcessGroups;
 import io.pekkoraft.cli.admin.RequestFailedException;
 import io.pekkoraft.cli.admin.Survey;
 import io.pekkoraft.cli.command.Console;
@@ -37,17 +38,26 @@ public final class MembersCommand extends GroupCommand {
 
   @Override
   int run(Console console, Group group) {
+    return view(group).print(console);
+  }
+
+  @Override
+  int runWithSeveral(Console console, ProcessGroups process) {
+    return GroupView.ofEach(process, process.all(), this::view).print(console);
+  }
+
+  private GroupView view(Group group) {
     Survey survey = group.survey();
     Membership members = survey.members().orElse(null);
     if (members == null) {
       String line =
           Survey.advised(
               "no node answers, or none that is a member: see raft status", listed(survey));
-      return console.fail(
+      return GroupView.failed(
           survey.answering().isEmpty()
               ? survey.noAnswer()
               : RequestFailedException.refused("NoGroup", line),
-          List.of(line));
+          line);
     }
     boolean overHttp = member.isEmpty();
     List<Row> rows = new ArrayList<>();
@@ -73,10 +83,10 @@ public final class MembersCommand extends GroupCommand {
     if (!members.autopilot().isEmpty()) {
       lines.add("autopilot: " + members.autopilot());
     }
-    console.result(
+    return new GroupView(
         Map.of("members", rows, "changing", members.changing(), "autopilot", members.autopilot()),
-        lines);
-    return DONE;
+        lines,
+        true);
   }
 
   private static String line(Object... columns) {

@@ -4,13 +4,17 @@ import io.pekkoraft.cli.admin.Group;
 import io.pekkoraft.cli.admin.Health;
 import io.pekkoraft.cli.admin.Node;
 import io.pekkoraft.cli.admin.NodeStatus;
+import io.pekkoraft.cli.admin.ProcessGroups;
 import io.pekkoraft.cli.admin.Survey;
 import io.pekkoraft.cli.command.Console;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -56,9 +60,29 @@ public final class StatusCommand extends GroupCommand {
 
   @Override
   int run(Console console, Group group) {
+    return view(console, group, new ArrayList<>()).print(console);
+  }
+
+  /** The verdict at the top level of the JSON is the worst one, as the exit code is. */
+  @Override
+  int runWithSeveral(Console console, ProcessGroups process) {
+    Collection<Health> verdicts = new ConcurrentLinkedQueue<>();
+    GroupView each =
+        GroupView.ofEach(process, process.all(), group -> view(console, group, verdicts));
+    Map<String, Object> json = new LinkedHashMap<>(each.json());
+    verdicts.stream()
+        .max(Comparator.comparing(health -> health.verdict().level()))
+        .ifPresent(worst -> json.put("health", HealthCommand.json(worst)));
+    return new GroupView(json, each.lines(), each.isGood()).print(console);
+  }
+
+  /**
+   * @param verdicts gets the group's verdict, if one is asked for
+   */
+  private GroupView view(Console console, Group group, Collection<Health> verdicts) {
     return all || check || console.isJson() || isAddressList(console)
-        ? showAll(console, group.survey())
-        : showListed(console, group.surveyUntil(node -> isOneNode()));
+        ? ofAll(group.survey(), verdicts)
+        : ofListed(group.surveyUntil(node -> isOneNode()));
   }
 
   private static Row row(String id, Node node, Survey survey) {
@@ -66,14 +90,15 @@ public final class StatusCommand extends GroupCommand {
     return new Row(id, node.admin().address(), node.status().orElse(null), error);
   }
 
-  private int showListed(Console console, Survey survey) {
-    for (Node node : listed(survey)) {
-      console.say(row(isOneNode() ? "it" : node.name(), node, survey).inWords());
-    }
-    return survey.answering().isEmpty() ? NOT_DONE : DONE;
+  private GroupView ofListed(Survey survey) {
+    List<String> lines =
+        listed(survey).stream()
+            .map(node -> row(isOneNode() ? "it" : node.name(), node, survey).inWords())
+            .toList();
+    return new GroupView(Map.of(), lines, !survey.answering().isEmpty());
   }
 
-  private int showAll(Console console, Survey survey) {
+  private GroupView ofAll(Survey survey, Collection<Health> verdicts) {
     Map<String, Row> rows = new TreeMap<>();
     survey.nodes().forEach(node -> rows.put(node.name(), row(node.name(), node, survey)));
     survey.leaderFirst().stream()
@@ -91,11 +116,11 @@ public final class StatusCommand extends GroupCommand {
     boolean good = !survey.answering().isEmpty();
     if (check) {
       Health health = Health.of(survey);
+      verdicts.add(health);
       json.put("health", HealthCommand.json(health));
       lines.add(health.verdict().sentence());
       good = health.verdict().writable();
     }
-    console.result(json, lines);
-    return good ? DONE : NOT_DONE;
+    return new GroupView(json, lines, good);
   }
 }

@@ -4,10 +4,12 @@ import io.pekkoraft.cli.admin.Admin;
 import io.pekkoraft.cli.admin.AdminReply;
 import io.pekkoraft.cli.admin.Group;
 import io.pekkoraft.cli.admin.Node;
+import io.pekkoraft.cli.admin.ProcessGroups;
 import io.pekkoraft.cli.admin.RequestFailedException;
 import io.pekkoraft.cli.admin.Survey;
 import io.pekkoraft.cli.admin.Why;
 import io.pekkoraft.cli.command.Console;
+import io.pekkoraft.observe.GroupNames;
 import io.pekkoraft.observe.StatusTexts;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,6 +41,28 @@ public final class WhyCommand extends GroupCommand {
 
   @Override
   int run(Console console, Group group) {
+    return view(console, group, EVENTS_SHOWN).print(console);
+  }
+
+  @Override
+  int runWithSeveral(Console console, ProcessGroups process) {
+    Map<String, Group> groups = process.all();
+    if (!id.isEmpty()) {
+      Map<String, Boolean> has =
+          ProcessGroups.inEach(groups, (name, group) -> group.survey().node(id).isPresent());
+      groups.keySet().removeIf(name -> !has.getOrDefault(name, false));
+      if (groups.isEmpty()) {
+        throw new IllegalArgumentException(Change.noMember(id, has.keySet()).detail());
+      }
+    }
+    int events = groups.size() <= GroupNames.FEW ? EVENTS_SHOWN : 1;
+    return GroupView.ofEach(process, groups, group -> view(console, group, events)).print(console);
+  }
+
+  /**
+   * @param events how many of the latest events the lines show
+   */
+  private GroupView view(Console console, Group group, int events) {
     boolean showsAll = console.isJson() || isAddressList(console);
     Survey survey =
         member.isEmpty()
@@ -48,16 +72,16 @@ public final class WhyCommand extends GroupCommand {
             : group.survey();
     List<Node> shown = showsAll ? survey.nodes() : listed(survey);
     if (survey.answering().isEmpty() && survey.node(id).isEmpty()) {
-      return fail(console, survey.briefNoAnswer());
+      return failed(survey.briefNoAnswer());
     }
     List<Node> asked = asked(console, survey, shown);
     if (!asked.get(0).answers()) {
-      return fail(console, asked.get(0).failure().at(asked.get(0)));
+      return failed(asked.get(0).failure().at(asked.get(0)));
     }
     List<AdminReply<Why>> answers = AdminReply.ofAll(asked, Admin::why);
     List<Why> explanations = AdminReply.values(answers);
     if (explanations.isEmpty()) {
-      return fail(console, answers.get(0).failure().orElseThrow().at(asked.get(0)));
+      return failed(answers.get(0).failure().orElseThrow().at(asked.get(0)));
     }
     List<String> silent =
         shown.stream()
@@ -82,15 +106,16 @@ public final class WhyCommand extends GroupCommand {
               + "; nobody leads unless a majority runs. If most are gone for good: bin/raft"
               + " recover");
     }
-    explanations.forEach(why -> explain(why, lines));
+    explanations.forEach(why -> explain(why, events, lines));
     complaints.forEach((node, reason) -> lines.add(node + " says: " + reason));
-    console.result(
-        Map.of("explanations", explanations, "complaints", complaints, "silent", silent), lines);
-    return DONE;
+    return new GroupView(
+        Map.of("explanations", explanations, "complaints", complaints, "silent", silent),
+        lines,
+        true);
   }
 
-  private static int fail(Console console, RequestFailedException failure) {
-    return console.fail(failure, List.of(failure.detail()));
+  private static GroupView failed(RequestFailedException failure) {
+    return GroupView.failed(failure, failure.detail());
   }
 
   private List<Node> asked(Console console, Survey survey, List<Node> shown) {
@@ -115,20 +140,19 @@ public final class WhyCommand extends GroupCommand {
         .anyMatch(status -> !status.removed() && status.members().contains(node.id()));
   }
 
-  private static void explain(Why why, List<String> lines) {
+  private static void explain(Why why, int shown, List<String> lines) {
     lines.add(why.summary());
     why.members().forEach(line -> lines.add("  " + line));
     why.requests().forEach(line -> lines.add("  " + line));
-    explain("refused votes:", why.refusedVotes(), lines);
-    explain("what has changed:", why.changes(), lines);
+    explain("refused votes:", why.refusedVotes(), shown, lines);
+    explain("what has changed:", why.changes(), shown, lines);
   }
 
-  private static void explain(String title, List<Why.Event> events, List<String> lines) {
+  private static void explain(String title, List<Why.Event> events, int shown, List<String> lines) {
     if (!events.isEmpty()) {
       lines.add(title);
     }
-    for (Why.Event event :
-        events.subList(Math.max(0, events.size() - EVENTS_SHOWN), events.size())) {
+    for (Why.Event event : events.subList(Math.max(0, events.size() - shown), events.size())) {
       lines.add(
           "  %s ago%s: %s"
               .formatted(

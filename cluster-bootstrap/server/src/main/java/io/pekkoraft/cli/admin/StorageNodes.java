@@ -1,0 +1,124 @@
+package io.pekkoraft.cli.admin;
+
+import io.pekkoraft.client.ClientScheduler;
+import io.pekkoraft.cluster.DistantGroup;
+import io.pekkoraft.cluster.directory.PartitionNames;
+import io.pekkoraft.cluster.membership.MembersResponse;
+import io.pekkoraft.journal.placement.PlacementTable;
+import io.pekkoraft.journal.placement.TableClient;
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.observe.GroupNames;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/**
+ * Takes nodes out of the journal's placement, and back in. It only marks them in the table, and the
+ * placement moves the replicas. Its client ends with the {@link ArteryConnection}.
+ */
+public final class StorageNodes {
+  /** A request gets this long even at the deadline, so that a failure has its true reason. */
+  private static final Duration SHORTEST_REQUEST = Duration.ofSeconds(5);
+
+  private final TableClient client;
+
+  StorageNodes(ActorSystem<?> system, String group, String process) {
+    client =
+        new TableClient(
+            DistantGroup.at(system, group, process).withoutSession(), ClientScheduler.of(system));
+  }
+
+  /** Lets a retired node get replicas again. */
+  public void reinstate(String id, Deadline deadline) {
+    NodeId node = NodeId.of(id);
+    update(
+        table -> table.nodes().containsKey(node) ? table.withRetired(node, false) : table,
+        deadline);
+  }
+
+  /** Waits until a node that has joined can take the replicas of another, if that has any. */
+  public void awaitSuccessor(String old, String next, Deadline deadline) {
+    do {
+      PlacementTable table = update(UnaryOperator.identity(), deadline);
+      if (table.nodes().containsKey(NodeId.of(next)) || storedBy(NodeId.of(old), table).isEmpty()) {
+        return;
+      }
+    } while (deadline.pause());
+    throw unfinished(
+        next
+            + " is no storage node yet. Check that it has pekko-raft.journal.replicas, and not"
+            + " pekko-raft.node.learner");
+  }
+
+  /** Retires a node, if it is a storage node, and waits until all its replicas have moved away. */
+  public void vacate(String id, Deadline deadline, Consumer<String> progress) {
+    NodeId node = NodeId.of(id);
+    while (update(UnaryOperator.identity(), deadline).partitions().isEmpty()) {
+      if (!deadline.pause()) {
+        throw RequestFailedException.refused(
+            "TimedOut", "no partition has reported where it is stored; see raft health");
+      }
+    }
+    PlacementTable table =
+        update(
+            present -> isKnown(node, present) ? present.withRetired(node, true) : present,
+            deadline);
+    while (isKnown(node, table) && !storedBy(node, table).isEmpty()) {
+      String left = id + " still stores [" + GroupNames.brief(storedBy(node, table)) + "]";
+      progress.accept("waiting: " + left);
+      if (!deadline.pause()) {
+        throw unfinished(
+            left
+                + ". It is retired, so these go on moving while they have a majority (see raft"
+                + " health); raft add "
+                + id
+                + " undoes that");
+      }
+      table = update(UnaryOperator.identity(), deadline);
+    }
+  }
+
+  private static boolean isKnown(NodeId node, PlacementTable table) {
+    return table.nodes().containsKey(node)
+        || table.partitions().keySet().stream().anyMatch(name -> table.hasOrGets(node, name));
+  }
+
+  /** A partition whose leader has not reported yet may be on any node. */
+  private static List<String> storedBy(NodeId node, PlacementTable table) {
+    Set<String> reported = table.partitions().keySet();
+    return Stream.concat(
+            reported.stream().filter(name -> table.hasOrGets(node, name)),
+            PartitionNames.missingBeside(reported).stream())
+        .toList();
+  }
+
+  private static RequestFailedException unfinished(String why) {
+    return new RequestFailedException(
+        "TimedOut",
+        MembersResponse.PARTLY_DONE,
+        why + ". To wait longer, repeat the command, or give --wait SECONDS");
+  }
+
+  private PlacementTable update(UnaryOperator<PlacementTable> change, Deadline deadline) {
+    Duration timeout = Collections.max(List.of(deadline.left(), SHORTEST_REQUEST));
+    try {
+      return client.update(change, timeout).toCompletableFuture().get();
+    } catch (InterruptedException interrupted) {
+      throw RequestFailedException.interrupted();
+    } catch (ExecutionException failed) {
+      Throwable cause = Objects.requireNonNullElse(failed.getCause(), failed);
+      String why = String.valueOf(cause.getMessage());
+      throw cause instanceof TimeoutException
+          ? new RequestFailedException("TimedOut", MembersResponse.MAY_BE_DONE, why)
+          : RequestFailedException.refused("Refused", why);
+    }
+  }
+}

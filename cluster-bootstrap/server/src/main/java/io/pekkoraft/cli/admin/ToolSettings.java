@@ -1,0 +1,111 @@
+package io.pekkoraft.cli.admin;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigResolveOptions;
+import io.pekkoraft.server.ConfigurationFile;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The configuration of the tool's own actor system. Of an application's configuration it takes only
+ * how its processes connect, so the tool never becomes a node, whatever is on its class path.
+ */
+final class ToolSettings {
+  private static final String TRANSPORT = "pekko.remote.artery.transport";
+  private static final String SSL = "pekko.remote.artery.ssl";
+  private static final String FRAME = "pekko.remote.artery.advanced.maximum-frame-size";
+  private static final String HOST = "pekko.remote.artery.canonical.hostname";
+
+  /** System properties and a library's {@code reference.conf} must not change these either. */
+  private static final String FIXED =
+      """
+      pekko {
+        loglevel = OFF
+        stdout-loglevel = OFF
+        loggers = []
+        extensions = []
+        # This leaves out the extension that would load the typed ones.
+        library-extensions = [
+          "org.apache.pekko.serialization.SerializationExtension$"
+          "org.apache.pekko.stream.SystemMaterializer$"
+        ]
+        actor.provider = remote
+        remote.artery { canonical.port = 0, bind.port = "" }
+        coordinated-shutdown { run-by-jvm-shutdown-hook = off, exit-jvm = off }
+      }
+      # Found over Artery in any case, and gone in a moment: nobody need remember this process.
+      pekko-raft.lane.enabled = off
+      """;
+
+  private ToolSettings() {}
+
+  /**
+   * @param file the application's configuration; null for the one that the application would load
+   * @param here this machine's address on the way to the members
+   * @throws IllegalArgumentException if a setting that the tool needs cannot be read
+   */
+  static Config of(@Nullable Path file, InetAddress here) {
+    Config included = ConfigFactory.parseResources("pekko-raft-application.conf");
+    try {
+      Config application =
+          read(file)
+              .withFallback(included)
+              .withFallback(ConfigFactory.defaultReferenceUnresolved())
+              .resolve(ConfigResolveOptions.defaults().setAllowUnresolved(true));
+      return ConfigFactory.parseString(FIXED)
+          .withFallback(connection(application, here))
+          .withFallback(ConfigFactory.parseMap(Map.of(HOST, literal(here))))
+          .withFallback(included)
+          .withFallback(ConfigFactory.defaultReference())
+          .resolve();
+    } catch (ConfigException wrong) {
+      throw new IllegalArgumentException(
+          (file == null ? "the application's configuration" : file)
+              + ": "
+              + wrong.getMessage()
+              + (wrong instanceof ConfigException.UnresolvedSubstitution
+                  ? ". Set that variable, or name another configuration with --config FILE"
+                  : ""),
+          wrong);
+    }
+  }
+
+  private static Config read(@Nullable Path file) {
+    return file == null
+        ? ConfigFactory.defaultOverrides().withFallback(ConfigFactory.defaultApplication())
+        : ConfigurationFile.read(file).withFallback(ConfigFactory.defaultOverrides());
+  }
+
+  private static Config connection(Config application, InetAddress here) {
+    Config plain =
+        application.withOnlyPath(TRANSPORT).withFallback(application.withOnlyPath(FRAME)).resolve();
+    if (!plain.getString(TRANSPORT).equalsIgnoreCase("tls-tcp")) {
+      return plain;
+    }
+    Config secured = plain.withFallback(application.withOnlyPath(SSL).resolve());
+    // Members that verify host names must call back at the name that the certificate has.
+    Config host = application.withOnlyPath(HOST);
+    return host.isResolved() && isNameOf(host.getString(HOST), here)
+        ? secured.withFallback(host)
+        : secured;
+  }
+
+  private static boolean isNameOf(String host, InetAddress here) {
+    boolean isPlaceholder = host.isEmpty() || host.startsWith("<");
+    try {
+      return !isPlaceholder && InetAddress.getByName(host).equals(here);
+    } catch (UnknownHostException elsewhere) {
+      return false;
+    }
+  }
+
+  private static String literal(InetAddress address) {
+    String text = address.getHostAddress().replaceFirst("%.*", "");
+    return text.contains(":") ? '[' + text + ']' : text;
+  }
+}

@@ -1,0 +1,54 @@
+package io.pekkoraft.cli.group;
+
+import io.pekkoraft.cli.admin.Group;
+import io.pekkoraft.cli.admin.ProcessGroups;
+import io.pekkoraft.cli.admin.RequestFailedException;
+import io.pekkoraft.cli.command.Console;
+import io.pekkoraft.cli.command.Subcommand;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/**
+ * What a command that changes nothing has found, before it is printed.
+ *
+ * @param isGood whether the exit code is 0
+ */
+record GroupView(Map<String, ?> json, List<String> lines, boolean isGood) {
+
+  static GroupView failed(RequestFailedException failure, String line) {
+    return new GroupView(failure.fields(), List.of(line), false);
+  }
+
+  /**
+   * Looks at several groups, and puts each under its name. Programs expect the JSON fields of an
+   * application's only group at the top level, so they stand there too.
+   */
+  static GroupView ofEach(
+      ProcessGroups process, Map<String, Group> groups, Function<Group, GroupView> look) {
+    Map<String, GroupView> views = ProcessGroups.inEach(groups, (name, group) -> look.apply(group));
+    Map<String, Object> byName = new LinkedHashMap<>();
+    List<String> lines = new ArrayList<>();
+    views.forEach(
+        (name, view) -> {
+          byName.put(name, view.json());
+          if (!lines.isEmpty()) {
+            lines.add("");
+          }
+          lines.add("group " + name + ":");
+          lines.addAll(view.lines());
+        });
+    Map<String, Object> json = new LinkedHashMap<>();
+    process.only().map(views::get).ifPresent(view -> json.putAll(view.json()));
+    json.put("groups", byName);
+    return new GroupView(json, lines, views.values().stream().allMatch(GroupView::isGood));
+  }
+
+  /** Returns the exit code. */
+  int print(Console console) {
+    console.result(json, lines);
+    return isGood ? Subcommand.DONE : Subcommand.NOT_DONE;
+  }
+}
