@@ -12,6 +12,7 @@ import io.pekkoraft.cluster.MembershipReport.GroupResult;
 import io.pekkoraft.cluster.MembershipReport.Status;
 import io.pekkoraft.cluster.member.LocalMember;
 import io.pekkoraft.cluster.member.ProcessContext;
+import io.pekkoraft.cluster.membership.Cause;
 import io.pekkoraft.cluster.membership.MemberChange;
 import io.pekkoraft.cluster.membership.MembersResponse;
 import io.pekkoraft.log.Configuration;
@@ -24,7 +25,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -37,9 +37,6 @@ final class ProcessMembership {
 
   /** After this time an attempt is repeated with the members as they are by then. */
   private static final Duration FIRST_ATTEMPT = Duration.ofSeconds(5);
-
-  /** The refusals that a leader gives after it has waited for members that may still come. */
-  private static final Set<String> WAITS_FOR_MEMBERS = Set.of("NotCaughtUp", "NoLiveMajority");
 
   private static final String NOT_JOINED =
       "has not asked to join this group. Start it with pekko-raft.node.join = true, on an empty"
@@ -167,8 +164,8 @@ final class ProcessMembership {
           .thenCompose(own -> attempt(own, endNanos))
           .exceptionally(
               failure ->
-                  MembersResponse.refused(
-                      "Refused",
+                  MembersResponse.notDone(
+                      Cause.REFUSED,
                       Objects.requireNonNullElse(failure.getCause(), failure).toString()))
           .thenApply(response -> outcomeOf(response, timeout));
     }
@@ -180,7 +177,7 @@ final class ProcessMembership {
       }
       if (status.removed() || status.role() == RaftStatus.Role.FAILED) {
         return CompletableFuture.completedFuture(
-            MembersResponse.refused("Refused", status.reason()));
+            MembersResponse.notDone(Cause.REFUSED, status.reason()));
       }
       return MemberChange.attempt(
           status, edit, (present, wanted) -> ask(present, wanted, endNanos), changed -> done);
@@ -196,16 +193,17 @@ final class ProcessMembership {
 
     private Outcome outcomeOf(MembersResponse response, Duration timeout) {
       detail = response.detail();
-      if (response.isDone()) {
+      Cause cause = response.cause();
+      if (cause == null) {
         return new Outcome.Committed(0, new byte[0]);
-      } else if (response.done().equals(MembersResponse.MAY_BE_DONE)) {
-        return new Outcome.Indeterminate(detail);
-      } else if (WAITS_FOR_MEMBERS.contains(response.outcome())) {
-        return new Outcome.TimedOut(timeout);
       }
-      return MembersResponse.isTemporary(response.outcome(), response.done())
-          ? new Outcome.Overloaded(PAUSE)
-          : new Outcome.Rejected(detail);
+      return switch (cause) {
+        case INDETERMINATE -> new Outcome.Indeterminate(detail);
+        // The leader has waited for members that may still come.
+        case NOT_CAUGHT_UP, NO_LIVE_MAJORITY -> new Outcome.TimedOut(timeout);
+        default ->
+            cause.isTemporary() ? new Outcome.Overloaded(PAUSE) : new Outcome.Rejected(detail);
+      };
     }
 
     private GroupResult resultOf(Outcome outcome) {

@@ -18,14 +18,11 @@ public final class MemberChange {
   /** The wanted members cannot be derived from the present ones. */
   public static final class RefusedException extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
-    private final String outcome;
+    private final Cause why;
 
-    /**
-     * @param outcome as {@link MembersResponse#outcome}
-     */
-    public RefusedException(String outcome, String message) {
+    public RefusedException(Cause why, String message) {
       super(message);
-      this.outcome = outcome;
+      this.why = why;
     }
   }
 
@@ -48,9 +45,9 @@ public final class MemberChange {
     try {
       wanted = edit.apply(present);
     } catch (IllegalArgumentException wrong) {
-      String outcome = wrong instanceof RefusedException refused ? refused.outcome : "Malformed";
+      Cause why = wrong instanceof RefusedException refused ? refused.why : Cause.MALFORMED;
       return CompletableFuture.completedFuture(
-          MembersResponse.refused(outcome, String.valueOf(wrong.getMessage())));
+          MembersResponse.notDone(why, String.valueOf(wrong.getMessage())));
     }
     return group
         .apply(present, wanted)
@@ -66,7 +63,7 @@ public final class MemberChange {
   }
 
   public static MembersResponse notFormed(RaftStatus status) {
-    return MembersResponse.refused("NoGroup", status.reason());
+    return MembersResponse.notDone(Cause.NO_GROUP, status.reason());
   }
 
   /**
@@ -78,7 +75,7 @@ public final class MemberChange {
   public static Member joined(Configuration present, NodeId id, String advice) {
     Member known = present.member(id);
     if (known == null || !known.hasJoined()) {
-      throw new RefusedException("UnknownMember", "'" + id + "' " + advice);
+      throw new RefusedException(Cause.UNKNOWN_MEMBER, "'" + id + "' " + advice);
     }
     return known;
   }

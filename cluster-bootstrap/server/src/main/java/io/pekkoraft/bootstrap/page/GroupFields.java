@@ -26,7 +26,7 @@ final class GroupFields {
     Optional<RaftStatus> leader = survey.leader();
     Map<String, Object> group = new HashMap<>();
     group.put("name", own.group().group());
-    group.put("verdict", survey.fields());
+    group.put("verdict", survey.health().fields());
     group.put("reason", own.reason());
     group.put("seenFrom", own.node().value());
     group.put("committed", own.commitIndex());

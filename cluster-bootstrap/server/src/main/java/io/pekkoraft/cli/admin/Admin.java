@@ -2,7 +2,9 @@ package io.pekkoraft.cli.admin;
 
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.persistence.snapshot.BackupHeader;
+import io.pekkoraft.server.health.Health;
 import io.pekkoraft.server.health.MemberReport;
+import io.pekkoraft.server.members.Why;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

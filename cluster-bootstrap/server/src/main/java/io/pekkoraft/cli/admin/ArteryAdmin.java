@@ -5,14 +5,16 @@ import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.TransferOutcome;
 import io.pekkoraft.cluster.DistantMember;
+import io.pekkoraft.cluster.membership.Cause;
 import io.pekkoraft.cluster.membership.MembersResponse;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.snapshot.BackupHeader;
+import io.pekkoraft.server.health.Health;
 import io.pekkoraft.server.health.MemberReport;
 import io.pekkoraft.server.members.MemberLocations;
 import io.pekkoraft.server.members.Members;
-import io.pekkoraft.server.members.WhyBody;
+import io.pekkoraft.server.members.Why;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -127,7 +129,7 @@ final class ArteryAdmin implements Admin {
 
   @Override
   public Why why() {
-    return Why.of(new JsonFields(WhyBody.of(await(member.why(group, timeout)))));
+    return Why.of(await(member.why(group, timeout)));
   }
 
   @Override
@@ -160,7 +162,7 @@ final class ArteryAdmin implements Admin {
     try {
       return Membership.of(body(members.remove(id)));
     } catch (RequestFailedException failed) {
-      if (failed.is("NotFound")) {
+      if (failed.is(Cause.NOT_FOUND)) {
         body(members.confirmWithout(id));
       }
       throw failed;
@@ -198,8 +200,9 @@ final class ArteryAdmin implements Admin {
 
   private static JsonFields body(CompletionStage<MembersResponse> asked) {
     MembersResponse reply = await(asked);
-    if (!reply.isDone()) {
-      throw new RequestFailedException(reply.outcome(), reply.done(), reply.detail());
+    Cause cause = reply.cause();
+    if (cause != null) {
+      throw new RequestFailedException(cause.word(), cause.done(), reply.detail());
     }
     return new JsonFields(reply.body());
   }

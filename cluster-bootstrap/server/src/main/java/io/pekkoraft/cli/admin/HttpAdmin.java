@@ -9,8 +9,10 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.snapshot.BackupFile;
 import io.pekkoraft.persistence.snapshot.BackupHeader;
 import io.pekkoraft.persistence.snapshot.SnapshotDamagedException;
+import io.pekkoraft.server.health.Health;
 import io.pekkoraft.server.health.MemberReport;
 import io.pekkoraft.server.json.Json;
+import io.pekkoraft.server.members.Why;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -59,7 +61,21 @@ public record HttpAdmin(NodeClient client) implements Admin {
 
   @Override
   public Why why() {
-    return Why.of(get("/why"));
+    JsonFields json = get("/why");
+    String node = json.require("node").text("node");
+    return new Why(
+        node,
+        json.has("summary")
+            ? json.text("summary")
+            : node + " has not started yet: " + json.text("reason"),
+        json.texts("members"),
+        json.texts("requests"),
+        json.objects("refusedVotes", HttpAdmin::event),
+        json.objects("changes", HttpAdmin::event));
+  }
+
+  private static Why.Event event(JsonFields json) {
+    return new Why.Event(json.decimal("secondsAgo"), json.number("times"), json.text("what"));
   }
 
   @Override
@@ -71,7 +87,7 @@ public record HttpAdmin(NodeClient client) implements Admin {
   @Override
   public Optional<Health> health() {
     JsonFields answer = client.exchange(client.request("/health").build()).json();
-    return answer.has("writable") ? Optional.of(Health.of(answer)) : Optional.empty();
+    return answer.has("writable") ? Optional.of(Verdicts.of(answer)) : Optional.empty();
   }
 
   @Override

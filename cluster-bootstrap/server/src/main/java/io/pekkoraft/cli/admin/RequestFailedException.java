@@ -1,7 +1,10 @@
 package io.pekkoraft.cli.admin;
 
+import io.pekkoraft.cluster.membership.Cause;
 import io.pekkoraft.cluster.membership.MembersResponse;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A request was refused, or got no answer. The message is for people. */
@@ -9,12 +12,14 @@ public final class RequestFailedException extends RuntimeException {
   public static final String NO_ANSWER = "NoAnswer";
 
   private static final long serialVersionUID = 1;
+  private static final Set<String> UNAVAILABLE =
+      Set.of(NO_ANSWER, "MemberFailed", "Overloaded", "Stopping", "TimedOut");
 
   private final String outcome;
   private final String done;
   private final String advice;
 
-  /** The arguments are those of a {@link MembersResponse}. */
+  /** The arguments are the fields of a failure in JSON. A newer node may send unknown words. */
   public RequestFailedException(String outcome, String done, String detail) {
     this(outcome, done, detail, detail);
   }
@@ -53,7 +58,7 @@ public final class RequestFailedException extends RuntimeException {
     return outcome;
   }
 
-  /** Returns {@link MembersResponse#done}. */
+  /** Returns one of the words of {@link Cause#done}. */
   public String done() {
     return done;
   }
@@ -76,13 +81,19 @@ public final class RequestFailedException extends RuntimeException {
     return outcome.equals(expected);
   }
 
+  public boolean is(Cause cause) {
+    return is(cause.word());
+  }
+
   public boolean mayBeDone() {
     return done.equals(MembersResponse.MAY_BE_DONE);
   }
 
   /** Returns whether the request may succeed later, or at another node. */
   public boolean isTemporary() {
-    return is(NO_ANSWER) || MembersResponse.isTemporary(outcome, done);
+    return UNAVAILABLE.contains(outcome)
+        || done.equals(MembersResponse.PARTLY_DONE)
+        || Stream.of(Cause.values()).filter(this::is).anyMatch(Cause::isTemporary);
   }
 
   /** Returns this failure as the last of several attempts, of which any may have had an effect. */

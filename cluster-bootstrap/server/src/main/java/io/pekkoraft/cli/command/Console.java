@@ -10,18 +10,12 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.lang.reflect.Method;
-import java.lang.reflect.RecordComponent;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Timer;
 import java.util.TimerTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** The streams and the variables of a command. Safe to use from any thread. */
 public final class Console {
@@ -81,7 +75,7 @@ public final class Console {
   /** Prints a result: the value, of records, maps and lists, as JSON, or else the lines. */
   public synchronized void result(Object value, List<String> lines) {
     clearProgress();
-    (json ? List.of(Json.render(plain(value))) : lines).forEach(out::println);
+    (json ? List.of(Json.render(value)) : lines).forEach(out::println);
   }
 
   public void result(Object value, String line) {
@@ -170,33 +164,5 @@ public final class Console {
       progressStream.flush();
     }
     progress = "";
-  }
-
-  private static @Nullable Object plain(@Nullable Object value) {
-    Map<Object, @Nullable Object> fields = new LinkedHashMap<>();
-    if (value instanceof Record record) {
-      for (RecordComponent component : record.getClass().getRecordComponents()) {
-        fields.put(component.getName(), plain(valueOf(component, record)));
-      }
-    } else if (value instanceof Map<?, ?> map) {
-      map.forEach((name, field) -> fields.put(name, plain(field)));
-    } else if (value instanceof List<?> list) {
-      List<@Nullable Object> elements = new ArrayList<>();
-      list.forEach(element -> elements.add(plain(element)));
-      return elements;
-    } else {
-      return value instanceof Enum<?> constant ? constant.name().toLowerCase(Locale.ROOT) : value;
-    }
-    return fields;
-  }
-
-  private static @Nullable Object valueOf(RecordComponent component, Record record) {
-    try {
-      Method accessor = component.getAccessor();
-      accessor.setAccessible(true);
-      return accessor.invoke(record);
-    } catch (ReflectiveOperationException impossible) {
-      throw new LinkageError(component.toString(), impossible);
-    }
   }
 }

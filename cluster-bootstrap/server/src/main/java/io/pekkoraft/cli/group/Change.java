@@ -10,6 +10,7 @@ import io.pekkoraft.cli.admin.RequestFailedException;
 import io.pekkoraft.cli.admin.Survey;
 import io.pekkoraft.cli.command.Console;
 import io.pekkoraft.cli.command.Subcommand;
+import io.pekkoraft.cluster.membership.Cause;
 import io.pekkoraft.cluster.membership.MembersResponse;
 import io.pekkoraft.observe.GroupNames;
 import java.util.ArrayList;
@@ -78,7 +79,7 @@ final class Change {
             node.admin().remove(id);
             return true;
           } catch (RequestFailedException failed) {
-            if (!failed.is("NotFound") || (!mayBeDone && isUnnamed())) {
+            if (!failed.is(Cause.NOT_FOUND) || (!mayBeDone && isUnnamed())) {
               throw failed;
             }
             return mayBeDone;
@@ -220,7 +221,7 @@ final class Change {
     }
 
     private RequestFailedException explained(RequestFailedException failed, Node node) {
-      if (failed.is("UnknownMember")) {
+      if (failed.is(Cause.UNKNOWN_MEMBER)) {
         return failed.withDetail(
             newcomer
                 + " has not asked to join: start it with --join, an application with"

@@ -1,10 +1,11 @@
 package io.pekkoraft.cli.group;
 
 import io.pekkoraft.cli.admin.Group;
-import io.pekkoraft.cli.admin.Health;
 import io.pekkoraft.cli.admin.ProcessGroups;
+import io.pekkoraft.cli.admin.Verdicts;
 import io.pekkoraft.cli.command.Console;
 import io.pekkoraft.observe.GroupNames;
+import io.pekkoraft.server.health.Health;
 import io.pekkoraft.server.health.HealthVerdict;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -31,8 +32,8 @@ public final class HealthCommand extends GroupCommand {
 
   @Override
   int run(Console console, Group group) {
-    Health health = Health.of(group.survey());
-    console.result(json(health), lines("", health));
+    Health health = Verdicts.of(group.survey());
+    console.result(health.fields(), lines("", health));
     return health.verdict().writable() ? DONE : NOT_DONE;
   }
 
@@ -40,7 +41,7 @@ public final class HealthCommand extends GroupCommand {
   int runWithSeveral(Console console, ProcessGroups process) {
 
     return report(
-        console, ProcessGroups.inEach(process.all(), (name, group) -> Health.of(group.survey())));
+        console, ProcessGroups.inEach(process.all(), (name, group) -> Verdicts.of(group.survey())));
   }
 
   /** The first line and the JSON have the form of one group's, with the worst group's headline. */
@@ -63,12 +64,12 @@ public final class HealthCommand extends GroupCommand {
     Map<String, Object> byName = new LinkedHashMap<>();
     groups.forEach(
         (name, health) -> {
-          byName.put(name, json(health));
+          byName.put(name, health.fields());
           for (Health.Problem problem : health.problems()) {
             problems.add(new Health.Problem(problem.members(), name + ": " + problem.text()));
           }
         });
-    Map<String, Object> json = json(new Health(verdict, problems));
+    Map<String, Object> json = new Health(verdict, problems).fields();
     json.put("groups", byName);
     console.result(json, lines);
     return verdict.writable() ? DONE : NOT_DONE;
@@ -99,12 +100,5 @@ public final class HealthCommand extends GroupCommand {
       lines.add("  " + String.join(", ", problem.members()) + ": " + problem.text());
     }
     return lines;
-  }
-
-  /** Returns the fields of {@code GET /health}. */
-  static Map<String, Object> json(Health health) {
-    Map<String, Object> json = new LinkedHashMap<>(health.verdict().fields());
-    json.put("problems", health.problems());
-    return json;
   }
 }

@@ -1,12 +1,13 @@
 package io.pekkoraft.cli.group;
 
 import io.pekkoraft.cli.admin.Group;
-import io.pekkoraft.cli.admin.Health;
 import io.pekkoraft.cli.admin.Node;
 import io.pekkoraft.cli.admin.NodeStatus;
 import io.pekkoraft.cli.admin.ProcessGroups;
 import io.pekkoraft.cli.admin.Survey;
+import io.pekkoraft.cli.admin.Verdicts;
 import io.pekkoraft.cli.command.Console;
+import io.pekkoraft.server.health.Health;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -72,7 +73,7 @@ public final class StatusCommand extends GroupCommand {
     Map<String, Object> json = new LinkedHashMap<>(each.json());
     verdicts.stream()
         .max(Comparator.comparing(health -> health.verdict().level()))
-        .ifPresent(worst -> json.put("health", HealthCommand.json(worst)));
+        .ifPresent(worst -> json.put("health", worst.fields()));
     return new GroupView(json, each.lines(), each.isGood()).print(console);
   }
 
@@ -115,9 +116,9 @@ public final class StatusCommand extends GroupCommand {
     List<String> lines = new ArrayList<>(rows.values().stream().map(Row::inWords).toList());
     boolean good = !survey.answering().isEmpty();
     if (check) {
-      Health health = Health.of(survey);
+      Health health = Verdicts.of(survey);
       verdicts.add(health);
-      json.put("health", HealthCommand.json(health));
+      json.put("health", health.fields());
       lines.add(health.verdict().sentence());
       good = health.verdict().writable();
     }

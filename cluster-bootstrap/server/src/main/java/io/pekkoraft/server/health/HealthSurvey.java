@@ -52,8 +52,10 @@ public record HealthSurvey(Explanation own, List<Answer> answers, boolean stalle
     return reports().stream().anyMatch(report -> !report.problem().isEmpty());
   }
 
-  /** Returns the JSON form of the verdict. A problem that several members report is listed once. */
-  public Map<String, Object> fields() {
+  /**
+   * Returns the verdict with the problems. A problem that several members report is listed once.
+   */
+  public Health health() {
     Map<String, List<String>> membersByProblem = new LinkedHashMap<>();
     for (MemberReport report : reports()) {
       if (!report.problem().isEmpty()) {
@@ -62,19 +64,11 @@ public record HealthSurvey(Explanation own, List<Answer> answers, boolean stalle
             .add(report.id().value());
       }
     }
-    return fields(verdict(), membersByProblem);
-  }
-
-  /** Returns the JSON form of a verdict with the members' problems. */
-  public static Map<String, Object> fields(
-      HealthVerdict verdict, Map<String, List<String>> membersByProblem) {
-    Map<String, Object> fields = new LinkedHashMap<>(verdict.fields());
-    fields.put(
-        "problems",
+    return new Health(
+        verdict(),
         membersByProblem.entrySet().stream()
-            .map(one -> Map.of("text", one.getKey(), "members", one.getValue()))
+            .map(one -> new Health.Problem(one.getValue(), one.getKey()))
             .toList());
-    return fields;
   }
 
   /** Includes the own answer if this member has been removed, or has not joined yet. */

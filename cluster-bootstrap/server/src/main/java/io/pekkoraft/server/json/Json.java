@@ -11,9 +11,12 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +41,10 @@ public final class Json {
 
   private Json() {}
 
-  /** Writes a value on one line, with the names of each object in alphabetical order. */
+  /**
+   * Writes a value on one line, with the names of each object in alphabetical order. A record
+   * becomes an object of its components, and an enum constant its name in lower case.
+   */
   public static String render(@Nullable Object value) {
     StringWriter text = new StringWriter();
     try (JsonGenerator out = FACTORY.createGenerator(text)) {
@@ -63,8 +69,25 @@ public final class Json {
         write(element, out);
       }
       out.writeEndArray();
+    } else if (value instanceof Record record) {
+      Map<String, @Nullable Object> fields = new TreeMap<>();
+      for (RecordComponent component : record.getClass().getRecordComponents()) {
+        fields.put(component.getName(), valueOf(component, record));
+      }
+      write(fields, out);
     } else {
-      out.writeObject(value);
+      out.writeObject(
+          value instanceof Enum<?> constant ? constant.name().toLowerCase(Locale.ROOT) : value);
+    }
+  }
+
+  private static @Nullable Object valueOf(RecordComponent component, Record record) {
+    try {
+      Method accessor = component.getAccessor();
+      accessor.setAccessible(true);
+      return accessor.invoke(record);
+    } catch (ReflectiveOperationException impossible) {
+      throw new LinkageError(component.toString(), impossible);
     }
   }
 

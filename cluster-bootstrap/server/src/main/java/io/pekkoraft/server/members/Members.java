@@ -5,6 +5,7 @@ import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.TransferOutcome;
+import io.pekkoraft.cluster.membership.Cause;
 import io.pekkoraft.cluster.membership.MemberChange;
 import io.pekkoraft.cluster.membership.MemberChange.RefusedException;
 import io.pekkoraft.cluster.membership.MembersResponse;
@@ -105,7 +106,7 @@ public final class Members {
         present -> {
           if (asked.containsKey(EXPECTED) && !isExpected(present, asked.get(EXPECTED))) {
             throw new RefusedException(
-                "OtherMembers", "the members are others than expected: " + present.describe());
+                Cause.OTHER_MEMBERS, "the members are others than expected: " + present.describe());
           }
           return wanted(present, asked);
         });
@@ -116,7 +117,7 @@ public final class Members {
         present -> {
           NodeId member = NodeId.of(id);
           if (present.member(member) == null) {
-            throw new RefusedException("NotFound", "'" + id + "' is no member of the group");
+            throw new RefusedException(Cause.NOT_FOUND, "'" + id + "' is no member of the group");
           }
           return present.without(member);
         });
@@ -231,7 +232,7 @@ public final class Members {
     try {
       target = to.isEmpty() ? null : NodeId.of(to);
     } catch (IllegalArgumentException wrong) {
-      return now(MembersResponse.refused("Malformed", String.valueOf(wrong.getMessage())));
+      return now(MembersResponse.notDone(Cause.MALFORMED, String.valueOf(wrong.getMessage())));
     }
     return group
         .transferLeadership(target, timeout)

@@ -1,14 +1,13 @@
 package io.pekkoraft.server.http.admin;
 
 import io.pekkoraft.api.RaftGroup;
-import io.pekkoraft.server.health.HealthSurvey;
+import io.pekkoraft.server.health.Health;
 import io.pekkoraft.server.health.HealthVerdict;
 import io.pekkoraft.server.health.Surveyor;
 import io.pekkoraft.server.http.request.Answers;
 import io.pekkoraft.server.http.request.ServedNode;
 import io.pekkoraft.server.json.Json;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -27,17 +26,15 @@ public final class HealthRoute {
   public CompletionStage<HttpResponse> get() {
     RaftGroup group = node.group();
     if (group == null) {
-      Map<String, List<String>> problem =
-          Map.of(node.whyNotStarted(), List.of(node.identity().node().value()));
-      return Answers.now(
-          answer(
-              HealthVerdict.NOT_STARTED, HealthSurvey.fields(HealthVerdict.NOT_STARTED, problem)));
+      var problem =
+          new Health.Problem(List.of(node.identity().node().value()), node.whyNotStarted());
+      return Answers.now(answer(new Health(HealthVerdict.NOT_STARTED, List.of(problem))));
     }
-    return surveyor.survey(group).thenApply(survey -> answer(survey.verdict(), survey.fields()));
+    return surveyor.survey(group).thenApply(survey -> answer(survey.health()));
   }
 
-  private static HttpResponse answer(HealthVerdict verdict, Map<String, Object> body) {
-    return Answers.json(Json.render(body))
-        .withStatus(verdict.writable() ? StatusCodes.OK : StatusCodes.SERVICE_UNAVAILABLE);
+  private static HttpResponse answer(Health health) {
+    return Answers.json(Json.render(health.fields()))
+        .withStatus(health.verdict().writable() ? StatusCodes.OK : StatusCodes.SERVICE_UNAVAILABLE);
   }
 }

@@ -1,6 +1,7 @@
 package io.pekkoraft.server.http.admin;
 
 import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.cluster.membership.Cause;
 import io.pekkoraft.cluster.membership.MembersResponse;
 import io.pekkoraft.server.http.request.Answers;
 import io.pekkoraft.server.http.request.ServedNode;
@@ -99,13 +100,13 @@ public final class MembersRoute {
   }
 
   private static CompletionStage<MembersResponse> malformed(String why) {
-    return CompletableFuture.completedFuture(
-        MembersResponse.notDone("Malformed", MembersResponse.NOT_DONE, why));
+    return CompletableFuture.completedFuture(MembersResponse.notDone(Cause.MALFORMED, why));
   }
 
   private static HttpResponse http(MembersResponse reply) {
-    if (!reply.isDone()) {
-      return Problem.of(reply);
+    Cause cause = reply.cause();
+    if (cause != null) {
+      return Problem.of(cause, reply.detail());
     }
     HttpResponse answer = Answers.json(Json.render(reply.body()));
     Long index = reply.index();

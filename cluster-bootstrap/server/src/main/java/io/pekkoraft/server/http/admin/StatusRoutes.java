@@ -9,7 +9,7 @@ import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.server.http.request.ServedNode;
 import io.pekkoraft.server.http.response.Problem;
 import io.pekkoraft.server.json.Json;
-import io.pekkoraft.server.members.WhyBody;
+import io.pekkoraft.server.members.Why;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.ContentType;
@@ -22,7 +22,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
  *
  * <ul>
  *   <li>{@code GET /status}: its state, always with 200
- *   <li>{@code GET /why}: the reasons for that state in words, see {@link WhyBody}
+ *   <li>{@code GET /why}: the reasons for that state in words, see {@link Why}
  *   <li>{@code GET /record}: headers of messages and decisions, see {@link RaftGroup#record}; for
  *       administrators
  *   <li>{@code GET /metrics}: for Prometheus
@@ -52,7 +52,7 @@ public final class StatusRoutes {
     if (group == null) {
       return now(json(StatusJson.ofNodeWithoutGroup(node)));
     }
-    return group.why().thenApply(why -> json(Json.render(WhyBody.of(why))));
+    return group.why().thenApply(why -> json(Json.render(Why.of(why))));
   }
 
   public HttpResponse record() {

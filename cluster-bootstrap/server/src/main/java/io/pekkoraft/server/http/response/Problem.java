@@ -1,6 +1,7 @@
 package io.pekkoraft.server.http.response;
 
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.cluster.membership.Cause;
 import io.pekkoraft.cluster.membership.MembersResponse;
 import io.pekkoraft.server.json.Json;
 import java.time.Duration;
@@ -84,17 +85,17 @@ public final class Problem {
   }
 
   /** What a request about the members that was not done means over HTTP. */
-  public static HttpResponse of(MembersResponse reply) {
+  public static HttpResponse of(Cause cause, String detail) {
     StatusCode status =
-        switch (reply.outcome()) {
-          case "Malformed" -> StatusCodes.BAD_REQUEST;
-          case "NotFound" -> StatusCodes.NOT_FOUND;
-          case "NotCaughtUp", "Indeterminate" -> StatusCodes.GATEWAY_TIMEOUT;
-          case "NoGroup", "NoLeader", "NotLeader", "NewLeader", "NoLiveMajority", "Aborted" ->
+        switch (cause) {
+          case MALFORMED -> StatusCodes.BAD_REQUEST;
+          case NOT_FOUND -> StatusCodes.NOT_FOUND;
+          case NOT_CAUGHT_UP, INDETERMINATE -> StatusCodes.GATEWAY_TIMEOUT;
+          case NO_GROUP, NO_LEADER, NOT_LEADER, NEW_LEADER, NO_LIVE_MAJORITY, ABORTED ->
               StatusCodes.SERVICE_UNAVAILABLE;
           default -> StatusCodes.CONFLICT;
         };
-    HttpResponse problem = problem(status, reply.outcome(), reply.done(), reply.detail());
+    HttpResponse problem = problem(status, cause.word(), cause.done(), detail);
     return status.equals(StatusCodes.SERVICE_UNAVAILABLE)
         ? problem.addHeader(retryAfter(SOON))
         : problem;

@@ -1,15 +1,15 @@
 package io.pekkoraft.cli.admin;
 
 import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.server.health.Health;
+import io.pekkoraft.server.health.Health.Problem;
 import io.pekkoraft.server.health.HealthVerdict;
 import java.util.Comparator;
 import java.util.List;
 
-/** The verdict on a group, and the problems of single members. */
-public record Health(HealthVerdict verdict, List<Problem> problems) {
-
-  /** A problem that one or more members have. */
-  public record Problem(List<String> members, String text) {}
+/** Finds the {@link Health} of a group from outside. */
+public final class Verdicts {
+  private Verdicts() {}
 
   static Health of(JsonFields json) {
     HealthVerdict.Level level =
@@ -60,7 +60,7 @@ public record Health(HealthVerdict verdict, List<Problem> problems) {
     boolean stalled =
         verdict.writable()
             && reports.stream().anyMatch(report -> !report.self().problem().isEmpty())
-            && survey.node(survey.leader()).filter(Health::appliesNothing).isPresent();
+            && survey.node(survey.leader()).filter(Verdicts::appliesNothing).isPresent();
     return new Health(
         stalled ? HealthVerdict.STALLED : verdict,
         survey.statuses().stream()
