@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Two of four disks are lost, and somebody does what the manual says, word by word. */
 @Tag("extended")
 class LostMajorityIT {
-  private static final String RECOVERY = "Recover the group";
+  private static final String RECOVERY = "The key-value server";
 
   @TempDir Path home;
 
@@ -24,22 +24,23 @@ class LostMajorityIT {
         cluster.terminate();
         cluster.awaitEnd();
       }
-      manual.type("mkdir copies && cp -Rp data/a data/c copies && rm -r data/b data/d");
+      manual.type("rm -r data/b data/d");
       manual.means("bin/raft recover", "echo yes | bin/raft recover");
 
-      assertThat(manual.type(RECOVERY, "bin/raft recover data/a"))
-          .contains("group 'kv', members: a, b, c, d", "goes on from a");
-      manual.begin(RECOVERY, "bin/run-node a").awaitOutput("HTTP at");
+      assertThat(manual.type(RECOVERY, "bin/raft recover data/a data/c"))
+          .contains(
+              "group 'kv', members: a, b, c, d",
+              "a has entries",
+              "c has entries",
+              "done: start 'a'");
       manual.type(RECOVERY, "mv data/c data/c.kept");
+      manual.begin(RECOVERY, "bin/run-node a").awaitOutput("HTTP at");
+
       manual.begin(RECOVERY, "bin/run-node c --join").awaitOutput("HTTP at");
-      assertThat(manual.type(RECOVERY, "bin/raft add c")).endsWith("c votes");
+      assertThat(manual.type("bin/raft add c")).endsWith("c votes");
       assertThat(manual.type("curl -s --retry 20 http://127.0.0.1:8083/kv/greeting"))
           .endsWith("greeting");
 
-      manual.means("/var/lib/shop", "copies/a");
-      manual.means("/mnt/copy-of-", "copies/");
-      assertThat(manual.type("Several survivors", "bin/raft recover /var/lib/shop /mnt/copy-of-c"))
-          .contains("a has entries", "c has entries", "done: start 'a'");
       assertThat(manual.left()).as("commands that nobody has tried").isEmpty();
     }
   }

@@ -24,7 +24,7 @@ class ManualIT {
   private static final String TROUBLE = "docs/operations/troubleshoot.md";
   private static final int WRONG_USE = 2;
   private static final int REFUSED = 3;
-  private static final String AUTOPILOT = "Let the group replace lost members";
+  private static final String SERVER = "The key-value server";
 
   @TempDir Path directory;
 
@@ -154,10 +154,10 @@ class ManualIT {
     try (Manual others = new Manual(MEMBERS, directory.resolve("others"));
         Manual manual = new Manual(MEMBERS, directory.resolve("members"))) {
       // That takes 20 s, in which the rest is done.
-      others.type(AUTOPILOT, "export JAVA_TOOL_OPTIONS=-Dpekko-raft.autopilot.replace-after=20s");
-      RunningProgram itself = others.begin(AUTOPILOT, "bin/run-cluster");
+      String autopilot = "JAVA_TOOL_OPTIONS=-Dpekko-raft.autopilot.replace-after=20s ";
+      RunningProgram itself = others.begin(autopilot + "bin/run-cluster");
       itself.awaitOutput("==> leader: ");
-      others.begin(AUTOPILOT, "bin/run-node d --join");
+      others.begin(autopilot + "bin/run-node d --join");
       itself.awaitOutput("the members are a, b, c, d (learns)");
       kill(itself, "b");
 
@@ -166,7 +166,7 @@ class ManualIT {
       changeMembers(manual, cluster);
 
       itself.awaitOutput("d, a standby, votes in its place");
-      manual.left().remove(AUTOPILOT);
+
       assertThat(manual.left()).as("commands that nobody has tried").isEmpty();
     }
   }
@@ -195,47 +195,43 @@ class ManualIT {
   }
 
   private static void changeMembers(Manual manual, RunningProgram cluster) throws Exception {
-    assertThat(manual.type("See who is a member", "bin/raft members"))
+    assertThat(manual.type("bin/raft members"))
         .contains("a  ", "b  ", "c  ", "  leads  ", "  votes  ", "  has all  ");
 
-    RunningProgram d = manual.begin("Add a member", "bin/run-node d --join");
-    assertThat(manual.type("Add a member", "bin/raft add d")).endsWith("d votes");
+    RunningProgram d = manual.begin(SERVER, "bin/run-node d --join");
+    assertThat(manual.type(SERVER, "bin/raft add d")).endsWith("d votes");
     askAsApplication(manual);
 
-    assertThat(manual.type("Remove a member", "bin/raft remove d"))
-        .endsWith("d is no member any more");
+    assertThat(manual.type(SERVER, "bin/raft remove d")).endsWith("d is no member any more");
     cluster.awaitOutput("d no member");
     d.terminate();
     assertThat(d.awaitEnd()).as(d.output()).isZero();
 
-    manual.begin("Replace a member", "bin/run-node e --join");
-    assertThat(manual.type("Replace a member", "bin/raft replace a e"))
+    manual.begin(SERVER, "bin/run-node e --join");
+    assertThat(manual.type(SERVER, "bin/raft replace a e"))
         .contains("e votes")
         .endsWith("a is no member any more");
     kill(cluster, "a");
 
-    String lost = "Replace a lost disk";
     kill(cluster, "c");
     manual.type("rm -r data/c");
     RunningProgram refused = manual.begin("PEKKO_RAFT_READMISSION=by-operator bin/run-node c");
     assertThat(refused.awaitEnd()).isEqualTo(REFUSED);
     assertThat(refused.output()).contains("NEEDS_READMISSION");
-    assertThat(manual.type(lost, "bin/raft remove c")).endsWith("c is no member any more");
-    manual.type(lost, "rm -r data/c");
-    manual.begin(lost, "bin/run-node c --join");
+    assertThat(manual.type("bin/raft remove c")).endsWith("c is no member any more");
+    manual.type("rm -r data/c");
+    manual.begin("bin/run-node c --join");
     assertThat(manual.type("bin/raft add c")).endsWith("c votes");
 
-    String learner = "Keep a copy that does not vote";
     manual.type("rm -r data/d"); // it was removed
-    manual.begin(learner, "bin/run-node d --join --learner");
-    assertThat(manual.type(learner, "bin/raft add d --learner"))
+    manual.begin("bin/run-node d --join --learner");
+    assertThat(manual.type("bin/raft add d --learner"))
         .containsPattern("d (learns|will learn)$"); // it may be sooner than the node
 
-    String witness = "A witness instead of a third machine";
-    manual.begin(witness, "bin/run-node w --join --witness");
-    assertThat(manual.type(witness, "bin/raft add w")).endsWith("w votes");
+    manual.begin("bin/run-node w --join --witness");
+    assertThat(manual.type("bin/raft add w")).endsWith("w votes");
 
-    assertThat(manual.type("Choose who leads", "bin/raft transfer b")).endsWith("b leads");
+    assertThat(manual.type("bin/raft transfer b")).endsWith("b leads");
     assertThat(manual.type("bin/raft members"))
         .containsPattern("b +leads ")
         .containsPattern("c +votes ")
@@ -246,19 +242,17 @@ class ManualIT {
 
   /** The runnable node is one, with a single group. */
   private static void askAsApplication(Manual manual) throws Exception {
-    String asking = "Ask an application";
     manual.means("10.0.0.1:2551", "127.0.0.1:" + manual.port());
     Files.writeString(
         manual.directory().resolve("application.conf"),
         "include classpath(\"pekko-raft-application.conf\")");
-    assertThat(manual.type(asking, "bin/raft --member 10.0.0.1:2551 members"))
+    assertThat(manual.type("bin/raft --member 10.0.0.1:2551 members"))
         .containsPattern("d +(votes|leads) ");
     RunningProgram other =
-        manual.begin(asking, "bin/raft --member 10.0.0.1:2551 --group coordination members");
+        manual.begin("bin/raft --member 10.0.0.1:2551 --group coordination members");
     assertThat(other.awaitEnd()).isEqualTo(WRONG_USE);
     assertThat(other.output()).contains("there is no group coordination, but ");
-    assertThat(
-            manual.type(asking, "bin/raft --member 10.0.0.1:2551 --config application.conf add d"))
+    assertThat(manual.type("bin/raft --member 10.0.0.1:2551 --config application.conf add d"))
         .endsWith("d votes");
   }
 
@@ -287,10 +281,10 @@ class ManualIT {
       RunningProgram cluster = manual.begin("bin/run-cluster");
       cluster.awaitOutput("==> leader: ");
       manual.write("before");
-      assertThat(manual.type("Shorten the log", "bin/raft snapshot"))
+      assertThat(manual.type("bin/raft snapshot"))
           .containsPattern("a  has a snapshot up to entry \\d+")
           .containsPattern("c  has a snapshot up to entry \\d+");
-      assertThat(manual.type("Back up", "bin/raft backup kv.backup"))
+      assertThat(manual.type(SERVER, "bin/raft backup kv.backup"))
           .containsPattern("(?m)^kv.backup has all up to entry \\d+, \\d+ bytes$");
       assertThat(refused(manual, WRONG_USE, "bin/raft backup none/kv.backup"))
           .contains("there is no directory");
@@ -304,10 +298,9 @@ class ManualIT {
           schedule.replace("1 hour", "2 s").replace("/mnt/backups", "backups"),
           StandardOpenOption.APPEND);
 
-      String restore = "Restore";
-      assertThat(manual.type(restore, "bin/raft restore kv.backup --into data/a --id a --replace"))
+      assertThat(manual.type(SERVER, "bin/raft restore kv.backup --into data/a --id a --replace"))
           .contains("done: start 'a'");
-      RunningProgram a = manual.begin(restore, "bin/run-node a");
+      RunningProgram a = manual.begin(SERVER, "bin/run-node a");
       manual.write("anew");
       assertThat(read(manual, "before")).isEqualTo(200);
       assertThat(read(manual, "after")).isEqualTo(404);
@@ -315,22 +308,20 @@ class ManualIT {
       assertThat(manual.type("bin/raft snapshot")).contains("a  has a snapshot");
       int backups = backups(a); // one may be under way
       Waiting.until("a backup has that write", () -> backups(a) > backups + 1, a::output);
-      manual.type(restore, "mv data/b data/b.kept");
-      RunningProgram b = manual.begin(restore, "bin/run-node b --join");
-      assertThat(manual.type(restore, "bin/raft add b")).endsWith("b votes");
+      manual.type(SERVER, "mv data/b data/b.kept");
+      RunningProgram b = manual.begin(SERVER, "bin/run-node b --join");
+      assertThat(manual.type("bin/raft add b")).endsWith("b votes");
       end(b);
       assertThat(refused(manual, Subcommand.NOT_DONE, "bin/raft snapshot"))
           .contains("a  has a snapshot", "b  does not answer\n");
       assertThat(refused(manual, Subcommand.NOT_DONE, "bin/raft backup stale.backup"))
           .contains("--stale");
-      assertThat(manual.type("Back up without a majority", "bin/raft backup stale.backup --stale"))
-          .contains("possibly stale");
+      assertThat(manual.type("bin/raft backup stale.backup --stale")).contains("possibly stale");
       end(a);
 
-      String standby = "A standby elsewhere";
-      manual.type(standby, "mkdir standby");
-      manual.type(standby, "cp data/cluster.conf standby");
-      RunningProgram there = manual.begin(standby, "bin/run-node a --restore backups standby");
+      manual.type("mkdir standby");
+      manual.type("cp data/cluster.conf standby");
+      RunningProgram there = manual.begin("bin/run-node a --restore backups standby");
       manual.write("there");
       assertThat(read(manual, "before")).isEqualTo(200);
       assertThat(read(manual, "anew")).isEqualTo(200);
