@@ -5,14 +5,16 @@ import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.TransferOutcome;
 import io.pekkoraft.cluster.DistantMember;
+import io.pekkoraft.cluster.membership.Cause;
 import io.pekkoraft.cluster.membership.MembersResponse;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.snapshot.BackupHeader;
+import io.pekkoraft.server.health.Health;
 import io.pekkoraft.server.health.MemberReport;
 import io.pekkoraft.server.members.MemberLocations;
 import io.pekkoraft.server.members.Members;
-import io.pekkoraft.server.members.WhyBody;
+import io.pekkoraft.server.members.Why;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -96,24 +98,28 @@ final class ArteryAdmin implements Admin {
 
   @Override
   public Optional<Admin> at(NodeStatus.Peer peer) {
-    return peer.address().isEmpty() || silent.contains(peer.address())
+    return peer.address().isEmpty()
         ? Optional.empty()
         : Optional.of(new ArteryAdmin(system, peer.address(), group, timeout, silent));
   }
 
   @Override
   public NodeStatus status() {
+    boolean isSilent = silent.contains(process);
     silent.onAsked(process);
-    return NodeStatus.of(
-        await(
-            member
-                .status(group, timeout)
-                .whenComplete(
-                    (status, failure) -> {
-                      if (failure == null || failure.getCause() instanceof NoSuchElementException) {
-                        silent.onAnswered(process);
-                      }
-                    })));
+    CompletionStage<RaftStatus> answer =
+        member
+            .status(group, timeout)
+            .whenComplete(
+                (status, failure) -> {
+                  if (failure == null || failure.getCause() instanceof NoSuchElementException) {
+                    silent.onAnswered(process);
+                  }
+                });
+    if (isSilent) { // It was still asked, so a long command notices when it is back.
+      throw RequestFailedException.noAnswer(false, "");
+    }
+    return NodeStatus.of(await(answer));
   }
 
   /** Returns the names of all groups that have a member in this member's process. */
@@ -123,7 +129,7 @@ final class ArteryAdmin implements Admin {
 
   @Override
   public Why why() {
-    return Why.of(new JsonFields(WhyBody.of(await(member.why(group, timeout)))));
+    return Why.of(await(member.why(group, timeout)));
   }
 
   @Override
@@ -156,7 +162,7 @@ final class ArteryAdmin implements Admin {
     try {
       return Membership.of(body(members.remove(id)));
     } catch (RequestFailedException failed) {
-      if (failed.is("NotFound")) {
+      if (failed.is(Cause.NOT_FOUND)) {
         body(members.confirmWithout(id));
       }
       throw failed;
@@ -194,14 +200,15 @@ final class ArteryAdmin implements Admin {
 
   private static JsonFields body(CompletionStage<MembersResponse> asked) {
     MembersResponse reply = await(asked);
-    if (!reply.isDone()) {
-      throw new RequestFailedException(reply.outcome(), reply.done(), reply.detail());
+    Cause cause = reply.cause();
+    if (cause != null) {
+      throw new RequestFailedException(cause.word(), cause.done(), reply.detail());
     }
     return new JsonFields(reply.body());
   }
 
   /** Only reads time out with an exception. A change that does is reported in its outcome. */
-  private static <T> T await(CompletionStage<T> answer) {
+  static <T> T await(CompletionStage<T> answer) {
     try {
       return answer.toCompletableFuture().get();
     } catch (InterruptedException interrupted) {
