@@ -1,5 +1,8 @@
 package io.pekkoraft.cluster;
 
+import com.typesafe.config.Config;
+import io.pekkoraft.cluster.config.Development;
+import io.pekkoraft.cluster.config.PluginReport;
 import io.pekkoraft.downing.actor.DowningSettings;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
@@ -7,9 +10,10 @@ import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Starts the extension with the actor system if a system service or downing is enabled, and does
- * nothing otherwise. {@code reference.conf} names it, because only there can a library add to
- * Pekko's list of extensions without depending on how the application resolves its configuration.
+ * Starts the extension with the actor system if a system service, downing or development is
+ * enabled, and does nothing otherwise. {@code reference.conf} names it, because only there can a
+ * library add to Pekko's list of extensions without depending on how the application resolves its
+ * configuration.
  */
 @InternalApi
 public final class EarlyStart extends ExtensionId<Extension> {
@@ -24,9 +28,22 @@ public final class EarlyStart extends ExtensionId<Extension> {
 
   @Override
   public Extension createExtension(ActorSystem<?> system) {
+    if (!isWanted(system)) {
+      return new Extension() {};
+    }
+    PekkoRaft raft = PekkoRaft.get(system);
+    Config config = system.settings().config();
+    PluginReport.log(config, system.dynamicAccess().classLoader());
+    if (Development.isOn(config)) {
+      Development.formCluster(system);
+    }
+    return raft;
+  }
+
+  static boolean isWanted(ActorSystem<?> system) {
+    Config config = system.settings().config();
     return SystemServices.isAnyEnabled(system)
-            || DowningSettings.isEnabled(system.settings().config())
-        ? PekkoRaft.get(system)
-        : new Extension() {};
+        || DowningSettings.isEnabled(config)
+        || Development.isOn(config);
   }
 }

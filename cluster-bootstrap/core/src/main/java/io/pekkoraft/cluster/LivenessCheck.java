@@ -8,7 +8,8 @@ import org.apache.pekko.annotation.DoNotInherit;
 
 /**
  * A liveness check for Pekko Management, which passes if all members in this process are {@link
- * RaftHealth#alive alive}. Enable it in the configuration:
+ * RaftHealth#alive alive}. {@code pekko-raft-journal.conf} and {@code pekko-raft-cluster.conf}
+ * register such a check. Without them, enable it in the configuration:
  *
  * <pre>{@code
  * pekko.management.health-checks.liveness-checks.pekko-raft = "io.pekkoraft.cluster.LivenessCheck"

@@ -15,6 +15,7 @@ import io.pekkoraft.cluster.config.ConfigurationReader;
 import io.pekkoraft.cluster.config.ContactPoints;
 import io.pekkoraft.cluster.config.CoordinatorLeaseCheck;
 import io.pekkoraft.cluster.config.CoreLibraries;
+import io.pekkoraft.cluster.config.Development;
 import io.pekkoraft.cluster.config.NodeConfiguration;
 import io.pekkoraft.cluster.config.NodeConfiguration.ListedMember;
 import io.pekkoraft.cluster.config.OwnAddress;
@@ -137,6 +138,9 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
   static LocalPekkoRaft create(ActorSystem<?> system) {
     Config config = system.settings().config();
     NodeConfiguration configuration = NodeConfiguration.of(config);
+    if (Development.isOn(config)) {
+      Development.prepare(configuration);
+    }
     BackupSchedule.Settings backups = BackupSchedule.Settings.of(config);
     ClassLoader loader = system.dynamicAccess().classLoader();
     CoreLibraries.check(configuration.self() != null, DowningSettings.isEnabled(config), loader);

@@ -13,8 +13,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,11 +26,6 @@ import org.jspecify.annotations.Nullable;
  */
 @InternalApi
 public final class DirectoryStorage implements Storage {
-  private static final FileAttribute<?> OWNER_ONLY_DIRECTORY =
-      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
-  private static final FileAttribute<?> OWNER_ONLY_FILE =
-      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
-
   /** A file system frees, and may discard, a gibibyte in one go, and flushes wait meanwhile. */
   static final long FREED_AT_ONCE = 2 << 20;
 
@@ -97,24 +90,8 @@ public final class DirectoryStorage implements Storage {
    * @throws LinkRefusedException if it is a symbolic link; its parents may be
    */
   public static void createDirectory(Path directory) throws IOException {
-    requirePermissions(directory);
+    PosixSupport.require(directory);
     createDirectory(directory, DirectoryStorage::sync);
-  }
-
-  /**
-   * Refuses the file systems of Windows by name. They have no permissions by which an application's
-   * data could be kept from others, and Java cannot make a directory durable there.
-   *
-   * @throws FileSystemException if there are no POSIX permissions where {@code directory} is to be
-   */
-  public static void requirePermissions(Path directory) throws FileSystemException {
-    if (!directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-      throw new FileSystemException(
-          directory.toString(),
-          null,
-          "pekko-raft stores data only on file systems with POSIX permissions, those of Linux and"
-              + " macOS, and not on Windows");
-    }
   }
 
   /** Makes the entries of a directory durable. */
@@ -137,7 +114,7 @@ public final class DirectoryStorage implements Storage {
       createDirectory(parent, flush);
     }
     try {
-      Files.createDirectory(directory, OWNER_ONLY_DIRECTORY);
+      Files.createDirectory(directory, PosixSupport.attributes(directory, "rwx------"));
     } catch (FileAlreadyExistsException createdMeanwhile) {
       createDirectory(directory, flush);
       return;
@@ -161,7 +138,7 @@ public final class DirectoryStorage implements Storage {
 
   /** Creates an empty file that nobody else may read. */
   static void createOwnerOnly(Path file) throws IOException {
-    Files.createFile(file, OWNER_ONLY_FILE);
+    Files.createFile(file, PosixSupport.attributes(file, "rw-------"));
   }
 
   /**
@@ -227,6 +204,7 @@ public final class DirectoryStorage implements Storage {
     if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
         || Files.size(file) <= FREED_AT_ONCE
         || !Files.isWritable(file)
+        || !PosixSupport.isPresent(file)
         || !Files.getAttribute(file, "unix:nlink").equals(1)) {
       delete(name);
       return;
@@ -254,6 +232,10 @@ public final class DirectoryStorage implements Storage {
    * failure, so there is a second.
    */
   public static void sync(Path directory) throws IOException {
+    if (!PosixSupport.isPresent(directory)) {
+      PosixSupport.require(directory);
+      return;
+    }
     boolean interrupted = Thread.interrupted();
     try (FileChannel first = FileChannel.open(directory, StandardOpenOption.READ);
         FileChannel second = FileChannel.open(directory, StandardOpenOption.READ)) {

@@ -3,12 +3,12 @@ package io.pekkoraft.cluster.backup;
 import io.pekkoraft.cluster.directory.DirectoryTree;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.persistence.file.DirectoryStorage;
+import io.pekkoraft.persistence.file.PosixSupport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -110,9 +110,7 @@ public final class BackupSets {
                 next,
                 StoredBackup.TIME.format(time),
                 isManual ? MANUAL : ""));
-    DirectoryStorage.requirePermissions(set);
-    Files.createDirectory(
-        set, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    Files.createDirectory(set, PosixSupport.attributes(set, "rwx------"));
     DirectoryStorage.sync(directory);
     return set;
   }

@@ -253,7 +253,10 @@ public final class ConfigurationReader {
       members.add(member);
     }
     if (members.isEmpty()) {
-      throw wrongMembers("the list of members is empty; list all nodes, the same on each of them");
+      throw wrongMembers(
+          "the list of members is empty; list all nodes, the same on each of them. A test that"
+              + " needs the journal or a group can include pekko-raft-dev.conf, in place of"
+              + " pekko-raft-test.conf");
     }
     return List.copyOf(members);
   }

@@ -4,6 +4,7 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.persistence.file.DirectoryStorage;
+import io.pekkoraft.persistence.file.PosixSupport;
 import io.pekkoraft.persistence.file.StoreDirectories;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -59,7 +60,7 @@ public final class LocalDirectory {
    * @throws OperatorException if it must not be used
    */
   static void prepare(Path directory) throws IOException {
-    DirectoryStorage.requirePermissions(directory);
+    PosixSupport.require(directory);
     create(directory);
     if (!Files.exists(directory.resolve(DataDirectory.IDENTITY), NOFOLLOW_LINKS)
         && !hasGroup(directory)) {
@@ -71,7 +72,9 @@ public final class LocalDirectory {
             directory, "has a symbolic link in it, '" + name + "'; put the real one there");
       }
     }
-    keepOthersOut(directory);
+    if (PosixSupport.isPresent(directory)) {
+      keepOthersOut(directory);
+    }
   }
 
   /** Whether the disk takes names that differ only in case for the same, as on macOS. */

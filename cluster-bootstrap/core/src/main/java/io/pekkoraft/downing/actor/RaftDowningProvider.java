@@ -26,7 +26,7 @@ public final class RaftDowningProvider extends DowningProvider {
           "Downing by the log needs "
               + DowningSettings.MODE
               + " = on. Include pekko-raft-cluster.conf and keep that setting, or remove the"
-              + " include.");
+              + " include. In a test, include pekko-raft-test.conf after your configuration.");
     }
   }
 

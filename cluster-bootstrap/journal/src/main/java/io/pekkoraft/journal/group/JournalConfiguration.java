@@ -3,6 +3,7 @@ package io.pekkoraft.journal.group;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import io.pekkoraft.cluster.OperatorException;
+import io.pekkoraft.cluster.config.Development;
 import io.pekkoraft.cluster.config.NodeConfiguration;
 import io.pekkoraft.cluster.config.NodeConfiguration.ListedMember;
 import io.pekkoraft.journal.client.JournalClientSettings;
@@ -84,7 +85,7 @@ public record JournalConfiguration(
             partitions),
         duration(all, "store.commit-every"),
         all.getString("pekko-raft.node.storage-provider"),
-        PlacementSettings.of(all, node, group));
+        Development.isOn(all) ? null : PlacementSettings.of(all, node, group));
   }
 
   private static long bytes(Config all, String key, int shares) {

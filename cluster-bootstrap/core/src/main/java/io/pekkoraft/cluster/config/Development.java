@@ -1,0 +1,61 @@
+package io.pekkoraft.cluster.config;
+
+import com.typesafe.config.Config;
+import io.pekkoraft.cluster.OperatorException;
+import io.pekkoraft.persistence.file.PosixSupport;
+import java.nio.file.Path;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.cluster.Cluster;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The parts of {@code pekko-raft-dev.conf} that other settings cannot express. */
+public final class Development {
+  private static final Logger LOG = LoggerFactory.getLogger(Development.class);
+  private static final String SETTING = "pekko-raft.node.development";
+
+  private Development() {}
+
+  public static boolean isOn(Config config) {
+    return config.getBoolean(SETTING);
+  }
+
+  /**
+   * Call this before the data directory is opened.
+   *
+   * @throws OperatorException if there are other members, which would each form their own Cluster
+   */
+  public static void prepare(NodeConfiguration node) {
+    Path directory = node.dataDirectory();
+    if (node.members().size() > 1 || node.self() == null || directory == null) {
+      throw OperatorException.configuration(
+          SETTING
+              + " is on, so this process must be the only entry of pekko-raft.node.members. Include"
+              + " pekko-raft-dev.conf after your own settings, or leave it out to run several"
+              + " nodes.");
+    }
+    LOG.info(
+        "This node runs alone, for development. The only copy of its data is in {}",
+        directory.toAbsolutePath());
+    accept(directory);
+  }
+
+  /** Lets the directory be used on any file system, with a warning on those of Windows. */
+  public static void accept(Path directory) {
+    if (!PosixSupport.isPresent(directory)) {
+      PosixSupport.waive(directory.getFileSystem());
+      LOG.warn(
+          "On this operating system, a crash of the machine can lose or damage the data in {}, and"
+              + " other users may be able to read it. Use it only for development.",
+          directory.toAbsolutePath());
+    }
+  }
+
+  /** Seed nodes cannot name a port that is chosen at the start. */
+  public static void formCluster(ActorSystem<?> system) {
+    if (system.classicSystem().settings().HasCluster()) {
+      Cluster cluster = Cluster.get(system);
+      cluster.join(cluster.selfAddress());
+    }
+  }
+}

@@ -1,0 +1,55 @@
+package io.pekkoraft.persistence.file;
+
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.pekko.annotation.InternalApi;
+
+/**
+ * Refuses the file systems of Windows, except for development. They have no POSIX permissions to
+ * keep an application's data from other users, and Java cannot make a directory durable there.
+ */
+@InternalApi
+public final class PosixSupport {
+  private static final Set<FileSystem> WAIVED = ConcurrentHashMap.newKeySet();
+
+  private PosixSupport() {}
+
+  public static boolean isPresent(Path path) {
+    return path.getFileSystem().supportedFileAttributeViews().contains("posix");
+  }
+
+  /** From now on, this JVM uses the file system without permissions and durable directories. */
+  public static void waive(FileSystem files) {
+    WAIVED.add(files);
+  }
+
+  /**
+   * @throws FileSystemException if there are no POSIX permissions at the path, and they are not
+   *     waived
+   */
+  public static void require(Path path) throws FileSystemException {
+    if (!isPresent(path) && !WAIVED.contains(path.getFileSystem())) {
+      throw new FileSystemException(
+          path.toString(),
+          null,
+          "pekko-raft stores data only on file systems with POSIX permissions, those of Linux and"
+              + " macOS, and not on Windows. For development, include pekko-raft-dev.conf");
+    }
+  }
+
+  /** Returns the attributes that create the path with permissions such as {@code rw-------}. */
+  public static FileAttribute<?>[] attributes(Path path, String permissions)
+      throws FileSystemException {
+    require(path);
+    return isPresent(path)
+        ? new FileAttribute<?>[] {
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
+        }
+        : new FileAttribute<?>[0];
+  }
+}
