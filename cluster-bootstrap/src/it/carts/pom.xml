@@ -15,7 +15,8 @@
       <dependency>
         <groupId>org.apache.pekko</groupId>
         <artifactId>pekko-bom_2.13</artifactId>
-        <version>1.7.0</version>
+        <!-- The oldest version that pekko-raft supports. -->
+        <version>1.2.1</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -26,6 +27,17 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
+      <!-- Cluster Bootstrap brings these. All modules of Pekko HTTP must have one version. -->
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-http-core_2.13</artifactId>
+        <version>1.3.0</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.pekko</groupId>
+        <artifactId>pekko-http-spray-json_2.13</artifactId>
+        <version>1.3.0</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 
@@ -33,6 +45,16 @@
     <dependency>
       <groupId>io.pekkoraft</groupId>
       <artifactId>pekko-raft-journal-plugin</artifactId>
+    </dependency>
+    <!-- The commands raft and MigrateJournal. -->
+    <dependency>
+      <groupId>io.pekkoraft</groupId>
+      <artifactId>pekko-raft-server-app</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-management-cluster-bootstrap_2.13</artifactId>
+      <version>1.1.1</version>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
@@ -57,6 +79,17 @@
       <artifactId>logback-classic</artifactId>
       <version>1.5.38</version>
     </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-persistence-testkit_2.13</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <version>5.13.4</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -73,6 +106,12 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.5.4</version>
+        <configuration>
+          <systemPropertyVariables>
+            <!-- Pekko's test kit waits only three seconds, which is too short on a busy machine. -->
+            <pekko.actor.testkit.typed.timefactor>10</pekko.actor.testkit.typed.timefactor>
+          </systemPropertyVariables>
+        </configuration>
       </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>

@@ -5,6 +5,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.function.IntFunction;
 
 /**
  * Calls the nodes of the sample {@code src/it/carts}. Returns the status and the body, or the
@@ -13,10 +14,14 @@ import java.time.Duration;
 final class CartsClient {
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-  private final int firstPort;
+  private final IntFunction<String> hostAndPort;
 
   CartsClient(int firstPort) {
-    this.firstPort = firstPort;
+    this(node -> "127.0.0.1:" + (firstPort + node));
+  }
+
+  CartsClient(IntFunction<String> hostAndPort) {
+    this.hostAndPort = hostAndPort;
   }
 
   String get(int node, String path) {
@@ -31,7 +36,7 @@ final class CartsClient {
   }
 
   private HttpRequest.Builder request(int node, String path) {
-    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + (firstPort + node) + path))
+    return HttpRequest.newBuilder(URI.create("http://" + hostAndPort.apply(node) + path))
         .timeout(Duration.ofSeconds(30));
   }
 

@@ -54,6 +54,8 @@ class CartsDisastersIT {
   private final Path project = Path.of(System.getProperty("raft.applications"), "carts");
   private final int port = FreePorts.takeInARow(3);
   private final int httpPort = FreePorts.takeInARow(3);
+  private final int managementPort = FreePorts.takeInARow(3);
+  private final CartsClient management = new CartsClient(managementPort);
   private final CartsClient client = new CartsClient(httpPort);
   private final Random random = new Random(1);
   private final List<RunningProgram> nodes = new ArrayList<>();
@@ -155,6 +157,7 @@ class CartsDisastersIT {
             "-Xmx256m",
             "-XX:TieredStopAtLevel=1",
             "-XX:+UseSerialGC",
+            "-Dconfig.resource=local.conf",
             "-Dpekko-raft.journal.partitions=4",
             "-Dpekko-raft.spread-leaders.enabled=on",
             "-Dpekko-raft.backup.every=2s",
@@ -167,13 +170,20 @@ class CartsDisastersIT {
               .variable("DATA_DIR", data(NODES.get(n), life))
               .variable("PORT", port + n)
               .variable("HTTP_PORT", httpPort + n)
-              .variable("FIRST_SEED_PORT", port)
+              .variable("MANAGEMENT_PORT", managementPort + n)
+              .variable("MANAGEMENT_PORT_A", managementPort)
+              .variable("MANAGEMENT_PORT_B", managementPort + 1)
+              .variable("MANAGEMENT_PORT_C", managementPort + 2)
               .variable("PORT_A", port)
               .variable("PORT_B", port + 1)
               .variable("PORT_C", port + 2)
               .start());
     }
     nodes.forEach(node -> node.awaitOutput("Serving carts"));
+    Waiting.until(
+        "all nodes are ready",
+        () -> Stream.of(0, 1, 2).allMatch(n -> management.get(n, "/ready").startsWith("200")),
+        this::logs);
   }
 
   private void killAll() {

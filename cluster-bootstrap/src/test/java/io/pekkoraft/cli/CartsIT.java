@@ -30,14 +30,16 @@ class CartsIT {
   private static final int CARTS = 20;
   private static final int A = 0;
   private static final int B = 1;
+  private static final int D = 3;
 
   /** Keeps the Cluster from taking a slow node for a dead one on a busy machine. */
   private static final String PATIENT =
       "-Dpekko-raft.election-timeout=2s -Dpekko-raft.downing.stop-after=8s";
 
   private final Path project = Path.of(System.getProperty("raft.carts"));
-  private final int port = FreePorts.takeInARow(3);
-  private final int httpPort = FreePorts.takeInARow(3);
+  private final int port = FreePorts.takeInARow(4);
+  private final int httpPort = FreePorts.takeInARow(4);
+  private final int managementPort = FreePorts.takeInARow(4);
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -58,10 +60,13 @@ class CartsIT {
       sample.awaitOutput("Node a has ended");
       assertIntact(sample, B, 1000);
 
-      try (RunningProgram restart = run("--restart")) {
-        assertThat(restart.awaitEnd()).as(restart.output()).isZero();
-      }
+      command("--restart");
+      command("--scale", "4");
       assertIntact(sample, A, 2000);
+      sample.awaitOutput("Node d is ready");
+      assertIntact(sample, D, 3000);
+      command("--scale", "3");
+      sample.awaitOutput("Node d has stopped");
 
       assertThat(answer(sample, put(A, "/carts/1/tea", 0))).isEqualTo("200 {\"items\":{}}");
       assertThat(answer(sample, put(A, "/carts/1/tea", -1))).startsWith("400 The quantity");
@@ -90,12 +95,19 @@ class CartsIT {
     return "200 {\"items\":{\"tea\":" + quantity + "}}";
   }
 
+  private void command(String... arguments) {
+    try (RunningProgram command = run(arguments)) {
+      assertThat(command.awaitEnd()).as(command.output()).isZero();
+    }
+  }
+
   private RunningProgram run(String... arguments) {
     return Program.of("bash", project.resolve("run"))
         .with(List.of(arguments))
         .variable("JAVA_HOME", System.getProperty("java.home"))
         .variable("CARTS_PORT", port)
         .variable("CARTS_HTTP_PORT", httpPort)
+        .variable("CARTS_MANAGEMENT_PORT", managementPort)
         .variable("JAVA_TOOL_OPTIONS", PATIENT)
         .start();
   }

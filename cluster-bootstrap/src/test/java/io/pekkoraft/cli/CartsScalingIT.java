@@ -1,15 +1,10 @@
 package io.pekkoraft.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.time.ZoneOffset.UTC;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.bootstrap.local.RaftTool;
-import io.pekkoraft.cluster.FreePorts;
-import io.pekkoraft.testing.Program;
-import io.pekkoraft.testing.RunningProgram;
+import io.pekkoraft.cluster.directory.DirectoryTree;
 import io.pekkoraft.testing.Waiting;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,75 +16,138 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Scales the sample {@code src/it/carts} under load, with the default timeouts. The profile {@code
- * applications} builds it first: {@code mvn -Papplications -pl cluster-bootstrap -am verify
- * -Dtest=None -Dit.test=CartsScalingIT}.
+ * Follows {@code docs/operations/kubernetes.md} with the sample {@code src/it/carts} and the
+ * settings of its manifest, which keep the default timeouts. The profile {@code applications}
+ * builds it first: {@code mvn -Papplications -pl cluster-bootstrap -am verify -Dtest=None
+ * -Dit.test=CartsScalingIT}.
  */
 @Tag("extended")
 @Tag("applications")
 @EnabledIfSystemProperty(named = "raft.applications", matches = ".+")
 class CartsScalingIT {
   private static final int CARTS_OF_A_WRITER = 10;
-  private static final List<String> FURTHER = List.of("d", "e", "f");
+  private static final List<Integer> MEMBERS = List.of(0, 1, 2);
+  private static final List<Integer> FURTHER = List.of(3, 4, 5);
   private static final Pattern DROPPED = Pattern.compile("Dropping \\[(\\d+)] buffered messages");
 
   private final Path project = Path.of(System.getProperty("raft.applications"), "carts");
-  private final int port = FreePorts.takeInARow(6);
-  private final int httpPort = FreePorts.takeInARow(6);
-  private final CartsClient client = new CartsClient(httpPort);
   private final List<Writer> writers = IntStream.range(0, 6).mapToObj(Writer::new).toList();
   private final Queue<String> failures = new ConcurrentLinkedQueue<>();
 
-  /** How many nodes get requests, as the endpoints of a Service. */
-  private volatile int inService = 3;
+  /** The pods that get requests, as the endpoints of a Service. */
+  private volatile List<Integer> inService = MEMBERS;
 
   private volatile boolean isEnding;
+  private CartsPods pods;
+  private CartsClient client;
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path directory;
+
+  @BeforeEach
+  void createService() throws IOException {
+    pods = new CartsPods(project, directory);
+    client = pods.client();
+  }
 
   @AfterEach
-  void endWrites() throws InterruptedException {
-    isEnding = true;
-    for (Writer writer : writers) {
-      writer.thread.join();
-    }
+  void end() throws InterruptedException {
+    pods.close();
+    endWrites();
   }
 
   @Test
-  void three_nodes_become_six_and_three_again_without_a_failed_write() throws Exception {
-    try (RunningProgram sample = run()) {
-      sample.awaitOutput("Try this");
-      Waiting.until("the first answer", () -> get("/carts/any").startsWith("200"), sample::output);
-      writers.forEach(writer -> writer.thread.start());
-      awaitWritesToAllCarts();
+  void no_write_fails_on_three_six_and_three_pods_or_in_a_rollout_to_new_addresses()
+      throws Exception {
+    MEMBERS.forEach(pods::start);
+    for (int pod : MEMBERS) {
+      pods.awaitProbe(pod, "/alive");
+      pods.process(pod).awaitOutput("In force: journal pekko-raft.journal.events");
+    }
+    Waiting.until("a Cluster of unready pods", () -> pods.logs().contains("to [Up]"), pods::logs);
+    MEMBERS.forEach(pod -> assertThat(pods.probe(pod, "/ready")).startsWith("500"));
+    pods.raft("init", "--yes");
+    MEMBERS.forEach(pod -> pods.awaitProbe(pod, "/ready"));
+    awaitAnswer("/carts/any", "200 {\"items\":{}}");
+    writers.forEach(writer -> writer.thread.start());
+    awaitWritesToAllCarts();
 
-      scale(6);
-      FURTHER.forEach(id -> sample.awaitOutput("Node " + id + " is ready"));
-      inService = 6;
-      for (String id : FURTHER) {
-        Waiting.until(
-            id + " runs carts", () -> log(id).contains("Cart: Acquiring lease"), () -> id);
-      }
-      awaitWritesToAllCarts();
-      assertThreeVoters();
+    startReady(FURTHER);
+    FURTHER.forEach(pod -> pods.process(pod).awaitOutput("Cart: Acquiring lease"));
+    serveBy(List.of(0, 1, 2, 3, 4, 5));
+    assertThreeVoters();
 
-      inService = 3;
-      awaitWritesToAllCarts();
-      scale(3);
-      FURTHER.forEach(id -> sample.awaitOutput("Node " + id + " has stopped"));
-      awaitWritesToAllCarts();
-      endWrites();
+    serveBy(MEMBERS);
+    pods.stop(FURTHER);
+    for (int pod : List.of(2, 1, 0)) {
+      serveBy(MEMBERS.stream().filter(other -> other != pod).toList());
+      pods.stop(List.of(pod));
+      startReady(List.of(pod));
+    }
+    serveBy(MEMBERS);
+    endWrites();
 
-      assertThreeVoters();
-      FURTHER.forEach(id -> assertThat(home(id).resolve("data")).doesNotExist());
-      assertThat(sample.output()).doesNotContain("has ended");
-      assertAllWritesAreStored();
-      assertOnlyShardingHasDroppedRequests();
-      sample.terminate();
-      assertThat(sample.awaitEnd()).as(sample.output()).isZero();
+    assertThreeVoters();
+    FURTHER.forEach(pod -> assertThat(pods.data(pod)).doesNotExist());
+    assertAllWritesAreStored();
+    assertOnlyShardingHasDroppedRequests();
+  }
+
+  @Test
+  void the_pods_form_as_for_an_import_and_survive_a_restore_and_a_lost_volume() throws Exception {
+    List<String> serve = List.of("serve", "--system", "carts");
+    MEMBERS.forEach(pod -> pods.start(pod, MigrateJournal.class.getName(), serve));
+    MEMBERS.forEach(pod -> pods.process(pod).awaitOutput("This member is running"));
+    pods.raft("init", "--yes");
+    pods.stop(MEMBERS);
+    startReady(MEMBERS);
+    Waiting.await("a write").until(() -> client.put(0, "/carts/ann/tea", 2), tea(2)::equals);
+
+    Path backups = Files.createDirectory(directory.resolve("backups"));
+    pods.raft("backup", backups, "--keep", 24);
+    MEMBERS.forEach(pods::kill);
+    pods.raft("restore", backups, "--into", pods.data(0), "--id", "carts-0", "--replace");
+    DirectoryTree.deleteLocal(pods.data(1));
+    DirectoryTree.deleteLocal(pods.data(2));
+    startReady(MEMBERS);
+
+    pods.kill(0);
+    DirectoryTree.deleteLocal(pods.data(0));
+    startReady(List.of(0));
+    assertThreeVoters();
+
+    pods.kill(1);
+    awaitAnswer("/carts/ann", tea(2));
+    awaitAnswer("/products/tea", "200 {\"inCarts\":2}");
+  }
+
+  private void startReady(List<Integer> starting) {
+    starting.forEach(pods::start);
+    starting.forEach(pod -> pods.awaitProbe(pod, "/ready"));
+  }
+
+  /** When this returns, no request to another pod is under way. */
+  private void serveBy(List<Integer> endpoints) {
+    inService = endpoints;
+    awaitWritesToAllCarts();
+  }
+
+  private void awaitAnswer(String path, String answer) {
+    Waiting.await(path).until(() -> get(path), answer::equals);
+  }
+
+  private void endWrites() throws InterruptedException {
+    isEnding = true;
+    for (Writer writer : writers) {
+      writer.thread.join();
     }
   }
 
@@ -103,28 +161,26 @@ class CartsScalingIT {
 
   private void assertThreeVoters() {
     for (String group : List.of("journal", "coordination")) {
-      ByteArrayOutputStream out = new ByteArrayOutputStream();
-      RaftTool.run(out, "members", "--member", "carts@127.0.0.1:" + port, "--group", group);
-      assertThat(out.toString(UTF_8).lines().skip(1))
+      assertThat(
+              pods.raft("members", "--group", group)
+                  .lines()
+                  .filter(line -> line.startsWith("carts-")))
           .as(group)
-          .allMatch(line -> line.matches(". +(leads|votes) .*"))
-          .map(line -> line.substring(0, 1))
-          .containsExactly("a", "b", "c");
+          .allMatch(line -> line.matches("\\S+ +(leads|votes) .*"))
+          .map(line -> line.substring(0, line.indexOf(' ')))
+          .containsExactlyInAnyOrder("carts-0", "carts-1", "carts-2");
     }
   }
 
   /** With any journal, Pekko drops a message that arrives just as its shard begins to move. */
-  private void assertOnlyShardingHasDroppedRequests() throws IOException {
-    StringBuilder logs = new StringBuilder();
-    for (String id : List.of("a", "b", "c", "d", "e", "f")) {
-      logs.append(log(id));
-    }
+  private void assertOnlyShardingHasDroppedRequests() {
+    String logs = pods.logs();
     int dropped =
         DROPPED.matcher(logs).results().mapToInt(line -> Integer.parseInt(line.group(1))).sum();
     System.out.printf(
         "%s confirmed writes, %s failed requests, %s messages dropped by Sharding%n",
         writers.stream().mapToInt(writer -> writer.confirmed).sum(), failures.size(), dropped);
-    assertThat(logs.toString().lines()).noneMatch(line -> line.contains("Failed to persist"));
+    assertThat(logs.lines()).noneMatch(line -> line.contains("Failed to persist"));
     assertThat(failures)
         .hasSizeLessThanOrEqualTo(dropped)
         .allMatch(failure -> failure.contains("503 The request timed out"));
@@ -138,9 +194,7 @@ class CartsScalingIT {
         total += write;
       }
     }
-    String projected = "200 {\"inCarts\":" + total + "}";
-    Waiting.until(
-        projected, () -> get("/products/tea").equals(projected), () -> get("/products/tea"));
+    awaitAnswer("/products/tea", "200 {\"inCarts\":" + total + "}");
   }
 
   /** Its write number N sets the quantity in one of its carts to N, and is repeated if it fails. */
@@ -160,7 +214,8 @@ class CartsScalingIT {
     private void write() {
       for (int attempt = number; !isEnding; attempt++) {
         int next = confirmed + 1;
-        int node = attempt % inService;
+        List<Integer> endpoints = inService;
+        int node = endpoints.get(attempt % endpoints.size());
         String answer = client.put(node, cart(next) + "/tea", next);
         if (answer.equals(tea(next))) {
           confirmed = next;
@@ -175,29 +230,6 @@ class CartsScalingIT {
 
   private static String tea(int quantity) {
     return "200 {\"items\":{\"tea\":" + quantity + "}}";
-  }
-
-  private void scale(int nodes) {
-    try (RunningProgram command = run("--scale", String.valueOf(nodes))) {
-      assertThat(command.awaitEnd()).as(command.output()).isZero();
-    }
-  }
-
-  private RunningProgram run(String... arguments) {
-    return Program.of("bash", project.resolve("run"))
-        .with(List.of(arguments))
-        .variable("JAVA_HOME", System.getProperty("java.home"))
-        .variable("CARTS_PORT", port)
-        .variable("CARTS_HTTP_PORT", httpPort)
-        .start();
-  }
-
-  private Path home(String id) {
-    return project.resolve("target/run").resolve(id);
-  }
-
-  private String log(String id) throws IOException {
-    return Files.readString(home(id).resolve("log"));
   }
 
   private String get(String path) {

@@ -2,6 +2,7 @@ package io.pekkoraft.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.testing.Page;
 import io.pekkoraft.testing.Program;
 import io.pekkoraft.testing.RunningProgram;
 import io.pekkoraft.testing.Waiting;
@@ -22,8 +23,9 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A Kubernetes API server takes the files of the manual, every field of them. {@code
- * -Draft.kubernetes=DIR} says where {@code etcd}, {@code kube-apiserver} and {@code kubectl} are.
+ * A Kubernetes API server takes the files of the manual, every field of them, at the Pod Security
+ * level {@code restricted}. {@code -Draft.kubernetes=DIR} says where {@code etcd}, {@code
+ * kube-apiserver} and {@code kubectl} are.
  */
 @Tag("extended")
 @EnabledIfSystemProperty(named = "raft.kubernetes", matches = ".+")
@@ -31,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 class KubernetesIT {
   private static final Path PROGRAMS = Path.of(System.getProperty("raft.kubernetes", ""));
   private static final Path FILES = Path.of("../docs/operations").toAbsolutePath().normalize();
+  private static final Path CARTS = Path.of("src/it/carts/kubernetes.yaml").toAbsolutePath();
 
   @TempDir Path home;
 
@@ -60,7 +63,7 @@ class KubernetesIT {
   }
 
   @Test
-  void an_api_server_knows_every_field() throws Exception {
+  void an_api_server_knows_every_field_and_finds_all_pods_restricted() throws Exception {
     String etcd = "http://127.0.0.1:" + freePort();
     String peers = "http://127.0.0.1:" + freePort();
     servers.add(
@@ -103,10 +106,31 @@ class KubernetesIT {
         "the API server is ready",
         () -> kubectl(server, "get", "namespace", "default").run().exitCode() == 0,
         () -> servers.stream().map(RunningProgram::output).toList());
-    for (String file : List.of("kubernetes.yaml", "kubernetes-application.yaml")) {
-      Program.Ended applied =
-          kubectl(server, "apply", "--validate=strict", "-f", FILES.resolve(file)).run();
-      assertThat(applied.exitCode()).as(applied.output()).isZero();
+    // For the templates of pods, the server only warns.
+    kubectl(server, "label", "namespace", "default", "pod-security.kubernetes.io/warn=restricted")
+        .output();
+    Page page = Page.of("docs/operations/kubernetes.md");
+    Path restore = Files.writeString(home.resolve("restore.yaml"), page.blocks("yaml").get(0));
+    for (Path file : List.of(FILES.resolve("kubernetes.yaml"), CARTS, restore)) {
+      apply(server, file);
     }
+
+    String serving = podsOfCarts(server);
+    String patch = page.find("kubectl patch statefulset carts -p '([^']+)'").get(0);
+    kubectl(server, "patch", "statefulset", "carts", "-p", patch).output();
+    assertThat(podsOfCarts(server)).contains("infinity").doesNotContain("Probe", "carts.Main");
+    apply(server, CARTS);
+    assertThat(podsOfCarts(server)).isEqualTo(serving);
+  }
+
+  private void apply(String server, Path file) {
+    Program.Ended applied =
+        kubectl(server, "apply", "--validate=strict", "--warnings-as-errors", "-f", file).run();
+    assertThat(applied.exitCode()).as(applied.output()).isZero();
+  }
+
+  private String podsOfCarts(String server) {
+    return kubectl(server, "get", "statefulset", "carts", "-o", "jsonpath={.spec.template}")
+        .output();
   }
 }

@@ -42,8 +42,13 @@ class DocumentedNamesTest {
     return Page.all();
   }
 
+  /** The files of the carts have settings of further libraries, and the sample's tests run them. */
   static Stream<Arguments> configurations() throws IOException {
     return Page.all().stream()
+        .map(
+            page ->
+                new Page(
+                    page.name(), page.text().replaceAll("(?s)/it/carts/\\S+ -->\n```.*?```", "")))
         .flatMap(page -> page.blocks("hocon").stream().map(block -> Arguments.of(page, block)));
   }
 

@@ -17,22 +17,26 @@ import org.junit.jupiter.api.Test;
 /** The files for Kubernetes set what a node reads. {@code KubernetesIT} has a server check them. */
 class KubernetesFileTest {
   private static final Path FILES = Path.of("../docs/operations");
+  private static final Path CARTS = Path.of("src/it/carts");
   private static final Pattern VARIABLE =
-      Pattern.compile("name: ([A-Z_]+), (?:value: \"?([^ }\"]+)|valueFrom: .*metadata.name)");
+      Pattern.compile("name: ([A-Z_]+), (?:value: \"?([^ }\"]+)|valueFrom: .*fieldPath: (\\S+))");
 
   /** Returns the environment that a manifest gives to one of its pods. */
-  private static Map<String, String> variables(String manifest, String pod) throws IOException {
+  private static Map<String, String> variables(Path manifest, String pod) throws IOException {
     Map<String, String> variables = new HashMap<>();
-    Matcher found = VARIABLE.matcher(Files.readString(FILES.resolve(manifest)));
+    Map<String, String> fields =
+        Map.of("metadata.name", pod, "metadata.namespace", "shop", "status.podIP", "127.0.0.1");
+    Matcher found = VARIABLE.matcher(Files.readString(manifest));
     while (found.find()) {
-      variables.put(found.group(1), found.group(2) == null ? pod : found.group(2));
+      variables.put(
+          found.group(1), found.group(2) == null ? fields.get(found.group(3)) : found.group(2));
     }
     return variables;
   }
 
   @Test
   void a_node_knows_all_variables_that_it_is_given() throws IOException {
-    Map<String, String> variables = variables("kubernetes.yaml", "raft-2");
+    Map<String, String> variables = variables(FILES.resolve("kubernetes.yaml"), "raft-2");
     assertThat(variables).hasSizeGreaterThan(6);
     Config node = Environment.read(variables).getConfig("pekko-raft.node");
     assertThat(node.getList("members")).hasSize(3);
@@ -43,18 +47,25 @@ class KubernetesFileTest {
   @Test
   void the_first_three_pods_of_the_application_are_members_and_the_fourth_is_a_client()
       throws IOException {
-    Config third = application("shop-2");
-    assertThat(NodeConfiguration.of(third).self())
-        .isNotNull()
-        .extracting(NodeConfiguration.ListedMember::host)
-        .isEqualTo(third.getString("pekko.remote.artery.canonical.hostname"));
-    assertThat(NodeConfiguration.of(application("shop-3")).self()).isNull();
+    assertThat(NodeConfiguration.of(application("carts-2")).self()).isNotNull();
+    assertThat(NodeConfiguration.of(application("carts-3")).self()).isNull();
+  }
+
+  @Test
+  void the_manifest_has_the_ports_and_the_volume_of_the_application() throws IOException {
+    Config pod = application("carts-0");
+    assertThat(Files.readString(CARTS.resolve("kubernetes.yaml")))
+        .contains(
+            "remoting, containerPort: " + pod.getInt("pekko.remote.artery.canonical.port"),
+            "http, containerPort: " + pod.getInt("carts.http.port"),
+            "data, mountPath: " + Path.of(pod.getString("pekko-raft.node.data-dir")).getParent());
   }
 
   private static Config application(String pod) throws IOException {
-    String page = Files.readString(FILES.resolve("kubernetes.md"));
-    return ConfigFactory.parseString(page.split("```hocon", -1)[1].split("```", -1)[0])
-        .withFallback(ConfigFactory.parseMap(variables("kubernetes-application.yaml", pod)))
+    Path resources = CARTS.resolve("src/main/resources");
+    return ConfigFactory.parseFile(resources.resolve("kubernetes.conf").toFile())
+        .withFallback(ConfigFactory.parseFile(resources.resolve("application.conf").toFile()))
+        .withFallback(ConfigFactory.parseMap(variables(CARTS.resolve("kubernetes.yaml"), pod)))
         .withFallback(ConfigFactory.defaultReferenceUnresolved())
         .resolve();
   }

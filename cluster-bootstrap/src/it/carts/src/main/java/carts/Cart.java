@@ -44,10 +44,12 @@ public final class Cart
     }
   }
 
-  private Cart(String id) {
+  Cart(String id) {
+    // docs: begin backoff
     super(
         PersistenceId.of(TYPE.name(), id),
         SupervisorStrategy.restartWithBackoff(Duration.ofMillis(200), Duration.ofSeconds(5), 0.2));
+    // docs: end
   }
 
   static void init(ActorSystem<?> system) {

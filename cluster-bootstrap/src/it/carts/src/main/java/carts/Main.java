@@ -1,40 +1,53 @@
 package carts;
 
-import io.pekkoraft.journal.RaftJournal;
+import com.typesafe.config.Config;
 import java.time.Duration;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.http.javadsl.Http;
-import org.apache.pekko.http.javadsl.server.Route;
+import org.apache.pekko.management.cluster.bootstrap.ClusterBootstrap;
+import org.apache.pekko.management.javadsl.PekkoManagement;
 
-/** Starts one node. It serves HTTP when it has joined the Cluster and the journal works. */
+/**
+ * Starts one node. Set {@code -Dconfig.resource} to {@code dev.conf}, {@code local.conf} or {@code
+ * kubernetes.conf}.
+ */
 public final class Main {
   private Main() {}
 
   public static void main(String[] arguments) {
+    // docs: begin start
     ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "carts");
+    startEntities(system);
+    CompletionStage<Void> started =
+        serveHttp(system)
+            .thenCompose(bound -> PekkoManagement.get(system).start())
+            .thenRun(() -> ClusterBootstrap.get(system).start());
+    // docs: end
+    try {
+      started.toCompletableFuture().join();
+    } catch (RuntimeException failure) {
+      system.log().error("The node cannot start", failure);
+      System.exit(1);
+    }
+  }
+
+  static void startEntities(ActorSystem<?> system) {
     Cart.init(system);
     Product.init(system);
     ProductProjection.init(system);
-    Cluster.get(system).registerOnMemberUp(() -> serve(system));
   }
 
-  private static void serve(ActorSystem<?> system) {
-    int port = system.settings().config().getInt("carts.http-port");
-    Route routes = new Routes(system).all();
-    RaftJournal.get(system)
-        .whenReady(Duration.ofMinutes(2))
-        .thenCompose(ready -> Http.get(system).newServerAt("127.0.0.1", port).bind(routes))
-        .whenComplete(
-            (binding, failure) -> {
-              if (failure == null) {
-                binding.addToCoordinatedShutdown(Duration.ofSeconds(5), system);
-                system.log().info("Serving carts at {}", binding.localAddress());
-              } else {
-                system.log().error("The node cannot start", failure);
-                system.terminate();
-              }
+  private static CompletionStage<Void> serveHttp(ActorSystem<?> system) {
+    Config http = system.settings().config().getConfig("carts.http");
+    return Http.get(system)
+        .newServerAt(http.getString("host"), http.getInt("port"))
+        .bind(new Routes(system).all())
+        .thenAccept(
+            binding -> {
+              binding.addToCoordinatedShutdown(Duration.ofSeconds(5), system);
+              system.log().info("Serving carts at {}", binding.localAddress());
             });
   }
 }

@@ -27,7 +27,7 @@ public final class Product extends DurableStateBehavior<Product.Command, Product
 
   public record State(long inCarts, long lastOffset) implements CborSerializable {}
 
-  private Product(String id) {
+  Product(String id) {
     super(
         PersistenceId.of(TYPE.name(), id),
         SupervisorStrategy.restartWithBackoff(Duration.ofMillis(200), Duration.ofSeconds(5), 0.2));

@@ -31,9 +31,11 @@ final class ProductProjection extends Handler<EventEnvelope<Cart.QuantityChanged
   }
 
   static void init(ActorSystem<?> system) {
+    // docs: begin source
     SourceProvider<Offset, EventEnvelope<Cart.QuantityChanged>> events =
         EventSourcedProvider.eventsBySlices(
             system, RaftReadJournal.IDENTIFIER, Cart.TYPE.name(), 0, LAST_SLICE);
+    // docs: end
     Behavior<ProjectionBehavior.Command> projection =
         RaftProjection.atLeastOnce(
                 ProjectionId.of("products", "all"), events, () -> new ProductProjection(system))

@@ -1,0 +1,101 @@
+package io.pekkoraft.journal.entities;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.pekkoraft.cluster.config.PluginReport;
+import io.pekkoraft.testing.Checkout;
+import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
+
+/** What a node logs at its start. The JDBC plugin is on the class path, as during a move. */
+@ExtendWith(QuietLog.class)
+class HalfFinishedMoveTest {
+  private static final String INCLUDES =
+      """
+      include classpath("pekko-raft-journal.conf")
+      include classpath("pekko-raft-cluster.conf")
+      """;
+  private static final String REDIRECTED = "jdbc-read-journal = ${pekko-raft.journal.query}\n";
+
+  private static List<String> logged(Level level, Runnable action) {
+    Logger logger = (Logger) LoggerFactory.getLogger(PluginReport.class);
+    ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    lines.start();
+    logger.setLevel(level);
+    logger.setAdditive(false);
+    logger.addAppender(lines);
+    try {
+      action.run();
+    } finally {
+      logger.detachAppender(lines);
+      logger.setAdditive(true);
+      logger.setLevel(null);
+    }
+    return lines.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+  }
+
+  private List<String> warnings(String settings) {
+    Config config = ConfigFactory.load(ConfigFactory.parseString(INCLUDES + settings));
+    return logged(Level.WARN, () -> PluginReport.log(config, getClass().getClassLoader()));
+  }
+
+  @Test
+  void each_node_logs_the_line_that_the_manual_shows() throws IOException {
+    String shown =
+        Files.readAllLines(Checkout.file("docs/move.md")).stream()
+            .filter(line -> line.startsWith("In force"))
+            .findFirst()
+            .orElseThrow();
+    Runnable start = () -> ApplicationTestKit.of(system -> {}).config(INCLUDES).start().close();
+    assertThat(logged(Level.INFO, start)).filteredOn(shown::equals).hasSize(3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "pekko.persistence.journal.plugin = jdbc-journal",
+        "pekko.persistence.snapshot-store.plugin = jdbc-snapshot-store",
+        "pekko.persistence.state.plugin = jdbc-durable-state-store",
+        "pekko.cluster.downing-provider-class ="
+            + " org.apache.pekko.cluster.sbr.SplitBrainResolverProvider"
+      })
+  void a_setting_that_overrides_an_include_is_named_with_its_line(String setting) {
+    assertThat(warnings(REDIRECTED + setting))
+        .singleElement()
+        .asString()
+        .startsWith(setting + " (String: 4) overrides");
+  }
+
+  @Test
+  void a_read_journal_that_nothing_writes_to_is_named_with_the_remedy() {
+    assertThat(warnings("")).singleElement().asString().contains(REDIRECTED.strip());
+    assertThat(warnings("pekko.persistence.journal.plugin = jdbc-journal"))
+        .noneMatch(warning -> warning.contains("read journal"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        REDIRECTED,
+        REDIRECTED + "mine = ${pekko-raft.journal.events}, pekko.persistence.journal.plugin = mine",
+        REDIRECTED + "ticket.class = 2, \"a b\".class = [first], seat.class = \"no/such class\"",
+        "pekko-raft.journal.enabled = on, pekko.persistence.journal.plugin = jdbc-journal"
+      })
+  void a_finished_move_and_a_deliberate_mix_get_no_warning(String settings) {
+    assertThat(warnings(settings)).isEmpty();
+  }
+}
