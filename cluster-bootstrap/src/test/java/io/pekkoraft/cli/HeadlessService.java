@@ -39,8 +39,7 @@ final class HeadlessService implements AutoCloseable {
     String resolver = "-Dpekko.io.dns.async-dns.";
     return List.of(
         resolver + "nameservers=127.0.0.1:" + socket.getLocalPort(),
-        resolver + "search-domains=cluster.local",
-        resolver + "ndots=5");
+        resolver + "search-domains=cluster.local");
   }
 
   private void serve() {
