@@ -27,6 +27,13 @@ public interface HostedMember extends RaftGroup {
   CompletionStage<Done> removeSnapshotFiles(byte[] idleCommand, Duration timeout);
 
   /**
+   * Takes a snapshot that includes {@code laterIndex}, and from now on keeps no entry up to {@code
+   * index} for slow followers. The entries are deleted a little later, unless a transfer or an
+   * absent member needs them.
+   */
+  CompletionStage<Done> dropLogThrough(long index, long laterIndex, Duration timeout);
+
+  /**
    * Lets commands wait at this leader until {@link #releaseWrites} is called with the same id, but
    * no longer than {@code longest}.
    *

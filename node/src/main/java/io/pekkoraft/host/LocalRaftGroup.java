@@ -195,7 +195,7 @@ final class LocalRaftGroup implements HostedMember {
   @Override
   public CompletionStage<Long> snapshot(Duration timeout) {
     return completions.handOver(
-        take(Purpose.SNAPSHOT, 0, null, unheard -> {}, timeout)
+        take(Purpose.SNAPSHOT, 0, 0, null, unheard -> {}, timeout)
             .thenApply(SnapshotDescriptor::index));
   }
 
@@ -271,6 +271,7 @@ final class LocalRaftGroup implements HostedMember {
         take(
             Purpose.BACKUP,
             leastIndex,
+            0,
             unreadable,
             begun,
             Duration.ofNanos(Math.max(0, deadline - time.monotonicNanos())));
@@ -292,13 +293,20 @@ final class LocalRaftGroup implements HostedMember {
             system,
             backups.files(),
             () -> requestQueue.submit(idleCommand, timeout),
-            index -> take(Purpose.RELEASE, index, null, unheard -> {}, timeout))
+            index -> take(Purpose.RELEASE, index, 0, null, unheard -> {}, timeout))
         .start(timeout);
+  }
+
+  @Override
+  public CompletionStage<Done> dropLogThrough(long index, long laterIndex, Duration timeout) {
+    return take(Purpose.RELEASE, laterIndex, index, null, unheard -> {}, timeout)
+        .thenApply(taken -> Done.done());
   }
 
   private CompletionStage<SnapshotDescriptor> take(
       Purpose purpose,
       long leastIndex,
+      long unwantedIndex,
       @Nullable SnapshotDescriptor unreadable,
       LongConsumer begun,
       Duration timeout) {
@@ -315,7 +323,7 @@ final class LocalRaftGroup implements HostedMember {
             refused);
     node.tell(
         new NodeCommand.TakeSnapshotThrough(
-            request, leastIndex, purpose == Purpose.RELEASE, begun));
+            request, leastIndex, purpose == Purpose.RELEASE, unwantedIndex, begun));
     stop.ifEndedBefore(answer, () -> refused.accept(STOPPED));
     return Deadlines.fail(
         system,

@@ -447,12 +447,17 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
    * @param leastIndex the entry, which may not be applied yet
    * @param releasesOlder whether older snapshots are no longer kept for backups and transfers that
    *     have ended. The answer then waits for an older one that is still being written
+   * @param unwantedIndex entries up to this one are no longer kept for slow followers; 0 for none
    * @param begun receives the snapshot's last index as soon as later entries cannot get into it. It
    *     may be called again, and must not block
    */
   @InternalApi
   record TakeSnapshotThrough(
-      TakeSnapshot request, long leastIndex, boolean releasesOlder, LongConsumer begun)
+      TakeSnapshot request,
+      long leastIndex,
+      boolean releasesOlder,
+      long unwantedIndex,
+      LongConsumer begun)
       implements NodeCommand {
     @Override
     public <R> R accept(Visitor<R> visitor) {

@@ -124,7 +124,8 @@ record CommandDispatch(Role role, Subsystems subsystems) implements NodeCommand.
 
   @Override
   public Role onTakeSnapshot(NodeCommand.TakeSnapshot take) {
-    return onTakeSnapshotThrough(new NodeCommand.TakeSnapshotThrough(take, 0, false, index -> {}));
+    return onTakeSnapshotThrough(
+        new NodeCommand.TakeSnapshotThrough(take, 0, false, 0, index -> {}));
   }
 
   @Override

@@ -39,6 +39,9 @@ public final class LogBudget {
   /** What the state machine threw at its last snapshot; empty if it has not. */
   private String unwritable = "";
 
+  /** Entries up to this one hold erased data, and leave the log at its next cut. */
+  private long unwantedIndex;
+
   LogBudget(
       NodeContext node,
       NodePorts ports,
@@ -249,10 +252,15 @@ public final class LogBudget {
     RaftLog log = log();
     long room = bytesAfterCut() - log.heapBytes(snapshotIndex, log.lastIndex());
     long first = snapshotIndex + 1;
-    while (first - 1 > log.unloadedIndex() && room >= log.heapBytes(first - 1)) {
+    while (first - 1 > Math.max(log.unloadedIndex(), unwantedIndex)
+        && room >= log.heapBytes(first - 1)) {
       first--;
       room -= log.heapBytes(first);
     }
     return first;
+  }
+
+  void keepNoneThrough(long index) {
+    unwantedIndex = Math.max(unwantedIndex, index);
   }
 }

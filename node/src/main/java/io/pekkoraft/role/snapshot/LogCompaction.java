@@ -201,6 +201,7 @@ public final class LogCompaction implements Applying.Listener {
       if (take.releasesOlder()) {
         export.releaseSilent();
       }
+      budget.keepNoneThrough(take.unwantedIndex());
       long index = Math.max(take.leastIndex(), applying.appliedIndex());
       unanswered.add(
           new Wanted(

@@ -208,7 +208,8 @@ public final class WalStores implements Extension {
     return store != null && store.isOnlySuspected(persistenceId);
   }
 
-  private @Nullable WalStore storeOrNull(String journal) {
+  /** Null if the journal is not one of these, or is not open. */
+  public @Nullable WalStore storeOrNull(String journal) {
     WalSettings settings = settings(journal);
     WalHandle found = settings == null ? null : opened.get(settings.directory());
     return found == null ? null : found.storeOrNull();

@@ -111,6 +111,14 @@ final class Housekeeping {
     }
   }
 
+  /** Begins to copy the live events out of one of these sealed segments, unless a copy runs. */
+  void emptyOneThrough(long segment) {
+    Long used = rewriting ? null : index.sparseSegment(segment + 1, Long.MAX_VALUE);
+    if (used != null) {
+      copyAll(used);
+    }
+  }
+
   private void copyAll(long segment) {
     rewriting = true;
     copied = segment;

@@ -6,6 +6,7 @@ import io.pekkoraft.persistence.wal.format.SegmentFormat;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -38,12 +39,15 @@ final class SegmentSupply {
   /** So many bytes of the next segment are there, if it is not whole yet. */
   private int begunBytes;
 
+  /** The files of the segments up to this one hold bytes that have to leave the disk. */
+  private volatile long unusableThrough;
+
   /**
    * @param file under a name that a start deletes
    * @param stamps of what it holds, if they are known
    */
   @SuppressWarnings("ArrayRecordComponent") // carried, never compared
-  private record Spare(String file, byte @Nullable [] stamps) {}
+  private record Spare(long segment, String file, byte @Nullable [] stamps) {}
 
   SegmentSupply(WalSettings settings, Storage storage) {
     this.settings = settings;
@@ -73,7 +77,24 @@ final class SegmentSupply {
     storage.rename(name, kept);
     // Durable before it can be written to: under its old name it is read as what it was.
     storage.syncDirectory();
-    spares.add(new Spare(kept, known));
+    spares.add(new Spare(segment, kept, known));
+  }
+
+  /** Called under the writer's lock. */
+  void neverReuseThrough(long segment) {
+    unusableThrough = segment;
+  }
+
+  /** Returns the names of the files that are left. */
+  List<String> deleteUnusableSpares() throws IOException {
+    for (Spare spare : List.copyOf(spares)) {
+      if (spare.segment() <= unusableThrough) {
+        storage.deleteGradually(spare.file());
+        storage.syncDirectory();
+        spares.remove(spare);
+      }
+    }
+    return storage.list();
   }
 
   private long sizeOf(String name) throws IOException {
@@ -111,7 +132,9 @@ final class SegmentSupply {
   /** Deletes the spares that it cannot use. */
   private boolean recycleAny(UUID store, long segment, int size) throws IOException {
     for (Spare spare = spares.poll(); spare != null; spare = spares.poll()) {
-      if (size == settings.segmentSize() && recycle(spare, store, segment, size)) {
+      if (size == settings.segmentSize()
+          && spare.segment() > unusableThrough
+          && recycle(spare, store, segment, size)) {
         return true;
       }
       storage.deleteGradually(spare.file());

@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -178,6 +179,23 @@ public final class WalStore implements AutoCloseable {
   /** Deletes events up to a sequence number; the highest sequence number stays what it is. */
   public void deleteTo(String persistenceId, long sequenceNr, WalCallback outcome) {
     writer.submit(Operations.Delete.of(persistenceId, sequenceNr, outcome));
+  }
+
+  /**
+   * Replaces all files that can hold the bytes of events which were deleted before this call.
+   *
+   * @return the files that were set aside after damage, which stay. The work ends when the caller
+   *     completes this future. It never completes if the store fails or the disk stays full
+   */
+  public CompletableFuture<List<String>> scrub() {
+    CompletableFuture<List<String>> result = new CompletableFuture<>();
+    writer.tell(() -> new Scrub(writer, result).start());
+    return result;
+  }
+
+  /** Visits each id with its highest sequence number, and the number up to which it is deleted. */
+  public void forEachId(WalIndex.CatalogueVisitor visitor) {
+    index.forEachId(visitor);
   }
 
   /** Tells {@code outcome} when all operations submitted before have ended. */

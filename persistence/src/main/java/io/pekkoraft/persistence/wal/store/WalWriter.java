@@ -228,6 +228,28 @@ final class WalWriter {
     if (log.hasRoomFor(length + (nextSegment.isThere() ? 0 : reserved))) {
       return true;
     }
+    return leaveSegment(length);
+  }
+
+  /** Goes on to the next segment although this one has room, or else has that one prepared. */
+  void tryToLeaveSegment() {
+    try {
+      log.open();
+      if (batch.isEmpty() && leaveSegment(0)) {
+        armIdleTimer();
+      }
+    } catch (NotWrittenException full) {
+      LOG.debug("Write-ahead log [{}] stays in its segment", storage.describe(), full);
+    } catch (IOException broken) {
+      fail(broken);
+    }
+  }
+
+  long segment() {
+    return log.segment();
+  }
+
+  private boolean leaveSegment(int length) throws IOException {
     if (!nextSegment.takes(length)) {
       nextSegment.prepare(length);
       return false;

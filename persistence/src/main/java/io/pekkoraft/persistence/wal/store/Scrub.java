@@ -1,0 +1,60 @@
+package io.pekkoraft.persistence.wal.store;
+
+import io.pekkoraft.persistence.wal.format.SegmentFormat;
+import io.pekkoraft.persistence.wal.recovery.SetAsideFiles;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Removes the bytes of all events that were deleted before it began. Used under the writer's lock.
+ *
+ * <p>Such bytes can be in any segment up to the current one, in a spare file, and in the next
+ * segment, which may have been made of a spare. So none of these files is used again, the log goes
+ * on behind them, and their live events are copied. They are then dropped like any dead segment.
+ */
+final class Scrub {
+  private static final Duration PAUSE = Duration.ofMillis(100);
+
+  private final WalWriter writer;
+  private final CompletableFuture<List<String>> result;
+  private final long lastOldSegment;
+
+  Scrub(WalWriter writer, CompletableFuture<List<String>> result) {
+    this.writer = writer;
+    this.result = result;
+    this.lastOldSegment = writer.segment() + 1;
+  }
+
+  void start() {
+    writer.housekeeping().supply().neverReuseThrough(lastOldSegment);
+    step();
+  }
+
+  private void step() {
+    if (result.isDone()) {
+      return;
+    }
+    if (writer.segment() <= lastOldSegment) {
+      writer.tryToLeaveSegment();
+    } else {
+      writer.housekeeping().emptyOneThrough(lastOldSegment);
+      writer.background(this::finishIfGone);
+    }
+    writer.executors().timer().after(PAUSE, () -> writer.tell(this::step));
+  }
+
+  private void finishIfGone() {
+    try {
+      List<String> files = writer.housekeeping().supply().deleteUnusableSpares();
+      if (files.stream()
+          .filter(SegmentFormat::isSegment)
+          .allMatch(name -> SegmentFormat.number(name) > lastOldSegment)) {
+        result.complete(files.stream().filter(SetAsideFiles::isOne).toList());
+      }
+    } catch (IOException failed) {
+      result.completeExceptionally(failed);
+    }
+  }
+}
