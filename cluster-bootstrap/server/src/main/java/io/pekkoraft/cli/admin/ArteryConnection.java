@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -269,6 +270,15 @@ public final class ArteryConnection implements AutoCloseable {
         why ->
             RequestFailedException.refused(
                 "NotWritten", "no set was written to " + order.directory() + ": " + why));
+  }
+
+  /**
+   * Creates a handle from this connection's actor system and the Artery address of the process.
+   *
+   * @param member as for {@link #open}
+   */
+  public <T> T handle(String member, BiFunction<ActorSystem<?>, String, T> create) {
+    return create.apply(system, locate(member).process());
   }
 
   private record Located(String process, RemoteAnswer.Groups groups) {}
