@@ -32,9 +32,9 @@ public final class ProcessMeters {
     if (system.settings().config().getString("pekko.remote.artery.transport").equals("tls-tcp")) {
       certificate(registry, "members", Transport.of(system)::certificateSecondsLeft);
     }
+    String cluster = system.settings().config().getString("pekko-raft.node.cluster");
     Duration every = BackupSchedule.Settings.of(system.settings().config()).every();
     if (!every.isZero()) {
-      String cluster = system.settings().config().getString("pekko-raft.node.cluster");
       Gauge.builder("pekko.raft.backup.age", BackupAge.of(system)::seconds)
           .description("Age of the last scheduled backup; NaN where another process writes them")
           .tag(RaftMetrics.CLUSTER, cluster)
@@ -47,7 +47,7 @@ public final class ProcessMeters {
           .register(registry);
     }
     if (DowningSettings.holdsLease(system.settings().config())) {
-      downing(DowningStatus.of(system), registry);
+      downing(DowningStatus.of(system), cluster, registry);
     }
   }
 
@@ -64,27 +64,32 @@ public final class ProcessMeters {
         .register(registry);
   }
 
-  private static void downing(DowningStatus status, MeterRegistry registry) {
+  private static void downing(DowningStatus status, String cluster, MeterRegistry registry) {
     for (NodeAgent.State state : NodeAgent.State.values()) {
       Gauge.builder("pekko.raft.downing.state", () -> status.state() == state ? 1 : 0)
           .description("1 for the present state of this Cluster node's entities and singletons")
           .tag("state", state.name().toLowerCase(Locale.ROOT))
+          .tag(RaftMetrics.CLUSTER, cluster)
           .register(registry);
     }
     Gauge.builder("pekko.raft.downing.stuck", () -> status.isStuckAtCut() ? 1 : 0)
         .description("1 on the leader while ending a cut would cost a group its majority")
+        .tag(RaftMetrics.CLUSTER, cluster)
         .register(registry);
     FunctionCounter.builder("pekko.raft.downing.pauses", status, DowningStatus::pauses)
         .description("How often the lease of this Cluster node has lapsed")
+        .tag(RaftMetrics.CLUSTER, cluster)
         .register(registry);
     FunctionCounter.builder("pekko.raft.downing.stops", status, DowningStatus::stops)
         .description("How often a pause lasted until the entities and singletons were stopped")
+        .tag(RaftMetrics.CLUSTER, cluster)
         .register(registry);
     for (Expulsion.Cause cause : Expulsion.Cause.values()) {
       FunctionCounter.builder(
               "pekko.raft.downing.expulsions", status, all -> (double) all.expulsions(cause))
           .description("Expulsions from the Cluster that this node has learned")
           .tag("cause", cause.name().toLowerCase(Locale.ROOT))
+          .tag(RaftMetrics.CLUSTER, cluster)
           .register(registry);
     }
   }
