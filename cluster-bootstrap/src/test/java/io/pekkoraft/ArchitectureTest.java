@@ -87,6 +87,7 @@ final class ArchitectureTest {
           "bootstrap.page",
           "server.health",
           "journal",
+          "journal.operator",
           "journal.migration",
           "journal.projection",
           "journal.query",

@@ -19,6 +19,8 @@ import io.pekkoraft.coordination.actor.CoordinationExamples;
 import io.pekkoraft.coordination.actor.CoordinationSerializer;
 import io.pekkoraft.downing.actor.DowningExamples;
 import io.pekkoraft.downing.actor.DowningSerializer;
+import io.pekkoraft.journal.operator.OperatorExamples;
+import io.pekkoraft.journal.operator.OperatorMessageSerializer;
 import io.pekkoraft.layout.Frame;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.ClientEnvelope;
@@ -75,6 +77,7 @@ class WireTest {
           entry("coordination", said -> again(new CoordinationSerializer(), said)),
           entry("downing", said -> again(new DowningSerializer(), said)),
           entry("sent", said -> again(new AdminMessageSerializer(), said)),
+          entry("journal", said -> again(new OperatorMessageSerializer(), said)),
           entry("question", QuestionExamples::questionAgain),
           entry("answer", QuestionExamples::answerAgain),
           entry("head", head -> head));
@@ -229,6 +232,7 @@ class WireTest {
         .forEach((name, value) -> all.put("coordination " + name, coordination.toBinary(value)));
     all.putAll(DowningExamples.all());
     all.putAll(QuestionExamples.all());
+    all.putAll(OperatorExamples.all());
     return all;
   }
 

@@ -1,5 +1,6 @@
 package io.pekkoraft.journal;
 
+import io.pekkoraft.journal.protocol.ItemPlace;
 import java.util.Optional;
 import org.apache.pekko.annotation.DoNotInherit;
 import org.apache.pekko.annotation.InternalApi;
@@ -36,6 +37,7 @@ public final class JournalQueryException extends RuntimeException {
 
   private final Reason reason;
   private final transient @Nullable Offset lastKept;
+  private transient @Nullable ItemPlace unreadable;
 
   @InternalApi
   public JournalQueryException(
@@ -66,5 +68,18 @@ public final class JournalQueryException extends RuntimeException {
    */
   public Optional<Offset> lastKeptOffset() {
     return Optional.ofNullable(lastKept);
+  }
+
+  /** Notes the item that cannot be read, so that a projection can skip it. */
+  @InternalApi
+  public JournalQueryException at(ItemPlace item) {
+    unreadable = item;
+    return this;
+  }
+
+  /** Returns the item that cannot be read. */
+  @InternalApi
+  public Optional<ItemPlace> unreadable() {
+    return Optional.ofNullable(unreadable);
   }
 }

@@ -23,6 +23,7 @@ import org.apache.pekko.persistence.query.javadsl.CurrentLastSequenceNumberByPer
 import org.apache.pekko.persistence.query.javadsl.CurrentPersistenceIdsQuery;
 import org.apache.pekko.persistence.query.javadsl.EventsByPersistenceIdQuery;
 import org.apache.pekko.persistence.query.javadsl.EventsByTagQuery;
+import org.apache.pekko.persistence.query.javadsl.PagedPersistenceIdsQuery;
 import org.apache.pekko.persistence.query.javadsl.PersistenceIdsQuery;
 import org.apache.pekko.persistence.query.typed.javadsl.CurrentEventsBySliceQuery;
 import org.apache.pekko.persistence.query.typed.javadsl.EventTimestampQuery;
@@ -61,6 +62,7 @@ public final class RaftReadJournal
         EventsBySliceQuery,
         CurrentEventsBySliceQuery,
         EventTimestampQuery,
+        PagedPersistenceIdsQuery,
         LoadEventQuery {
 
   /**
@@ -152,6 +154,15 @@ public final class RaftReadJournal
       CompletionStage<org.apache.pekko.persistence.query.typed.EventEnvelope<E>> loadEnvelope(
           String persistenceId, long sequenceNr) {
     return queries.load(persistenceId, sequenceNr);
+  }
+
+  /**
+   * Delivers a page of the ids that have events now, in a fixed order that is not alphabetical.
+   * Unlike the other streams, it fails if the journal does not answer in time.
+   */
+  @Override
+  public Source<String, NotUsed> currentPersistenceIds(Optional<String> afterId, long limit) {
+    return queries.persistenceIds(afterId, limit);
   }
 
   @Override

@@ -134,7 +134,7 @@ final class DistantJournal {
         .max(Comparator.comparingLong(why -> why.status().commitIndex()));
   }
 
-  private CompletionStage<? extends Collection<String>> addresses() {
+  CompletionStage<? extends Collection<String>> addresses() {
     AddressSettings settings = here.configuration().addresses();
     if (settings.from() == AddressSettings.From.CONFIGURATION) {
       return CompletableFuture.completedFuture(here.book().addresses().values());

@@ -7,6 +7,7 @@ import io.pekkoraft.client.GroupRoute;
 import io.pekkoraft.client.Readiness;
 import io.pekkoraft.client.RequestQueue;
 import io.pekkoraft.cluster.AwaitedGroups;
+import io.pekkoraft.cluster.LocalGroups;
 import io.pekkoraft.cluster.MembershipReport;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.cluster.RaftMember;
@@ -16,6 +17,7 @@ import io.pekkoraft.cluster.SystemService;
 import io.pekkoraft.cluster.SystemService.Meters;
 import io.pekkoraft.cluster.SystemServices;
 import io.pekkoraft.cluster.member.ProcessContext;
+import io.pekkoraft.journal.admin.JournalAdmin;
 import io.pekkoraft.journal.client.JournalClients;
 import io.pekkoraft.journal.placement.PlacementAgent;
 import io.pekkoraft.journal.placement.PlacementMachine;
@@ -23,6 +25,7 @@ import io.pekkoraft.journal.placement.TableClient;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -38,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 /** The replicated journal as a whole: its partitions, and this process's clients of them. */
 public final class JournalGroup implements SystemService {
   private final ProcessContext here;
+  private final LocalGroups localGroups;
   private final JournalConfiguration settings;
   private final List<JournalPartition> partitions;
 
@@ -58,6 +62,7 @@ public final class JournalGroup implements SystemService {
     List<String> heldGroups = awaited == null ? List.of() : awaited.held();
     PartitionCountCheck.requireSame(settings.partitioning(), heldGroups);
     this.here = context.here();
+    this.localGroups = context.groups();
     this.settings = settings;
     String journal = settings.partitioning().journal();
     boolean isEmpty = heldGroups.stream().noneMatch(group -> EarlierJournal.isPart(journal, group));
@@ -99,6 +104,24 @@ public final class JournalGroup implements SystemService {
             + JournalConfiguration.ENABLED
             + "). Put this line at the top of application.conf:"
             + " include classpath(\"pekko-raft-journal.conf\")");
+  }
+
+  public ProcessContext here() {
+    return here;
+  }
+
+  public JournalConfiguration settings() {
+    return settings;
+  }
+
+  /** Returns this process's groups, with their data directory and disk. */
+  public LocalGroups localGroups() {
+    return localGroups;
+  }
+
+  /** Returns the addresses of the member processes, as far as this process knows them. */
+  public CompletionStage<? extends Collection<String>> contactPoints() {
+    return partitions.get(0).fromOutside().addresses();
   }
 
   /** Returns the partitions in the order of their slices. */
@@ -194,6 +217,11 @@ public final class JournalGroup implements SystemService {
     clients();
     if (awaited != null) {
       StoreChecks.start(here.system(), partitions);
+    }
+    // In a simulation, one more actor would change what each seed does. There it starts at its
+    // first use.
+    if (settings.usesRocksDb()) {
+      var unused = JournalAdmin.serving(this);
     }
   }
 

@@ -59,7 +59,7 @@ final class JournalMeters {
   }
 
   /** The store's commits share files through hard links, and each of those counts once. */
-  private static double size(Path directory) {
+  static double size(Path directory) {
     Map<Object, Long> sizes = new HashMap<>();
     try {
       Files.walkFileTree(

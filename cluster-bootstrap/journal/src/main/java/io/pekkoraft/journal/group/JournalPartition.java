@@ -1,5 +1,6 @@
 package io.pekkoraft.journal.group;
 
+import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.client.ClientScheduler;
@@ -166,6 +167,24 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
         .map(data -> data.store(name()));
   }
 
+  /** Returns the disk space of this process's store. Blocks. */
+  public long storeBytes() {
+    return storeDirectory().map(JournalMeters::size).orElse(0.0).longValue();
+  }
+
+  /**
+   * Has this process's member write a command that changes nothing. Returns its index, or else 0.
+   */
+  public CompletionStage<Long> writeNothing(Duration timeout) {
+    LocalMember member = hosted();
+    return member == null
+        ? CompletableFuture.completedFuture(0L)
+        : member
+            .propose(StoreCommits.emptyBatch(), timeout)
+            .thenApply(
+                outcome -> outcome instanceof Outcome.Committed committed ? committed.index() : 0L);
+  }
+
   /** Returns how a process without a member sees the group. */
   DistantJournal fromOutside() {
     String placementGroup =
@@ -186,7 +205,7 @@ public final class JournalPartition implements SystemGroup, LocalReplica {
   }
 
   /** Removes from this process's store and snapshots all that was deleted before this call. */
-  CompletionStage<Done> purge(Duration timeout) {
+  public CompletionStage<Done> purge(Duration timeout) {
     Hosted present = hosted;
     if (present == null || isWitness()) {
       return CompletableFuture.completedFuture(Done.done());

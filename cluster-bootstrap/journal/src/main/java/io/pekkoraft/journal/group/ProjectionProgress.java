@@ -1,7 +1,9 @@
 package io.pekkoraft.journal.group;
 
+import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
-import java.util.function.LongSupplier;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Whether one projection gets on. Safe to use from any thread. */
@@ -13,45 +15,113 @@ public final class ProjectionProgress {
   /** A projection that gets no envelope for so long after its restart has recovered too. */
   private static final long IDLE_NANOS = Duration.ofMinutes(1).toNanos();
 
-  private final LongSupplier monotonicNanos;
+  /** A projection that catches up gets its next envelope sooner than this. */
+  private static final long CAUGHT_UP_NANOS = Duration.ofSeconds(2).toNanos();
+
+  private final TimeAndChance time;
+
+  /** The envelope that the handler has, has failed at, or has finished last. */
+  private @Nullable Supplier<EnvelopePlace> envelope;
+
+  private boolean isUnfinished;
+  private boolean isRunning;
+  private long finishedNanos;
+  private @Nullable Throwable cause;
   private @Nullable Long stalledSinceNanos;
   private @Nullable Long idleSinceNanos;
-  private String lastFailure = "";
+  
   private long failures;
 
-  ProjectionProgress(LongSupplier monotonicNanos) {
-    this.monotonicNanos = monotonicNanos;
+  ProjectionProgress(TimeAndChance time) {
+    this.time = time;
   }
 
   public synchronized void started() {
-    idleSinceNanos = monotonicNanos.getAsLong();
+    isRunning = true;
+    idleSinceNanos = time.monotonicNanos();
   }
 
-  /** The handler is given an envelope. */
-  public synchronized void busy() {
+  /** The handler is given an envelope, or the source cannot read it. */
+  public synchronized void reached(Supplier<EnvelopePlace> next) {
+    busy();
+    envelope = next;
+    isUnfinished = true;
+  }
+
+  private void busy() {
     forgetIfIdle();
     idleSinceNanos = null;
     if (stalledSinceNanos == null) {
-      stalledSinceNanos = monotonicNanos.getAsLong();
+      stalledSinceNanos = time.monotonicNanos();
     }
   }
 
-  /** The handler has finished an envelope, or the projection was stopped. */
-  public synchronized void clear() {
+  /** The projection is paused or has stopped. An envelope that it has failed at can be skipped. */
+  public synchronized void halted() {
+    isRunning = false;
     stalledSinceNanos = null;
-    lastFailure = "";
+    idleSinceNanos = null;
   }
 
-  public synchronized void failed(String description) {
+  /** The projection has left its place, because it was stopped or given another offset. */
+  public synchronized void forget() {
+    clear();
+    envelope = null;
+  }
+
+  /** The handler has finished an envelope. */
+  public synchronized void clear() {
+    isUnfinished = false;
+    finishedNanos = time.monotonicNanos();
+    cause = null;
+    stalledSinceNanos = null;
+    
+  }
+
+  public synchronized void failed( Throwable thrown) {
     busy();
-    lastFailure = description;
+    cause = thrown;
+    
     failures++;
   }
 
   private void forgetIfIdle() {
-    if (idleSinceNanos != null && monotonicNanos.getAsLong() - idleSinceNanos >= IDLE_NANOS) {
-      clear();
+    if (idleSinceNanos != null && time.monotonicNanos() - idleSinceNanos >= IDLE_NANOS) {
+      forget();
     }
+  }
+
+  /** Returns what the projection has failed with, unless it has advanced since. */
+  public synchronized Optional<Throwable> failure() {
+    forgetIfIdle();
+    return Optional.ofNullable(cause);
+  }
+
+  /** Whether it has failed at its present envelope, or has not advanced for long. */
+  public synchronized boolean isStuck() {
+    return (failure().isPresent() && isUnfinished) || stalled().compareTo(STUCK_AFTER) >= 0;
+  }
+
+  public synchronized Optional<EnvelopePlace> stuckAt() {
+    return isStuck() && isUnfinished
+        ? Optional.ofNullable(envelope).map(Supplier::get)
+        : Optional.empty();
+  }
+
+  /** Returns the age of the envelope that the projection is at; empty if that is unknown. */
+  public synchronized Optional<Duration> lag() {
+    if (!isRunning || (failure().isPresent() && !isUnfinished)) {
+      return Optional.empty();
+    }
+    long idleNanos = isUnfinished ? 0 : time.monotonicNanos() - finishedNanos;
+    if (envelope == null || idleNanos >= CAUGHT_UP_NANOS) {
+      return Optional.of(Duration.ZERO);
+    }
+    long createdMillis = envelope.get().createdMillis();
+    long handledMillis = time.timeOfDayMicros() / 1000 - idleNanos / 1_000_000;
+    return createdMillis <= 0
+        ? Optional.empty()
+        : Optional.of(Duration.ofMillis(Math.max(0, handledMillis - createdMillis)));
   }
 
   synchronized long failures() {
@@ -62,17 +132,17 @@ public final class ProjectionProgress {
     forgetIfIdle();
     return stalledSinceNanos == null
         ? Duration.ZERO
-        : Duration.ofNanos(monotonicNanos.getAsLong() - stalledSinceNanos);
+        : Duration.ofNanos(time.monotonicNanos() - stalledSinceNanos);
   }
 
-  /** Continues a sentence about the projection; empty unless it is stuck. */
+  /** Continues a sentence about the projection; empty unless it is stuck. It names no entity, because every status page shows it. */
   synchronized String trouble() {
     Duration stalled = stalled();
     return stalled.compareTo(STUCK_AFTER) < 0
         ? ""
-        : "has not advanced for %d s: %s"
+        : "has not advanced for %d s: %s (see raft journal projections)"
             .formatted(
                 stalled.toSeconds(),
-                lastFailure.isEmpty() ? "its handler has not answered" : lastFailure);
+                cause == null ? "its handler has not answered" : "it has failed with " + cause.getClass().getName());
   }
 }

@@ -1,12 +1,14 @@
 package io.pekkoraft.journal.group;
 
 import io.pekkoraft.cluster.SystemService.Meters;
+import io.pekkoraft.journal.protocol.ProjectionName;
 import io.pekkoraft.time.TimeAndChance;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
@@ -20,16 +22,18 @@ public final class ProjectionWatch implements Extension {
       new ExtensionId<>() {
         @Override
         public ProjectionWatch createExtension(ActorSystem<?> system) {
-          return new ProjectionWatch(TimeAndChance.of(system)::monotonicNanos);
+          return new ProjectionWatch(TimeAndChance.of(system));
         }
       };
 
-  private final LongSupplier monotonicNanos;
-  private final Map<String, ProjectionProgress> projections = new TreeMap<>();
+  private final TimeAndChance time;
+  private final Map<ProjectionName, RunningProjection> running = new LinkedHashMap<>();
+  private final Map<ProjectionName, ProjectionProgress> projections =
+      new TreeMap<>(Comparator.comparing(ProjectionName::persistenceId));
   private final List<Meters> registries = new ArrayList<>();
 
-  private ProjectionWatch(LongSupplier monotonicNanos) {
-    this.monotonicNanos = monotonicNanos;
+  private ProjectionWatch(TimeAndChance time) {
+    this.time = time;
   }
 
   public static ProjectionWatch of(ActorSystem<?> system) {
@@ -37,15 +41,27 @@ public final class ProjectionWatch implements Extension {
   }
 
   /** Returns the same object for all starts of a projection. */
-  public synchronized ProjectionProgress progressOf(String projection) {
+  public synchronized ProjectionProgress progressOf(ProjectionName projection) {
     ProjectionProgress known = projections.get(projection);
     if (known != null) {
       return known;
     }
-    ProjectionProgress added = new ProjectionProgress(monotonicNanos);
+    ProjectionProgress added = new ProjectionProgress(time);
     projections.put(projection, added);
     registries.forEach(meters -> register(projection, added, meters));
     return added;
+  }
+
+  public synchronized void add(ProjectionName name, RunningProjection projection) {
+    running.put(name, projection);
+  }
+
+  public synchronized void remove(ProjectionName name, RunningProjection projection) {
+    running.remove(name, projection);
+  }
+
+  public synchronized Map<ProjectionName, RunningProjection> running() {
+    return new LinkedHashMap<>(running);
   }
 
   synchronized void addMeters(Meters meters) {
@@ -53,8 +69,13 @@ public final class ProjectionWatch implements Extension {
     projections.forEach((name, progress) -> register(name, progress, meters));
   }
 
-  private static void register(String name, ProjectionProgress progress, Meters meters) {
-    Map<String, String> tags = Map.of("projection", name);
+  private static void register(ProjectionName name, ProjectionProgress progress, Meters meters) {
+    Map<String, String> tags = Map.of("projection", name.toString());
+    meters.seconds(
+        "pekko.raft.journal.projection.lag",
+        "The age of the event that a projection is at, or 0 while it waits for events",
+        tags,
+        () -> progress.lag().map(lag -> lag.toMillis() / 1000.0).orElse(Double.NaN));
     meters.seconds(
         "pekko.raft.journal.projection.stalled",
         "For how long a projection has been failing, or waiting for its handler",

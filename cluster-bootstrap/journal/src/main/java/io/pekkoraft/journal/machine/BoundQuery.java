@@ -75,6 +75,12 @@ record BoundQuery(
       return EntitySnapshotTable.snapshotOf(store, maxKeys, ofId);
     } else if (query instanceof PageQuery.PartOf part) {
       return UploadTable.partOf(store, part);
+    } else if (query instanceof PageQuery.IdsIn ids) {
+      return new InventoryReads(store, isDeleted, maxKeys).ids(ids);
+    } else if (query instanceof PageQuery.SizesIn sizes) {
+      return new InventoryReads(store, isDeleted, maxKeys).sizes(sizes);
+    } else if (query instanceof PageQuery.LastEvent last) {
+      return new InventoryReads(store, isDeleted, maxKeys).lastEvent(last);
     } else if (query instanceof PageQuery.LastEpoch) {
       return new PageBuilder(0, 0).encode(lastEpoch);
     }

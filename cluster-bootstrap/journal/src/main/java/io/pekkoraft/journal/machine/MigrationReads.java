@@ -47,13 +47,7 @@ final class MigrationReads {
   }
 
   private static byte[] scan(StoreView store, Predicate<byte[]> isDeleted, PageQuery.Scan scan) {
-    byte[] prefix =
-        switch (scan.table()) {
-          case EVENTS -> StoreKeys.events(scan.afterId());
-          case HEADS -> StoreKeys.head(scan.afterId());
-          case SNAPSHOTS -> StoreKeys.snapshots(scan.afterId());
-          case STATES -> StoreKeys.state(scan.afterId());
-        };
+    byte[] prefix = StoreKeys.in(scan.table(), scan.afterId());
     PageBuilder page = new PageBuilder(PageBuilder.ITEMS, 0);
     store.scan(
         StoreKeys.numbered(prefix, scan.afterNumber() + 1),

@@ -2,6 +2,7 @@ package io.pekkoraft.journal.machine;
 
 import io.pekkoraft.journal.protocol.FieldInput;
 import io.pekkoraft.journal.protocol.FieldOutput;
+import io.pekkoraft.journal.protocol.PageQuery;
 import java.nio.ByteBuffer;
 
 /**
@@ -60,6 +61,16 @@ final class StoreKeys {
   /** The prefix that a sequence number follows. */
   static byte[] snapshots(String id) {
     return named('s', id);
+  }
+
+  /** What all keys of an id in a table begin with. */
+  static byte[] in(PageQuery.Table table, String id) {
+    return switch (table) {
+      case EVENTS -> events(id);
+      case HEADS -> head(id);
+      case SNAPSHOTS -> snapshots(id);
+      case STATES -> state(id);
+    };
   }
 
   static byte[] lastSnapshotRequest(String id) {

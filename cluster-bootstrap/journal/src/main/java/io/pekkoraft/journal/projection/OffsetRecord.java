@@ -5,18 +5,18 @@ import io.pekkoraft.journal.RaftJournal;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.client.JournalClients;
 import io.pekkoraft.journal.group.JournalGroup;
-import io.pekkoraft.journal.protocol.JournalLimits;
+import io.pekkoraft.journal.plugin.Payloads;
 import io.pekkoraft.journal.protocol.JournalPage;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
+import io.pekkoraft.journal.protocol.PausedOffset;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
+import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.persistence.state.DurableStateStoreRegistry;
 import org.apache.pekko.persistence.state.javadsl.DurableStateUpdateStore;
-import org.apache.pekko.projection.ProjectionId;
+import scala.jdk.javaapi.OptionConverters;
 
 /**
  * The durable state that holds a projection's offset. Call {@link #load} first, and make one call
@@ -27,26 +27,23 @@ public final class OffsetRecord<O> {
   private static final CompletionStage<Void> NOTHING_TO_DO =
       CompletableFuture.completedFuture(null);
 
-  private final DurableStateUpdateStore<O> store;
+  private final DurableStateUpdateStore<Object> store;
+  private final Payloads payloads;
   private final String persistenceId;
   private final JournalClient client;
   private final Optional<SourceEpoch> sourceEpoch;
   private volatile long revision;
   private volatile long epoch;
+  private volatile boolean isPaused;
 
   @SuppressWarnings("unchecked") // The store holds objects of any type.
   public OffsetRecord(ActorSystem<?> system, ProjectionPlan<O, ?> plan) {
-    ProjectionId id = plan.id();
+
     this.store =
         DurableStateStoreRegistry.get(system)
             .getDurableStateStoreFor(DurableStateUpdateStore.class, RaftJournal.STATE_PLUGIN_ID);
-    // The encoded name has no separator, so two projections never share a state.
-    this.persistenceId =
-        String.join(
-            "|",
-            JournalLimits.PROJECTION_TYPE,
-            URLEncoder.encode(id.name(), StandardCharsets.UTF_8),
-            id.key());
+    this.persistenceId = plan.name().persistenceId();
+    this.payloads = new Payloads((ExtendedActorSystem) system.classicSystem());
     JournalClients clients = JournalGroup.of(system).clients();
     this.client = clients.of(persistenceId);
     this.sourceEpoch = SourceEpoch.of(plan.source(), clients, client);
@@ -62,14 +59,36 @@ public final class OffsetRecord<O> {
               epoch = present;
               return store.getObject(persistenceId);
             })
-        .thenApply(
+        .thenCompose(
             stored -> {
               revision = stored.revision();
-              return stored.value();
+              isPaused = stored.value().orElse(null) instanceof PausedOffset;
+              return offsetIn(stored.value());
             });
   }
 
+  @SuppressWarnings("unchecked") // The projection has stored it.
+  private CompletionStage<Optional<O>> offsetIn(Optional<Object> stored) {
+    if (stored.orElse(null) instanceof PausedOffset paused) {
+      return payloads
+          .deserializeOptional(paused.offset())
+          .thenApply(offset -> (Optional<O>) OptionConverters.toJava(offset));
+    }
+    return CompletableFuture.completedFuture((Optional<O>) stored);
+  }
+
+  /** Whether the projection was paused when it was loaded. A change of the offset keeps that. */
+  boolean isPaused() {
+    return isPaused;
+  }
+
   public CompletionStage<Done> save(O offset) {
+    return isPaused
+        ? payloads.serialize(offset).thenCompose(bytes -> put(new PausedOffset(bytes)))
+        : put(offset);
+  }
+
+  private CompletionStage<Done> put(Object offset) {
     long next = revision + 1;
     return sourceEpoch
         .map(SourceEpoch::requireSame)
@@ -84,6 +103,9 @@ public final class OffsetRecord<O> {
   }
 
   public CompletionStage<Done> clear() {
+    if (isPaused) {
+      return put(new PausedOffset(null));
+    }
     long next = revision + 1;
     return store.deleteObject(persistenceId, next).thenApply(done -> reached(next));
   }

@@ -2,15 +2,24 @@ package io.pekkoraft.journal.projection;
 
 import com.typesafe.config.Config;
 import io.pekkoraft.callback.UserCode;
+import io.pekkoraft.journal.JournalQueryException;
+import io.pekkoraft.journal.group.EnvelopePlace;
 import io.pekkoraft.journal.group.ProjectionProgress;
 import io.pekkoraft.journal.group.ProjectionWatch;
+import io.pekkoraft.journal.group.RunningProjection;
 import io.pekkoraft.journal.projection.ProjectionPlan.Backoff;
 import io.pekkoraft.journal.projection.ProjectionPlan.Saving;
+import io.pekkoraft.journal.protocol.ItemPlace;
+import io.pekkoraft.journal.protocol.Stamps;
 import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -22,14 +31,32 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.projection.ProjectionBehavior;
 import org.apache.pekko.projection.javadsl.ActorHandler;
 import org.apache.pekko.projection.javadsl.Handler;
 import org.jspecify.annotations.Nullable;
 
-/** Starts a projection, starts it again after each failure, and stops it. */
+/**
+ * Starts a projection, starts it again after each failure or change of its offset, and stops it.
+ */
 public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
+  /** How often a paused projection looks whether it was resumed without being told. */
+  private static final Duration PAUSE_CHECK = Duration.ofSeconds(5);
+
+  /** How long a change waits for the handler. */
+  private static final Duration PATIENCE = Duration.ofSeconds(3);
+
   private record Restart() {}
+
+  private record Change(
+      Supplier<CompletionStage<Done>> work, boolean moves, CompletableFuture<Done> result) {}
+
+  private record Overdue() {}
+
+  private record Changed() {}
+
+  private record PauseChecked(boolean isPaused) {}
 
   private record Ended(ProjectionRun<?, ?> run, Optional<Throwable> failure, String place) {}
 
@@ -39,8 +66,20 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
   private final Backoff backoff;
   private final ProjectionProgress progress;
   private @Nullable ProjectionRun<O, E> running;
+  private final RunningProjection control;
+
+  /** The first one is being made if {@link #isChanging}. */
+  private final Queue<Change> changes = new ArrayDeque<>();
+
+  private boolean isChanging;
+
+  /** Whether the present run was stopped for a change. */
+  private boolean isInterrupted;
+
   private int failures;
   private boolean isStopping;
+  private boolean isPaused;
+  private boolean hasMoved;
 
   private ProjectionActor(
       ActorContext<Object> context, TimerScheduler<Object> timers, ProjectionPlan<O, E> plan) {
@@ -48,9 +87,17 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
     Config config = context.getSystem().settings().config();
     this.timers = timers;
     this.plan = plan;
-    this.progress = ProjectionWatch.of(context.getSystem()).progressOf(plan.id().id());
+    this.progress = ProjectionWatch.of(context.getSystem()).progressOf(plan.name());
     this.saving = plan.saving().orElseGet(() -> Saving.of(config));
     this.backoff = plan.backoff().orElseGet(() -> Backoff.of(config));
+    ActorRef<Object> self = context.getSelf();
+    this.control =
+        (work, moves) -> {
+          Change change = new Change(work, moves, new CompletableFuture<>());
+          self.tell(change);
+          return change.result();
+        };
+    ProjectionWatch.of(context.getSystem()).add(plan.name(), control);
   }
 
   public static <O, E> Behavior<ProjectionBehavior.Command> create(ProjectionPlan<O, E> plan) {
@@ -64,7 +111,11 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
   @Override
   public Receive<Object> createReceive() {
     return newReceiveBuilder()
-        .onMessage(Restart.class, restart -> start())
+        .onMessage(Restart.class, restart -> onRestart())
+        .onMessage(PauseChecked.class, this::onPauseChecked)
+        .onMessage(Change.class, this::onChange)
+        .onMessage(Overdue.class, overdue -> makeChange())
+        .onMessage(Changed.class, changed -> onChanged())
         .onMessage(Ended.class, ended -> ended.run().equals(running), this::onEnded)
         .onMessageEquals(ProjectionBehavior.stopMessage(), this::onStop)
         .onSignal(PostStop.class, signal -> onEnd())
@@ -72,18 +123,93 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
         .build();
   }
 
+  private Behavior<Object> onChange(Change change) {
+    changes.add(change);
+    timers.cancel(new Restart());
+    if (running == null) {
+      return makeChange();
+    }
+    isInterrupted = true;
+    timers.startSingleTimer(new Overdue(), PATIENCE);
+    return stopRun();
+  }
+
+  private Behavior<Object> makeChange() {
+    timers.cancel(new Overdue());
+    Change change = changes.peek();
+    if (change != null && !isChanging) {
+      isChanging = true;
+      CompletionStage<Done> made = UserCode.call(change.work(), CompletableFuture::failedFuture);
+      getContext()
+          .pipeToSelf(
+              made.handle(
+                  (done, failure) ->
+                      failure == null
+                          ? change.result().complete(done)
+                          : change.result().completeExceptionally(failure)),
+              (told, never) -> new Changed());
+    }
+    return this;
+  }
+
+  private Behavior<Object> onChanged() {
+    Change made = changes.remove();
+    hasMoved |= made.moves() && !made.result().isCompletedExceptionally();
+    isChanging = false;
+    failures = 0;
+    return goOn();
+  }
+
+  private Behavior<Object> goOn() {
+    return changes.isEmpty() && running == null ? start() : makeChange();
+  }
+
+  /** A paused projection creates no handler. */
+  private void checkPause() {
+    OffsetRecord<O> record = new OffsetRecord<>(getContext().getSystem(), plan);
+    getContext()
+        .pipeToSelf(
+            record.load(),
+            (offset, failure) -> new PauseChecked(failure != null || record.isPaused()));
+  }
+
+  private Behavior<Object> onPauseChecked(PauseChecked checked) {
+    if (!isPaused) {
+      return this;
+    }
+    if (!checked.isPaused()) {
+      return goOn();
+    }
+    timers.startSingleTimer(new Restart(), PAUSE_CHECK);
+    return this;
+  }
+
+  private Behavior<Object> onRestart() {
+    if (!isPaused) {
+      return goOn();
+    }
+    checkPause();
+    return this;
+  }
+
   private Behavior<Object> start() {
+    isPaused = false;
+    isInterrupted = false;
+    if (hasMoved) {
+      hasMoved = false;
+      progress.forget(); // only now, because a handler that hangs keeps the projection stuck
+    }
     try {
       Handler<E> handler = Objects.requireNonNull(plan.handlers().get(), "the handler is null");
       if (handler instanceof ActorHandler<E, ?> actorHandler) {
         handler = withActor(actorHandler);
       }
-      var watched = new WatchedHandler<>(handler, progress, getContext().getExecutionContext());
+      var watched =
+          new WatchedHandler<>(
+              handler, plan.source(), progress, getContext().getExecutionContext());
       var run = new ProjectionRun<>(getContext().getSystem(), plan, watched, saving);
       getContext()
-          .pipeToSelf(
-              run.start(),
-              (failure, never) -> new Ended(run, failure, watched.place(plan.source())));
+          .pipeToSelf(run.start(), (failure, never) -> new Ended(run, failure, watched.place()));
       running = run;
     } catch (Throwable thrown) {
       UserCode.rethrowIfFatal(thrown);
@@ -129,6 +255,15 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
                       .warn("The projection {} failed while it stopped", plan.id().id(), failure));
       return Behaviors.stopped();
     }
+    if (isInterrupted) {
+      return goOn(); // a failure that matters occurs again
+    }
+    if (ended.run().isPaused()) {
+      isPaused = true;
+      progress.halted();
+      timers.startSingleTimer(new Restart(), PAUSE_CHECK);
+      return this;
+    }
     if (ended.run().hasSaved()) {
       failures = 0;
     }
@@ -141,7 +276,10 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
   }
 
   private void restartLater(Throwable failure, String place) {
-    progress.failed("it has failed" + place + " with " + failure.getClass().getName());
+    if (place.isEmpty() && failure instanceof JournalQueryException ofSource) {
+      ofSource.unreadable().ifPresent(item -> progress.reached(() -> placeOf(item)));
+    }
+    progress.failed(failure);
     double random = TimeAndChance.of(getContext().getSystem()).random().nextDouble();
     Duration delay = backoff.delay(failures++, random);
     getContext()
@@ -155,13 +293,23 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
     timers.startSingleTimer(new Restart(), delay);
   }
 
+  private static EnvelopePlace placeOf(ItemPlace item) {
+    return new EnvelopePlace(
+        item.persistenceId(),
+        item.number(),
+        Offset.sequence(Stamps.offsetOf(item.stamp())),
+        item.timestamp());
+  }
+
   private Behavior<Object> onStop() {
     isStopping = true;
     return running == null ? Behaviors.stopped() : stopRun();
   }
 
   private Behavior<Object> onEnd() {
-    progress.clear();
+    progress.forget();
+    progress.halted();
+    ProjectionWatch.of(getContext().getSystem()).remove(plan.name(), control);
     return stopRun();
   }
 

@@ -1,6 +1,7 @@
 package io.pekkoraft.journal.projection;
 
 import com.typesafe.config.Config;
+import io.pekkoraft.journal.protocol.ProjectionName;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -100,5 +101,9 @@ public record ProjectionPlan<O, E>(
 
   public ProjectionPlan<O, E> with(Backoff other) {
     return new ProjectionPlan<>(id, source, handlers, saving, Optional.of(other));
+  }
+
+  ProjectionName name() {
+    return new ProjectionName(id.name(), id.key());
   }
 }

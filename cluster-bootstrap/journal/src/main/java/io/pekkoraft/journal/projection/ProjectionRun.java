@@ -72,7 +72,15 @@ final class ProjectionRun<O, E> {
     return hasSaved;
   }
 
+  /** Whether it has ended at once, because the projection is paused. */
+  boolean isPaused() {
+    return record.isPaused();
+  }
+
   private CompletionStage<Done> runHandler(Optional<O> offset) {
+    if (isPaused()) {
+      return completedFuture(Done.getInstance());
+    }
     return noted(call(handler::start).thenComposeAsync(started -> runStream(offset), executor))
         .thenCompose(ended -> noted(processing))
         .thenComposeAsync(idle -> call(handler::stop), executor);

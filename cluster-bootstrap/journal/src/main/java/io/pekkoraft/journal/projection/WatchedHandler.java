@@ -1,8 +1,10 @@
 package io.pekkoraft.journal.projection;
 
 import io.pekkoraft.callback.UserCode;
+import io.pekkoraft.journal.group.EnvelopePlace;
 import io.pekkoraft.journal.group.ProjectionProgress;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.apache.pekko.Done;
@@ -13,11 +15,17 @@ import org.jspecify.annotations.Nullable;
 /** Reports the progress of a handler, and knows the envelope that it has not finished. */
 final class WatchedHandler<E> extends Handler<E> {
   private final Handler<E> handler;
+  private final SourceProvider<?, E> source;
   private final ProjectionProgress progress;
   private final Executor executor;
   private volatile @Nullable E unfinished;
 
-  WatchedHandler(Handler<E> handler, ProjectionProgress progress, Executor executor) {
+  WatchedHandler(
+      Handler<E> handler,
+      SourceProvider<?, E> source,
+      ProjectionProgress progress,
+      Executor executor) {
+    this.source = source;
     this.handler = handler;
     this.progress = progress;
     this.executor = executor;
@@ -32,7 +40,7 @@ final class WatchedHandler<E> extends Handler<E> {
   @Override
   public CompletionStage<Done> process(E envelope) throws Exception {
     unfinished = envelope;
-    progress.busy();
+    progress.reached(() -> placeOf(envelope));
     return Objects.requireNonNull(
             handler.process(envelope), "the handler returned null instead of a stage")
         .thenApplyAsync(
@@ -50,7 +58,7 @@ final class WatchedHandler<E> extends Handler<E> {
   }
 
   /** Names the unfinished envelope without its content, after a space; empty if there is none. */
-  String place(SourceProvider<?, E> source) {
+  String place() {
     E envelope = unfinished;
     if (envelope == null) {
       return "";
@@ -63,12 +71,28 @@ final class WatchedHandler<E> extends Handler<E> {
         + UserCode.call(() -> String.valueOf(source.extractOffset(envelope)), thrown -> "unknown");
   }
 
-  /** Pekko's kinds of envelope have no common type, and some are in optional libraries. */
+  private EnvelopePlace placeOf(E envelope) {
+    Object number = field(envelope, "sequenceNr").or(() -> field(envelope, "revision")).orElse(0L);
+    Optional<Object> offset =
+        UserCode.call(
+            () -> Optional.<Object>of(source.extractOffset(envelope)), thrown -> Optional.empty());
+    return new EnvelopePlace(
+        field(envelope, "persistenceId", "%s"),
+        number instanceof Long known ? known : 0,
+        offset.orElse(null),
+        UserCode.call(() -> source.extractCreationTime(envelope), thrown -> 0L));
+  }
+
   private static String field(Object envelope, String accessor, String format) {
+    return field(envelope, accessor).map(format::formatted).orElse("");
+  }
+
+  /** Pekko's kinds of envelope have no common type, and some are in optional libraries. */
+  private static Optional<Object> field(Object envelope, String accessor) {
     try {
-      return format.formatted(envelope.getClass().getMethod(accessor).invoke(envelope));
+      return Optional.ofNullable(envelope.getClass().getMethod(accessor).invoke(envelope));
     } catch (ReflectiveOperationException ofAnotherKind) {
-      return "";
+      return Optional.empty();
     }
   }
 }

@@ -34,6 +34,10 @@ public sealed interface PageQuery {
           case 11 -> new LastEpoch();
           case 12 -> new WritesAfter(in.getLong());
           case 13 -> new Condition();
+          case 14 ->
+              new IdsIn(Table.valueOf(in.getText()), in.getText(), in.getText(), in.getVarint());
+          case 15 -> new SizesIn(Table.valueOf(in.getText()), in.getText(), in.getLong());
+          case 16 -> new LastEvent(StampSelection.read(in), in.getLong());
           default -> throw new IllegalArgumentException("the query " + kind + " is unknown");
         };
     in.expectEnd();
@@ -191,6 +195,44 @@ public sealed interface PageQuery {
     @Override
     public void write(FieldOutput out) {
       out.putByte(10).putText(table.name()).putText(afterId).putLong(afterNumber);
+    }
+  }
+
+  /**
+   * Asks for the ids of a table that begin with a prefix, as {@link ScannedId}s in the order of
+   * their keys. Those whose data is deleted may be included, and say so. Members of 0.3.0 reject
+   * this query and the following ones.
+   */
+  record IdsIn(Table table, String prefix, String afterId, int max) implements PageQuery {
+    public IdsIn {
+      JournalLimits.checkName("a prefix", prefix);
+      JournalLimits.checkName("a persistence id", afterId);
+      JournalLimits.require(max > 0, "a page needs room for at least one item");
+    }
+
+    @Override
+    public void write(FieldOutput out) {
+      out.putByte(14).putText(table.name()).putText(prefix).putText(afterId).putVarint(max);
+    }
+  }
+
+  /** Asks for {@link IdSize}s from after the given item, as a {@link Scan} does. */
+  record SizesIn(Table table, String afterId, long afterNumber) implements PageQuery {
+    @Override
+    public void write(FieldOutput out) {
+      out.putByte(15).putText(table.name()).putText(afterId).putLong(afterNumber);
+    }
+  }
+
+  /**
+   * Asks for the {@link StampedId} of the last selected event up to a stamp. If the page is not at
+   * the end, ask again up to its {@code next}.
+   */
+  record LastEvent(StampSelection selection, long upTo) implements PageQuery {
+    @Override
+    public void write(FieldOutput out) {
+      selection.write(out.putByte(16));
+      out.putLong(upTo);
     }
   }
 }

@@ -105,6 +105,11 @@ public final class EventQueries {
         .map(StampedId::persistenceId);
   }
 
+  public Source<String, NotUsed> persistenceIds(Optional<String> after, long limit) {
+    return JournalInventory.entityIds(
+        clients, List.of(PageQuery.Table.EVENTS), "", after.orElse(""), limit);
+  }
+
   public CompletionStage<Optional<Long>> lastSequenceNr(String id) {
     return read(id, 1, 0)
         .thenApply(page -> page.last() == 0 ? Optional.empty() : Optional.of(page.last()));

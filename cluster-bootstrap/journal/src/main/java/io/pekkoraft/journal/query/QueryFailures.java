@@ -3,6 +3,7 @@ package io.pekkoraft.journal.query;
 import io.pekkoraft.journal.JournalQueryException;
 import io.pekkoraft.journal.JournalQueryException.Reason;
 import io.pekkoraft.journal.client.JournalRequestException;
+import io.pekkoraft.journal.protocol.ItemPlace;
 import org.apache.pekko.persistence.query.Offset;
 
 /** Translates the failures of the journal's client into those that users of queries see. */
@@ -75,13 +76,13 @@ final class QueryFailures {
         null);
   }
 
-  static JournalQueryException unreadable(
-      String query, String persistenceId, long number, Throwable cause) {
+  static JournalQueryException unreadable(String query, ItemPlace item, Throwable cause) {
     return new JournalQueryException(
-        Reason.UNREADABLE_VALUE,
-        query,
-        "number %d of '%s' cannot be read. Check its serializer and event adapter: %s"
-            .formatted(number, persistenceId, cause),
-        cause);
+            Reason.UNREADABLE_VALUE,
+            query,
+            "number %d of '%s' cannot be read. Check its serializer and event adapter: %s"
+                .formatted(item.number(), item.persistenceId(), cause),
+            cause)
+        .at(item);
   }
 }

@@ -6,11 +6,14 @@ import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.plugin.Payloads;
 import io.pekkoraft.journal.plugin.ScalaFutures;
 import io.pekkoraft.journal.protocol.EntityState;
+import io.pekkoraft.journal.protocol.ItemPlace;
 import io.pekkoraft.journal.protocol.OffsetGap;
+import io.pekkoraft.journal.protocol.PageQuery;
 import io.pekkoraft.journal.protocol.SerializedValue;
 import io.pekkoraft.journal.protocol.StampSelection;
 import io.pekkoraft.journal.protocol.Topic;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.NotUsed;
@@ -26,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 /** The queries of durable state, which the stores for Java and for Scala share. */
 final class StateChanges {
 
+  private final JournalClients clients;
   private final JournalPages pages;
   private final Payloads payloads;
   private final OffsetFormat offsets;
@@ -34,11 +38,16 @@ final class StateChanges {
   StateChanges(ExtendedActorSystem system) {
     Config section = system.settings().config().getConfig(QuerySettings.PATH);
     QuerySettings settings = QuerySettings.of(section);
-    JournalClients clients = JournalGroup.of(Adapter.toTyped(system)).clients();
+    this.clients = JournalGroup.of(Adapter.toTyped(system)).clients();
     this.pages = new JournalPages(clients, settings, system.dispatcher());
     this.payloads = new Payloads(system);
     this.offsets = settings.offsets();
     this.hasDeletionsBySlices = section.getBoolean("deleted-states-by-slices");
+  }
+
+  Source<String, NotUsed> persistenceIds(Optional<String> after, long limit) {
+    return JournalInventory.entityIds(
+        clients, List.of(PageQuery.Table.STATES), "", after.orElse(""), limit);
   }
 
   <A> Source<DurableStateChange<A>, NotUsed> byTag(String tag, Offset offset, QueryMode mode) {
@@ -102,7 +111,10 @@ final class StateChanges {
     String id = state.persistenceId();
     Throwable failure = decoded.failure();
     if (failure != null) {
-      throw QueryFailures.unreadable(query, id, state.revision(), ScalaFutures.cause(failure));
+      throw QueryFailures.unreadable(
+          query,
+          new ItemPlace(id, state.revision(), state.stamp(), state.timestamp()),
+          ScalaFutures.cause(failure));
     }
     Offset offset =
         offsets.after(state.stamp(), delivered.add(state.stamp(), id, state.revision()));

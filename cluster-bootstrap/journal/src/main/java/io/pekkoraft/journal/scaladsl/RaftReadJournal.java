@@ -18,6 +18,7 @@ import org.apache.pekko.persistence.query.scaladsl.CurrentLastSequenceNumberByPe
 import org.apache.pekko.persistence.query.scaladsl.CurrentPersistenceIdsQuery;
 import org.apache.pekko.persistence.query.scaladsl.EventsByPersistenceIdQuery;
 import org.apache.pekko.persistence.query.scaladsl.EventsByTagQuery;
+import org.apache.pekko.persistence.query.scaladsl.PagedPersistenceIdsQuery;
 import org.apache.pekko.persistence.query.scaladsl.PersistenceIdsQuery;
 import org.apache.pekko.persistence.query.typed.scaladsl.CurrentEventsBySliceQuery;
 import org.apache.pekko.persistence.query.typed.scaladsl.EventTimestampQuery;
@@ -51,6 +52,7 @@ public final class RaftReadJournal
         EventsBySliceQuery,
         CurrentEventsBySliceQuery,
         EventTimestampQuery,
+        PagedPersistenceIdsQuery,
         LoadEventQuery {
 
   /**
@@ -131,6 +133,11 @@ public final class RaftReadJournal
   public <E> Future<org.apache.pekko.persistence.query.typed.EventEnvelope<E>> loadEnvelope(
       String persistenceId, long sequenceNr) {
     return ScalaFutures.of(queries.<E>load(persistenceId, sequenceNr));
+  }
+
+  @Override
+  public Source<String, NotUsed> currentPersistenceIds(Option<String> afterId, long limit) {
+    return queries.persistenceIds(OptionConverters.toJava(afterId), limit).asScala();
   }
 
   @Override

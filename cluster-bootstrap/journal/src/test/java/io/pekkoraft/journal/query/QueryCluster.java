@@ -1,8 +1,12 @@
 package io.pekkoraft.journal.query;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.pekkoraft.cluster.BackedUpGroups;
 import io.pekkoraft.journal.RaftJournal;
 import io.pekkoraft.journal.RaftReadJournal;
+import io.pekkoraft.journal.admin.JournalAdmin;
+import io.pekkoraft.journal.admin.JournalAdminException;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.plugin.Payloads;
@@ -98,6 +102,22 @@ final class QueryCluster implements AutoCloseable {
                     Objects.requireNonNullElse(thrown, new AssertionError("it has succeeded")),
                 Runnable::run));
     return ScalaFutures.cause(failure);
+  }
+
+  <T> T admin(String at, Function<JournalAdmin, CompletionStage<T>> request) {
+    cluster.names().stream()
+        .filter(cluster::isRunning)
+        .forEach(node -> cluster.on(node, JournalAdmin::get));
+    return ask(at, system -> request.apply(JournalAdmin.get(system)));
+  }
+
+  /** Returns the message of a refusal that says that nothing was changed. */
+  String refusal(String at, Function<JournalAdmin, CompletionStage<?>> request) {
+    var refused =
+        (JournalAdminException)
+            failureOf(cluster.on(at, system -> request.apply(JournalAdmin.get(system))));
+    assertThat(refused.mayBeDone()).as(refused.toString()).isFalse();
+    return refused.toString();
   }
 
   RaftReadJournal journal(String at) {

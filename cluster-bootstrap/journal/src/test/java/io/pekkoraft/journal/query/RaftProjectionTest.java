@@ -1,5 +1,6 @@
 package io.pekkoraft.journal.query;
 
+import io.pekkoraft.journal.admin.JournalAdmin;
 import static io.pekkoraft.journal.query.QueryCluster.LIMIT;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -158,7 +159,8 @@ class RaftProjectionTest {
     cluster.elapse(Duration.ofSeconds(35));
 
     assertThat(why("b"))
-        .contains("test-stuck has not advanced", "id stuck, the sequence number 2,", "IOException");
+        .contains("test-stuck has not advanced", "IOException").doesNotContain("id stuck");
+assertThat(world.admin("a", JournalAdmin::projections).stream().flatMap(it -> it.failingEvent().stream())).extracting(event -> event.persistenceId() + "/" + event.number()).containsExactly("stuck/2");
     var stalled = registry.get("pekko.raft.journal.projection.stalled").gauge();
     assertThat(stalled.value()).isBetween(30.0, 35.0);
     assertThat(registry.get("pekko.raft.journal.projection.failures").functionCounter().count())

@@ -1,0 +1,24 @@
+package io.pekkoraft.journal.admin;
+
+import io.pekkoraft.journal.operator.FieldTree;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.annotation.ApiMayChange;
+
+/** Some of the events or snapshots of an entity. */
+@ApiMayChange
+public final class ItemPage extends JournalValue {
+  ItemPage(FieldTree tree) {
+    super(tree);
+  }
+
+  /** Returns the items. There are fewer than were asked for if they are large. */
+  public List<StoredItem> items() {
+    return tree.trees("items").stream().map(StoredItem::new).toList();
+  }
+
+  /** Returns the sequence number at which the next page begins; empty on the last page. */
+  public Optional<Long> next() {
+    return tree.find("next", Long.class);
+  }
+}

@@ -1,0 +1,234 @@
+package io.pekkoraft.journal.admin;
+
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.pekkoraft.callback.Completions;
+import io.pekkoraft.journal.group.JournalGroup;
+import io.pekkoraft.journal.operator.FieldTree;
+import io.pekkoraft.journal.operator.OperatorEndpoint;
+import io.pekkoraft.journal.operator.OperatorJob;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.annotation.ApiMayChange;
+import org.apache.pekko.annotation.InternalApi;
+import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.persistence.query.Sequence;
+
+/**
+ * Inspects the replicated journal, controls its projections, and erases entities. Any node of the
+ * application can do this, also one that stores nothing. Instances are immutable and thread-safe.
+ *
+ * <pre>{@code
+ * JournalAdmin.get(system).events("Cart|42", 1, 100).thenAccept(System.out::println);
+ * }</pre>
+ *
+ * <p>A stage fails with a {@link JournalAdminException}, also for a wrong argument. There is no
+ * further access control: any process that can reach a node over Artery may do all of this.
+ */
+@ApiMayChange
+public final class JournalAdmin {
+  private final ActorSystem<?> system;
+  private final OperatorEndpoint endpoint;
+  private final String process;
+  private final Duration timeout;
+
+  private JournalAdmin(ActorSystem<?> system, String process, Duration timeout) {
+    this.system = system;
+    this.endpoint = OperatorEndpoint.of(system);
+    this.process = process;
+    this.timeout = timeout;
+  }
+
+  /**
+   * Returns an instance for which this node does the work.
+   *
+   * @throws io.pekkoraft.cluster.OperatorException if the journal is not enabled
+   */
+  public static JournalAdmin get(ActorSystem<?> system) {
+    return serving(JournalGroup.of(system));
+  }
+
+  /** Makes a node answer requests. */
+  @InternalApi
+  public static JournalAdmin serving(JournalGroup journal) {
+    ActorSystem<?> system = journal.here().system();
+    OperatorEndpoint.of(system).answerFor(journal);
+    return at(system, system.address().toString());
+  }
+
+  /**
+   * Returns an instance for which another node does the work. This actor system needs only remoting
+   * and {@code pekko-raft-application.conf}.
+   *
+   * @param process the node's Artery address, such as {@code pekko://shop@10.0.0.1:2551}
+   */
+  public static JournalAdmin at(ActorSystem<?> system, String process) {
+    return new JournalAdmin(
+        system, Objects.requireNonNull(process, "process"), Duration.ofSeconds(30));
+  }
+
+  /** Returns a copy whose requests end after this time instead of 30 seconds. */
+  public JournalAdmin withTimeout(Duration other) {
+    return new JournalAdmin(system, process, Objects.requireNonNull(other, "timeout"));
+  }
+
+  /**
+   * Lists the ids that have events, snapshots or a durable state.
+   *
+   * @param prefix what they begin with, such as {@code "Cart|"}; empty for all
+   * @param after {@link IdPage#next} of the previous page; empty for the first
+   * @param limit from 1 to 1,000
+   */
+  public CompletionStage<IdPage> ids(String prefix, String after, int limit) {
+    return ask(
+        OperatorJob.IDS.request().with("prefix", prefix).with("after", after).with("limit", limit),
+        IdPage::new);
+  }
+
+  /**
+   * Reads from 1 to 1,000 events of an entity, the oldest first. A running entity is not disturbed.
+   */
+  public CompletionStage<ItemPage> events(String persistenceId, long fromSequenceNr, int limit) {
+    return ask(
+        OperatorJob.EVENTS
+            .request()
+            .with("id", persistenceId)
+            .with("from", fromSequenceNr)
+            .with("limit", limit),
+        ItemPage::new);
+  }
+
+  /** Reads from 1 to 1,000 snapshots of an entity, the newest first. */
+  public CompletionStage<ItemPage> snapshots(String persistenceId, long maxSequenceNr, int limit) {
+    return ask(
+        OperatorJob.SNAPSHOTS
+            .request()
+            .with("id", persistenceId)
+            .with("from", maxSequenceNr)
+            .with("limit", limit),
+        ItemPage::new);
+  }
+
+  /** Reads the durable state of an entity. An event-sourced entity has none. */
+  public CompletionStage<Optional<StoredItem>> state(String persistenceId) {
+    return ask(
+        OperatorJob.STATE.request().with("id", persistenceId),
+        answer -> new ItemPage(answer).items().stream().findFirst());
+  }
+
+  /**
+   * Measures the entity types, and returns the largest first. This reads the whole journal, so
+   * allow enough time. Types beyond the first 1,000 are added up under the name {@code |other}.
+   */
+  public CompletionStage<List<TypeSize>> sizes() {
+    return ask(
+        OperatorJob.SIZES.request(),
+        answer -> answer.trees("types").stream().map(TypeSize::new).toList());
+  }
+
+  /** Asks all nodes about their partitions, disks and backups. This needs no leader. */
+  public CompletionStage<JournalStorage> storage() {
+    return ask(OperatorJob.STORAGE.request(), JournalStorage::new);
+  }
+
+  /**
+   * Returns the offset of the last event with a tag, or {@code NoOffset} if there is none. A
+   * projection of any kind has caught up when it has stored this {@code Sequence} or a higher one.
+   * A query from it gets all events that are written afterwards.
+   */
+  public CompletionStage<Offset> endOfTag(String tag) {
+    return ask(OperatorJob.END.request().with("tag", tag), JournalAdmin::offsetIn);
+  }
+
+  /** Like {@link #endOfTag}, for an inclusive range of the slices of an entity type. */
+  public CompletionStage<Offset> endOfSlices(String entityType, int minSlice, int maxSlice) {
+    return ask(
+        OperatorJob.END
+            .request()
+            .with("type", entityType)
+            .with("min", minSlice)
+            .with("max", maxSlice),
+        JournalAdmin::offsetIn);
+  }
+
+  private static Offset offsetIn(FieldTree answer) {
+    return answer.number("offset") == 0
+        ? Offset.noOffset()
+        : Offset.sequence(answer.number("offset"));
+  }
+
+  /** Describes each {@code RaftProjection} of the application, on whichever node it runs. */
+  public CompletionStage<List<ProjectionStatus>> projections() {
+    return ask(
+        OperatorJob.PROJECTIONS.request(),
+        answer -> answer.trees("projections").stream().map(ProjectionStatus::new).toList());
+  }
+
+  /**
+   * Pauses a projection until it is resumed, even if it restarts or moves. An instance on a node
+   * that does not answer stops when it next tries to store its offset.
+   */
+  public CompletionStage<Done> pause(String name, String key) {
+    return control(OperatorJob.PAUSE.request(), name, key);
+  }
+
+  /** Ends a pause. A projection that waits after a failure tries again at once. */
+  public CompletionStage<Done> resume(String name, String key) {
+    return control(OperatorJob.RESUME.request(), name, key);
+  }
+
+  /**
+   * Lets a projection continue after the event at which it is stuck.
+   *
+   * @param offset the {@link FailingEvent#offset}. The call fails unless the projection is stuck
+   *     there, so a repetition skips no second event
+   */
+  public CompletionStage<Done> skip(String name, String key, String offset) {
+    return control(OperatorJob.SKIP.request().with("offset", offset), name, key);
+  }
+
+  /**
+   * Lets a projection continue after another offset. A paused one stays paused.
+   *
+   * @param offset {@code NoOffset} for the beginning, or a {@code Sequence} of this journal
+   */
+  public CompletionStage<Done> reset(String name, String key, Offset offset) {
+    if (offset instanceof Sequence sequence) {
+      return control(OperatorJob.RESET.request().with("offset", sequence.value()), name, key);
+    }
+    return offset.equals(Offset.noOffset())
+        ? control(OperatorJob.RESET.request(), name, key)
+        : failedFuture(
+            new JournalAdminException(
+                "Use RaftProjection.updateOffset for an offset such as " + offset + ".", false));
+  }
+
+  private CompletionStage<Done> control(FieldTree request, String name, String key) {
+    return ask(request.with("name", name).with("key", key), answer -> Done.done());
+  }
+
+  /**
+   * Deletes the events, snapshots and durable states of up to 1,000 ids, and waits until their
+   * bytes have left the stores and logs of all members. Stop the entities first. It also works in a
+   * full journal, and can be repeated.
+   *
+   * @param wait replaces the timeout. Each member rewrites the whole store of each partition that
+   *     is concerned, so allow enough time, and pass many ids at once
+   * @return a result once the data is deleted. Check {@link Erasure#isComplete}
+   */
+  public CompletionStage<Erasure> erase(List<String> persistenceIds, Duration wait) {
+    return withTimeout(wait)
+        .ask(OperatorJob.ERASE.request().with("ids", persistenceIds), Erasure::new);
+  }
+
+  private <T> CompletionStage<T> ask(FieldTree request, Function<FieldTree, T> result) {
+    return Completions.of(system)
+        .handOver(endpoint.ask(process, request, timeout).thenApply(result));
+  }
+}

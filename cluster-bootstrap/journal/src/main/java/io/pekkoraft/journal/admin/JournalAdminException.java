@@ -1,0 +1,23 @@
+package io.pekkoraft.journal.admin;
+
+import org.apache.pekko.annotation.ApiMayChange;
+import org.apache.pekko.annotation.InternalApi;
+
+/** A request of {@link JournalAdmin} was refused, or has not ended in time. */
+@ApiMayChange
+public final class JournalAdminException extends RuntimeException {
+  private static final long serialVersionUID = 1;
+
+  private final boolean mayBeDone;
+
+  @InternalApi
+  public JournalAdminException(String message, boolean mayBeDone) {
+    super(message);
+    this.mayBeDone = mayBeDone;
+  }
+
+  /** Returns false if the request has certainly changed nothing. */
+  public boolean mayBeDone() {
+    return mayBeDone;
+  }
+}

@@ -1,0 +1,37 @@
+package io.pekkoraft.journal.admin;
+
+import io.pekkoraft.journal.operator.FieldTree;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.annotation.ApiMayChange;
+
+/** Where the journal is stored, and how much room it has. */
+@ApiMayChange
+public final class JournalStorage extends JournalValue {
+  JournalStorage(FieldTree tree) {
+    super(tree);
+  }
+
+  /** Returns the partitions in the order of their slices. */
+  public List<PartitionStorage> partitions() {
+    return tree.trees("partitions").stream().map(PartitionStorage::new).toList();
+  }
+
+  /** Returns the nodes with a data directory that have answered. */
+  public List<NodeStorage> nodes() {
+    return tree.trees("nodes").stream().map(NodeStorage::new).toList();
+  }
+
+  /** Returns the ids of the members that have not answered. Those of release 0.3.0 never do. */
+  public List<String> silentNodes() {
+    return tree.texts("silentNodes");
+  }
+
+  /**
+   * Returns the time of the newest complete set in any node's {@code pekko-raft.backup.directory}.
+   */
+  public Optional<Instant> lastBackup() {
+    return tree.find("lastBackup", String.class).map(Instant::parse);
+  }
+}

@@ -1,0 +1,34 @@
+package io.pekkoraft.journal.admin;
+
+import io.pekkoraft.journal.operator.FieldTree;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.annotation.ApiMayChange;
+
+/** One partition of the journal. */
+@ApiMayChange
+public final class PartitionStorage extends JournalValue {
+  PartitionStorage(FieldTree tree) {
+    super(tree);
+  }
+
+  /** Returns the name of its group. */
+  public String name() {
+    return tree.text("name");
+  }
+
+  /** Returns the id of its leader, if that has answered. */
+  public Optional<String> leader() {
+    return tree.find("leader", String.class);
+  }
+
+  /** Returns the ids of its members; none if no member has answered. */
+  public List<String> members() {
+    return tree.texts("members");
+  }
+
+  /** Returns the disk space of its largest store. */
+  public long bytes() {
+    return tree.number("bytes");
+  }
+}

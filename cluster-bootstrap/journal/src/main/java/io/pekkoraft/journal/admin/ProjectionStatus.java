@@ -1,0 +1,67 @@
+package io.pekkoraft.journal.admin;
+
+import io.pekkoraft.journal.operator.FieldTree;
+import java.time.Duration;
+import java.util.Optional;
+import org.apache.pekko.annotation.ApiMayChange;
+
+/** A {@code RaftProjection} that runs, or has a stored offset. */
+@ApiMayChange
+public final class ProjectionStatus extends JournalValue {
+  ProjectionStatus(FieldTree tree) {
+    super(tree);
+  }
+
+  /** Returns the name in its {@code ProjectionId}. */
+  public String name() {
+    return tree.text("name");
+  }
+
+  /** Returns the key in its {@code ProjectionId}. */
+  public String key() {
+    return tree.text("key");
+  }
+
+  /** Returns its stored offset, which is a plain number for a {@code Sequence}. */
+  public Optional<String> offset() {
+    return tree.find("offset", String.class);
+  }
+
+  /** Returns whether it is paused. */
+  public boolean isPaused() {
+    return tree.flag("paused");
+  }
+
+  /**
+   * Returns the id or address of the node that has its actor; empty if no such node has answered.
+   */
+  public Optional<String> node() {
+    return tree.find("node", String.class);
+  }
+
+  /**
+   * Returns the age of the event that it is at, or zero while it waits for events. It is empty if
+   * the projection is paused or does not run.
+   */
+  public Optional<Duration> lag() {
+    return tree.find("lagMillis", Long.class).map(Duration::ofMillis);
+  }
+
+  /**
+   * Returns whether it has failed at its present event, or has been failing or waiting for its
+   * handler for 30 seconds.
+   */
+  public boolean isStuck() {
+    return tree.flag("stuck");
+  }
+
+  /** Returns the exception that it has failed with, whose message may contain stored data. */
+  public Optional<String> failure() {
+    return tree.find("failure", String.class);
+  }
+
+  /** Returns the event at which it is stuck. */
+  public Optional<FailingEvent> failingEvent() {
+    return tree.tree("failingEvent").map(FailingEvent::new);
+  }
+}

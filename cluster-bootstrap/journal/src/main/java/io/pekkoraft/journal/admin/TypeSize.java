@@ -1,0 +1,37 @@
+package io.pekkoraft.journal.admin;
+
+import io.pekkoraft.journal.operator.FieldTree;
+import org.apache.pekko.annotation.ApiMayChange;
+
+/** What the entities of one type have stored. */
+@ApiMayChange
+public final class TypeSize extends JournalValue {
+  TypeSize(FieldTree tree) {
+    super(tree);
+  }
+
+  /** Returns the text before the first {@code |} of the ids; empty for ids without one. */
+  public String entityType() {
+    return tree.text("entityType");
+  }
+
+  /** Returns the number of events. */
+  public long events() {
+    return tree.number("events");
+  }
+
+  /** Returns the number of snapshots. */
+  public long snapshots() {
+    return tree.number("snapshots");
+  }
+
+  /** Returns the number of durable states. */
+  public long states() {
+    return tree.number("states");
+  }
+
+  /** Returns their size in one replica, before compression and without indexes. */
+  public long bytes() {
+    return tree.number("bytes");
+  }
+}

@@ -1,0 +1,250 @@
+package io.pekkoraft.journal.operator;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.journal.admin.JournalAdminException;
+import io.pekkoraft.journal.client.JournalClient;
+import io.pekkoraft.journal.client.JournalClients;
+import io.pekkoraft.journal.protocol.EntityState;
+import io.pekkoraft.journal.protocol.PageQuery;
+import io.pekkoraft.journal.protocol.Partitioning;
+import io.pekkoraft.journal.protocol.ProjectionName;
+import io.pekkoraft.journal.protocol.SnapshotCriteria;
+import io.pekkoraft.journal.protocol.SnapshotHeader;
+import io.pekkoraft.journal.query.JournalInventory;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListSet;
+import org.apache.pekko.Done;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Erases some ids. It keeps no state, so an erasure that has not finished is simply repeated.
+ *
+ * <ol>
+ *   <li>It opens each id under a fresh boot id, which deposes a running entity, and deletes its
+ *       data.
+ *   <li>Each storage node applies the deletions, and rewrites its stores and snapshot files.
+ *   <li>No member needs the older entries now, so each node drops them and rewrites its log.
+ *   <li>It checks that no partition has moved, and that nobody has written to the ids meanwhile.
+ * </ol>
+ */
+final class EraseRun {
+  private static final Logger LOG = LoggerFactory.getLogger(EraseRun.class);
+  private static final int MOST_IDS = 1000;
+  private static final int AT_ONCE = 32;
+
+  /** What the journal has of an id. A deleted history or state leaves its number. */
+  private record Traces(boolean hasHistory, boolean hasRevision, boolean hasData) {}
+
+  private final RequestScope scope;
+  private final List<String> ids;
+  private final List<String> groups;
+  private final Set<String> unknown = new ConcurrentSkipListSet<>();
+  private final Set<String> cleaned = new ConcurrentSkipListSet<>();
+  private final Set<String> unfinished = new ConcurrentSkipListSet<>();
+
+  EraseRun(RequestScope outer, List<String> ids) {
+    if (ids.isEmpty() || ids.size() > MOST_IDS) {
+      throw new IllegalArgumentException("Name from 1 to " + MOST_IDS + " ids.");
+    }
+    if (ids.stream().anyMatch(id -> id.startsWith(ProjectionName.PREFIX))) {
+      throw new IllegalArgumentException(
+          "The offset of a projection cannot be erased. Reset the projection.");
+    }
+    this.scope =
+        new RequestScope(
+            outer.journal(),
+            outer.endpoint(),
+            TimeLimit.in(outer.system(), outer.limit().mostOfIt()));
+    this.ids = ids.stream().distinct().toList();
+    Partitioning partitioning = outer.journal().settings().partitioning();
+    this.groups =
+        ids.stream().map(partitioning::ofId).distinct().sorted().map(partitioning::group).toList();
+  }
+
+  CompletionStage<FieldTree> run() {
+    return RequestScope.beforeChange(
+            scope.each(
+                ids,
+                AT_ONCE,
+                id ->
+                    JournalInventory.requireUpgraded(scope.client(id))
+                        .thenCompose(upgraded -> traces(id))))
+        .thenCompose(this::deleteAll)
+        .thenCompose(
+            deleted ->
+                scope
+                    .limit()
+                    .bound(removeBytes())
+                    .handle(
+                        (done, failure) -> {
+                          if (failure != null) {
+                            unfinished.add(OperatorEndpoint.describe(failure));
+                          }
+                          return result();
+                        }));
+  }
+
+  private CompletionStage<Traces> traces(String id) {
+    JournalClient client = scope.client(id);
+    return client
+        .eventsOf(id, 1, Long.MAX_VALUE, 1, ReadConsistency.linearizable())
+        .thenCompose(
+            events ->
+                client
+                    .read(
+                        new PageQuery.SnapshotOf(id, SnapshotCriteria.ALL),
+                        in -> Map.entry(SnapshotHeader.read(in), in.getBytes()))
+                    .thenCombine(
+                        client.getState(id),
+                        (snapshots, state) -> {
+                          boolean hasSnapshot = !snapshots.items().isEmpty();
+                          return new Traces(
+                              events.last() > 0 || hasSnapshot,
+                              state.isPresent(),
+                              !events.items().isEmpty()
+                                  || hasSnapshot
+                                  || state.map(EntityState::value).isPresent());
+                        }));
+  }
+
+  private CompletionStage<List<Done>> deleteAll(List<Traces> found) {
+    LOG.info("Erasing {} ids in {} on request", ids.size(), groups);
+    JournalClients clients = scope.journal().separateClients();
+    return scope
+        .each(ids, AT_ONCE, id -> delete(clients.of(id), id, found.get(ids.indexOf(id))))
+        .whenComplete((done, failure) -> clients.close())
+        .exceptionallyCompose(
+            failure ->
+                failedFuture(
+                    new JournalAdminException(
+                        OperatorEndpoint.describe(failure)
+                            + " Some data may be deleted already. Keep the entities stopped, and"
+                            + " erase them again.",
+                        true)));
+  }
+
+  /**
+   * The events go first, because without their snapshot they could replay to a state that never
+   * was.
+   */
+  private CompletionStage<Done> delete(JournalClient client, String id, Traces traces) {
+    CompletionStage<?> deleted = completedFuture(Done.done());
+    if (traces.hasHistory()) {
+      deleted =
+          client
+              .open(id)
+              .thenCompose(highest -> client.deleteTo(id, highest))
+              .thenCompose(done -> client.deleteSnapshots(id, SnapshotCriteria.ALL));
+    } else if (!traces.hasRevision()) {
+      unknown.add(id);
+    }
+    return (traces.hasRevision() ? deleted.thenCompose(done -> client.deleteState(id, 0)) : deleted)
+        .thenApply(done -> Done.done());
+  }
+
+  private CompletionStage<?> removeBytes() {
+    return NodeSurvey.take(scope)
+        .thenCompose(
+            before ->
+                askHolders(before, OperatorJob.PURGE_STORES)
+                    .thenCompose(purged -> purgeLogs(before, purged))
+                    .thenCompose(done -> NodeSurvey.take(scope))
+                    .thenAccept(after -> noteMoves(before, after)))
+        .thenCompose(
+            done ->
+                scope.each(
+                    ids,
+                    AT_ONCE,
+                    id ->
+                        traces(id)
+                            .thenApply(
+                                now ->
+                                    now.hasData()
+                                        && unfinished.add(
+                                            "'" + id + "' was written again. Stop its entity."))));
+  }
+
+  private CompletionStage<Void> purgeLogs(NodeSurvey survey, List<String> purged) {
+    if (!groups.stream().map(survey::holders).allMatch(purged::containsAll)) {
+      unfinished.add(
+          "The logs of all members keep the data until each member has rewritten its store.");
+      return CompletableFuture.allOf();
+    }
+    return askHolders(survey, OperatorJob.PURGE_LOG).thenAccept(cleaned::addAll);
+  }
+
+  /** Returns the nodes that have done the job. */
+  private CompletionStage<List<String>> askHolders(NodeSurvey survey, OperatorJob job) {
+    return scope
+        .each(survey.allHolders(), AT_ONCE, node -> ask(survey, node, job))
+        .thenApply(all -> all.stream().flatMap(Optional::stream).toList());
+  }
+
+  private CompletionStage<Optional<String>> ask(NodeSurvey survey, String node, OperatorJob job) {
+    FieldTree report = survey.storageNodes().get(node);
+    if (report == null) {
+      unfinished.add(
+          "Node " + node + " does not answer. Start it, or remove it and destroy its disk.");
+      return completedFuture(Optional.empty());
+    }
+    return scope
+        .endpoint()
+        .ask(report.text("address"), job.request().with("groups", groups), scope.limit().mostOfIt())
+        .handle(
+            (answer, failure) -> {
+              if (failure != null) {
+                unfinished.add(
+                    "Node %s has not rewritten its %s: %s"
+                        .formatted(
+                            node,
+                            job == OperatorJob.PURGE_LOG ? "log" : "store",
+                            OperatorEndpoint.describe(failure)));
+                return Optional.empty();
+              }
+              answer
+                  .texts("leftovers")
+                  .forEach(text -> unfinished.add("Node " + node + ": " + text));
+              return Optional.of(node);
+            });
+  }
+
+  private void noteMoves(NodeSurvey before, NodeSurvey after) {
+    for (String group : groups) {
+      if (before.holders(group).isEmpty() || !before.holders(group).equals(after.holders(group))) {
+        unfinished.add(
+            "The members of " + group + " have changed meanwhile, or have not answered.");
+      }
+    }
+  }
+
+  private FieldTree result() {
+    List<String> open = List.copyOf(unfinished);
+    String running =
+        scope.journal().settings().client().fenceByRecovery()
+            ? "until it stops. Its next write fails."
+            : "until it stops. It can store that state again, because fence-by-recovery is off.";
+    return FieldTree.EMPTY
+        .with("complete", open.isEmpty())
+        .with("unfinished", open)
+        .with("unknownIds", unknown)
+        .with("cleanedNodes", cleaned)
+        .with(
+            "remains",
+            List.of(
+                "The id itself, with its last sequence number or revision, and the tag of a durable"
+                    + " state.",
+                "Earlier backups and exports, and the disks of removed nodes. Erase the id again"
+                    + " after a restore.",
+                "What projections have copied into read models.",
+                "The state in the memory of a running entity, " + running));
+  }
+}

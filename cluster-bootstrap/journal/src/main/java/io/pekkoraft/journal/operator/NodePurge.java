@@ -1,0 +1,195 @@
+package io.pekkoraft.journal.operator;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
+
+import io.pekkoraft.client.ClientScheduler;
+import io.pekkoraft.cluster.directory.DataDirectory;
+import io.pekkoraft.cluster.member.LocalMember;
+import io.pekkoraft.host.HostedMember;
+import io.pekkoraft.journal.group.JournalPartition;
+import io.pekkoraft.persistence.JournalEraser;
+import io.pekkoraft.persistence.JournalSettings;
+import io.pekkoraft.persistence.wal.WalStores;
+import io.pekkoraft.persistence.wal.format.EventRecord;
+import io.pekkoraft.persistence.wal.store.EventsLostException;
+import io.pekkoraft.persistence.wal.store.WalStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.pekko.Done;
+
+/** Removes the bytes of deleted data of some partitions from this node's files. */
+final class NodePurge {
+  /** Lets followers get an entry before it is dropped, and lets the log delete what was dropped. */
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  private final RequestScope scope;
+  private final TimeLimit limit;
+  private final List<JournalPartition> partitions;
+  private final List<String> leftovers = new CopyOnWriteArrayList<>();
+
+  NodePurge(RequestScope scope, List<String> groups) {
+    this.scope = scope;
+    this.limit = scope.limit();
+    this.partitions =
+        groups.stream().map(name -> scope.journal().partition(name).orElseThrow()).toList();
+  }
+
+  CompletionStage<FieldTree> stores() {
+    return scope
+        .each(partitions, 1, partition -> partition.purge(limit.mostOfIt()))
+        .thenApplyAsync(
+            purged -> {
+              partitions.forEach(this::noteCopies);
+              return result();
+            },
+            scope.mayBlock());
+  }
+
+  /** Copies that were kept for an operator may be the last ones of other data, so they stay. */
+  private void noteCopies(JournalPartition partition) {
+    DataDirectory data = Objects.requireNonNull(scope.journal().localGroups().data());
+    try {
+      data.setAside(partition.name()).forEach(name -> noteCopy(data.path().resolve(name)));
+      if (scope.journal().settings().usesRocksDb()) {
+        noteCopies(data.store(partition.name()), "damaged-");
+        // A restore or a recovery keeps the former directory inside or beside the new one.
+        Path directory = data.path().toRealPath();
+        noteCopies(directory, "kept-");
+        noteCopies(directory.resolve("..").normalize(), directory.getFileName() + ".kept-");
+      }
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+  }
+
+  private void noteCopies(Path directory, String prefix) throws IOException {
+    if (Files.isReadable(directory)) {
+      try (DirectoryStream<Path> copies =
+          Files.newDirectoryStream(
+              directory, file -> String.valueOf(file.getFileName()).startsWith(prefix))) {
+        copies.forEach(this::noteCopy);
+      }
+    }
+  }
+
+  private void noteCopy(Object file) {
+    leftovers.add(file + " was set aside, and may hold the data. Delete it.");
+  }
+
+  CompletionStage<FieldTree> log() {
+    String plugin = scope.journal().here().configuration().journalPlugin();
+    WalStore wal = WalStores.get(scope.system().classicSystem()).storeOrNull(plugin);
+    if (wal == null) {
+      throw new IllegalStateException(
+          "Its log is kept by " + plugin + ", which is not an open write-ahead log.");
+    }
+    return scope
+        .each(
+            partitions,
+            partitions.size(),
+            partition -> drop(wal, partition, highestWritten(wal, partition)))
+        .thenCompose(dropped -> limit.bound(wal.scrub()))
+        .thenApply(
+            setAside -> {
+              setAside.forEach(name -> noteCopy("The log's file " + name));
+              return result();
+            });
+  }
+
+  /** Returns how far each log of the partition goes. An earlier member may have left one too. */
+  private static Map<String, Long> highestWritten(WalStore wal, JournalPartition partition) {
+    Map<String, Long> marks = new TreeMap<>();
+    wal.forEachId(
+        (id, highest, deletedTo) -> {
+          if (JournalSettings.isPersistenceId(id)
+              && JournalSettings.groupOf(id).equals(partition.name())) {
+            marks.put(id, highest);
+          }
+        });
+    return marks;
+  }
+
+  /** Cuts the member's log until the write-ahead log itself shows that the marks are deleted. */
+  private CompletionStage<Done> drop(
+      WalStore wal, JournalPartition partition, Map<String, Long> marks) {
+    limit.check();
+    return partition
+        .writeNothing(limit.left())
+        .thenCompose(this::afterPause)
+        .thenCompose(index -> cut(partition, index))
+        .thenCompose(this::afterPause)
+        .thenComposeAsync(
+            wasCut -> {
+              Map<String, Boolean> grows = new TreeMap<>();
+              wal.forEachId(
+                  (id, highest, deletedTo) -> {
+                    long mark = marks.getOrDefault(id, 0L);
+                    if (deletedTo < mark) {
+                      grows.put(id, highest > mark);
+                    }
+                  });
+              if (!wasCut || grows.containsValue(true)) {
+                return drop(wal, partition, marks);
+              }
+              grows.keySet().stream()
+                  .filter(id -> !isErased(wal, id))
+                  .forEach(
+                      id ->
+                          leftovers.add(
+                              "Its write-ahead log keeps the entries of an earlier member ("
+                                  + id
+                                  + "). Replace the node's data directory."));
+              return completedFuture(Done.done());
+            },
+            scope.mayBlock());
+  }
+
+  /** A partition that has moved away leaves only a tombstone. Blocks. */
+  private static boolean isErased(WalStore wal, String id) {
+    List<EventRecord> first = new ArrayList<>();
+    try {
+      wal.replay(id, 0, Long.MAX_VALUE, 1, first::add);
+    } catch (IOException | EventsLostException unreadable) {
+      return false;
+    }
+    return first.stream().allMatch(event -> JournalEraser.isTombstone(event.payload().bytes()));
+  }
+
+  private CompletionStage<Boolean> cut(JournalPartition partition, long index) {
+    LocalMember member = partition.hosted();
+    HostedMember run = member == null ? null : member.run();
+    if (run == null || index == 0) {
+      return completedFuture(member == null);
+    }
+    return partition
+        .writeNothing(limit.left())
+        .thenCompose(later -> run.dropLogThrough(index, Math.max(index, later), limit.left()))
+        .thenApply(done -> true);
+  }
+
+  private <T> CompletionStage<T> afterPause(T value) {
+    return ClientScheduler.of(scope.system())
+        .sleep(PAUSE)
+        .thenCompose(
+            slept ->
+                slept
+                    ? completedFuture(value)
+                    : failedFuture(new IllegalStateException("The node is shutting down.")));
+  }
+
+  private FieldTree result() {
+    return FieldTree.EMPTY.with("leftovers", leftovers);
+  }
+}

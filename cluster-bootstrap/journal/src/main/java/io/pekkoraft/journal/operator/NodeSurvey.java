@@ -1,0 +1,157 @@
+package io.pekkoraft.journal.operator;
+
+import io.pekkoraft.cluster.SystemGroup;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
+
+/** The {@link NodeReports} of all nodes that answer. Each one names further nodes to ask. */
+final class NodeSurvey {
+  private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(3);
+
+  private final RequestScope scope;
+  private final Set<String> asked = ConcurrentHashMap.newKeySet();
+  private final Map<String, FieldTree> reports = new ConcurrentSkipListMap<>();
+
+  private NodeSurvey(RequestScope scope) {
+    this.scope = scope;
+  }
+
+  static CompletionStage<NodeSurvey> take(RequestScope scope) {
+    NodeSurvey survey = new NodeSurvey(scope);
+    CompletionStage<Void> discovered =
+        scope
+            .journal()
+            .contactPoints()
+            .thenCompose(survey::askAll)
+            .exceptionally(noDiscovery -> null);
+    return survey
+        .askAll(List.of(scope.system().address().toString()))
+        .thenCombine(discovered, (known, found) -> survey);
+  }
+
+  private CompletionStage<Void> askAll(Collection<String> processes) {
+    return CompletableFuture.allOf(
+        processes.stream().filter(asked::add).map(this::ask).toArray(CompletableFuture<?>[]::new));
+  }
+
+  private CompletableFuture<Void> ask(String process) {
+    Duration timeout = Collections.min(List.of(ANSWERS_WITHIN, scope.limit().left().dividedBy(2)));
+    return scope
+        .endpoint()
+        .ask(process, OperatorJob.REPORT.request(), timeout)
+        .exceptionally(silent -> FieldTree.EMPTY)
+        .thenCompose(
+            report -> {
+              if (!report.text("journal").equals(NodeReports.identityOf(scope.journal()))) {
+                return askAll(List.of());
+              }
+              reports.put(process, report);
+              return askAll(report.texts("peers"));
+            })
+        .toCompletableFuture();
+  }
+
+  Collection<FieldTree> reports() {
+    return reports.values();
+  }
+
+  /** Returns the reports of the nodes that have a data directory, by their ids. */
+  Map<String, FieldTree> storageNodes() {
+    Map<String, FieldTree> nodes = new TreeMap<>();
+    reports()
+        .forEach(report -> report.find("id", String.class).ifPresent(id -> nodes.put(id, report)));
+    return nodes;
+  }
+
+  private Stream<FieldTree> replicas(String group) {
+    return reports().stream()
+        .flatMap(
+            report ->
+                report.trees("replicas").stream()
+                    .filter(it -> it.text("group").equals(group))
+                    .map(it -> it.with("node", report.text("id"))));
+  }
+
+  /** Returns what the leader says about a group, or else another member. */
+  private FieldTree view(String group) {
+    return replicas(group)
+        .max(
+            Comparator.<FieldTree>comparingLong(it -> it.number("term"))
+                .thenComparing(it -> it.flag("leads")))
+        .orElse(FieldTree.EMPTY);
+  }
+
+  /** Returns the members of a group that store its data; none if no member has answered. */
+  List<String> holders(String group) {
+    FieldTree view = view(group);
+    return view.texts("members").stream()
+        .filter(id -> !view.texts("witnesses").contains(id))
+        .toList();
+  }
+
+  /** Returns the nodes that hold any of the journal's groups. A partition may have been on each. */
+  Set<String> allHolders() {
+    Set<String> all = new TreeSet<>();
+    groups().forEach(group -> all.addAll(holders(group)));
+    return all;
+  }
+
+  private Stream<String> groups() {
+    return scope.journal().systemGroups().stream().map(SystemGroup::name);
+  }
+
+  FieldTree storage() {
+    Map<String, FieldTree> nodes = storageNodes();
+    return FieldTree.EMPTY
+        .with(
+            "partitions",
+            scope.journal().settings().partitioning().groups().stream()
+                .map(this::partition)
+                .toList())
+        .with("nodes", nodes.values().stream().map(NodeSurvey::node).toList())
+        .with(
+            "silentNodes",
+            groups()
+                .flatMap(group -> view(group).texts("members").stream())
+                .filter(id -> !nodes.containsKey(id))
+                .distinct()
+                .sorted()
+                .toList())
+        .with(
+            "lastBackup",
+            reports().stream()
+                .flatMap(report -> report.find("lastBackup", String.class).stream())
+                .map(Instant::parse)
+                .max(Comparator.naturalOrder()));
+  }
+
+  private FieldTree partition(String group) {
+    FieldTree view = view(group);
+    return FieldTree.EMPTY
+        .with("name", group)
+        .with("leader", view.find("node", String.class).filter(node -> view.flag("leads")))
+        .with("members", view.texts("members"))
+        .with("bytes", replicas(group).mapToLong(it -> it.number("bytes")).max().orElse(0));
+  }
+
+  private static FieldTree node(FieldTree report) {
+    return FieldTree.EMPTY
+        .with("id", report.text("id"))
+        .with("bytes", report.trees("replicas").stream().mapToLong(it -> it.number("bytes")).sum())
+        .with("freeBytes", report.number("freeBytes"))
+        .with("roomBytes", report.number("roomBytes"));
+  }
+}

@@ -1,0 +1,36 @@
+package io.pekkoraft.journal.operator;
+
+import io.pekkoraft.message.Carried;
+
+/**
+ * A request to an {@link OperatorEndpoint}, or an answer.
+ *
+ * @param process the Artery address of the sender
+ * @param number identifies the request among those of its process
+ */
+record OperatorMessage(String process, long number, Kind kind, FieldTree content)
+    implements Carried {
+  /** The names are part of the wire format. */
+  enum Kind {
+    REQUEST,
+    WORKING,
+    DONE,
+    FAILED
+  }
+
+  @Override
+  public boolean isBulk() {
+    return true;
+  }
+
+  @Override
+  public long carriedBytes() {
+    return content.encode().length;
+  }
+
+  /** Keeps stored data out of Pekko's log. */
+  @Override
+  public String toString() {
+    return "OperatorMessage[" + process + ", " + number + ", " + kind + "]";
+  }
+}

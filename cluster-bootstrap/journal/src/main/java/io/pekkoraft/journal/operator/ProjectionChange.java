@@ -1,0 +1,174 @@
+package io.pekkoraft.journal.operator;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.pekkoraft.api.ReadConsistency;
+import io.pekkoraft.journal.admin.JournalAdminException;
+import io.pekkoraft.journal.group.EnvelopePlace;
+import io.pekkoraft.journal.group.ProjectionWatch;
+import io.pekkoraft.journal.group.RunningProjection;
+import io.pekkoraft.journal.protocol.ProjectionName;
+import io.pekkoraft.journal.protocol.Stamps;
+import io.pekkoraft.journal.query.JournalInventory;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.Done;
+import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.persistence.query.TimestampOffset;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Pauses, resumes or moves a projection. Each of these is one change of its stored offset, whose
+ * revision keeps any instance that was not told from overwriting it.
+ *
+ * <p>The node that runs the projection makes the change between two runs, so that it takes effect
+ * at once and no envelope is repeated. If there is no such node, this one makes it.
+ */
+final class ProjectionChange {
+  private static final Logger LOG = LoggerFactory.getLogger(ProjectionChange.class);
+
+  private final RequestScope scope;
+  private final FieldTree request;
+  private final OperatorJob job;
+  private final ProjectionName name;
+  private final ProjectionWatch watch;
+  private final @Nullable RunningProjection running;
+
+  ProjectionChange(RequestScope scope, FieldTree request) {
+    this.scope = scope;
+    this.request = request;
+    this.job = OperatorJob.of(request);
+    this.name = ProjectionList.nameIn(request);
+    this.watch = ProjectionWatch.of(scope.system());
+    this.running = watch.running().get(name);
+  }
+
+  CompletionStage<FieldTree> run() {
+    return RequestScope.beforeChange(
+            JournalInventory.requireUpgraded(scope.client(name.persistenceId())))
+        .thenCompose(
+            upgraded ->
+                running != null || request.flag("forwarded")
+                    ? changeHere()
+                    : NodeSurvey.take(scope).thenCompose(this::forward));
+  }
+
+  private CompletionStage<FieldTree> forward(NodeSurvey survey) {
+    for (FieldTree report : survey.reports()) {
+      if (report.trees("projections").stream().map(ProjectionList::nameIn).anyMatch(name::equals)) {
+        return scope
+            .endpoint()
+            .ask(report.text("address"), request.with("forwarded", true), scope.limit().left());
+      }
+    }
+    return changeHere();
+  }
+
+  private CompletionStage<FieldTree> changeHere() {
+    return (running == null
+            ? change()
+            : running.whileStopped(
+                this::change, job == OperatorJob.SKIP || job == OperatorJob.RESET))
+        .thenApply(done -> FieldTree.EMPTY);
+  }
+
+  private CompletionStage<Done> change() {
+    return RequestScope.beforeChange(StoredOffset.read(scope, name).thenCompose(this::changed))
+        .thenCompose(
+            next -> {
+              scope.limit().check();
+              return next.write(scope, name);
+            })
+        .thenApply(
+            written -> {
+              LOG.info(
+                  "The projection {} was changed on request: {} {}",
+                  name,
+                  job,
+                  request.find("offset", Object.class).orElse(""));
+              return Done.done();
+            });
+  }
+
+  private CompletionStage<StoredOffset> changed(StoredOffset stored) {
+    if (running == null && stored.revision() == 0) {
+      throw refusal("neither runs nor has a stored offset. Check its name and key.");
+    }
+    return switch (job) {
+      case SKIP -> afterFailingEvent().thenCompose(offset -> moved(stored, offset));
+      case RESET ->
+          request.find("offset", Long.class).isEmpty()
+              ? completedFuture(stored.with(null))
+              : checked(request.number("offset")).thenCompose(offset -> moved(stored, offset));
+      default ->
+          completedFuture(
+              new StoredOffset(stored.revision(), job == OperatorJob.PAUSE, stored.offset()));
+    };
+  }
+
+  private CompletionStage<StoredOffset> moved(StoredOffset stored, Object offset) {
+    return stored
+        .deserialize(scope)
+        .thenCompose(
+            old -> {
+              if (old.isPresent() && (old.get() instanceof Offset) != (offset instanceof Offset)) {
+                throw refusal("has offsets of its own type. Use RaftProjection.updateOffset.");
+              }
+              return scope.payloads().serialize(offset).thenApply(stored::with);
+            });
+  }
+
+  private CompletionStage<Offset> checked(long offset) {
+    return scope
+        .journal()
+        .clients()
+        .lastStamp()
+        .thenApply(
+            last -> {
+              if (offset < 0 || Stamps.passedBy(offset) > last) {
+                throw refusal(
+                    "cannot continue from " + offset + ", which is no offset of this journal.");
+              }
+              return Offset.sequence(offset);
+            });
+  }
+
+  private CompletionStage<Object> afterFailingEvent() {
+    EnvelopePlace at = running == null ? null : watch.progressOf(name).stuckAt().orElse(null);
+    Object offset = at == null ? null : at.offset();
+    if (at == null
+        || offset == null
+        || !ValueText.ofOffset(offset).equals(request.text("offset"))) {
+      throw refusal(
+          "is not stuck at the offset " + request.text("offset") + ". Look at its status again.");
+    }
+    String id = at.persistenceId();
+    if (id.isEmpty()) {
+      return completedFuture(offset);
+    }
+    return scope
+        .client(id)
+        .eventsOf(id, at.number(), at.number(), 1, ReadConsistency.linearizable())
+        .thenApply(
+            page ->
+                page.items().isEmpty()
+                    ? offset
+                    : afterAllParts(offset, page.items().get(0).stamp()));
+  }
+
+  /** If an adapter splits an event, the offsets of all parts but the last lie before the event. */
+  private static Object afterAllParts(Object offset, long stamp) {
+    boolean isOfEvent =
+        offset instanceof TimestampOffset time
+            ? time.timestamp().equals(Instant.EPOCH.plus(Stamps.micros(stamp), ChronoUnit.MICROS))
+            : offset.equals(Offset.sequence(Stamps.offsetOf(stamp) - 1));
+    return isOfEvent ? Offset.sequence(Stamps.offsetOf(stamp)) : offset;
+  }
+
+  private JournalAdminException refusal(String why) {
+    return new JournalAdminException("The projection " + name + " " + why, false);
+  }
+}

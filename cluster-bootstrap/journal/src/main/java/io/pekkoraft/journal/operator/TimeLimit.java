@@ -1,0 +1,47 @@
+package io.pekkoraft.journal.operator;
+
+import io.pekkoraft.client.RequestQueue;
+import io.pekkoraft.time.Deadlines;
+import io.pekkoraft.time.TimeAndChance;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/** The time by which a request has to end. */
+record TimeLimit(ActorSystem<?> system, long endNanos) {
+  static final String OVER =
+      "The request has not ended in time. Check the health of the journal, or allow more time.";
+
+  static TimeLimit in(ActorSystem<?> system, Duration timeout) {
+    return new TimeLimit(
+        system,
+        TimeAndChance.of(system).monotonicNanos() + RequestQueue.bounded(timeout).toNanos());
+  }
+
+  Duration left() {
+    return Duration.ofNanos(Math.max(0, endNanos - TimeAndChance.of(system).monotonicNanos()));
+  }
+
+  /** Returns the time for a step whose failure still has to be reported. */
+  Duration mostOfIt() {
+    Duration left = left();
+    return left.minus(Collections.min(List.of(left.dividedBy(10), Duration.ofSeconds(10))));
+  }
+
+  /** Ends work that nobody waits for any more. */
+  void check() {
+    if (left().isZero()) {
+      throw new CompletionException(new TimeoutException(OVER));
+    }
+  }
+
+  /** Fails the given stage itself when the time is over. */
+  <T> CompletableFuture<T> bound(CompletionStage<T> stage) {
+    return Deadlines.fail(system, stage.toCompletableFuture(), left(), OVER);
+  }
+}

@@ -1,0 +1,16 @@
+package io.pekkoraft.journal.protocol;
+
+/** How many items of an id a page has counted, up to {@code lastNumber}, and their size. */
+public record IdSize(String persistenceId, long lastNumber, long items, long bytes) {
+  public IdSize plus(IdSize later) {
+    return new IdSize(persistenceId, later.lastNumber, items + later.items, bytes + later.bytes);
+  }
+
+  public void write(FieldOutput out) {
+    out.putText(persistenceId).putLong(lastNumber).putLong(items).putLong(bytes);
+  }
+
+  public static IdSize read(FieldInput in) {
+    return new IdSize(in.getText(), in.getLong(), in.getLong(), in.getLong());
+  }
+}

@@ -1,0 +1,179 @@
+package io.pekkoraft.journal.query;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.journal.RaftProjection;
+import io.pekkoraft.journal.RaftReadJournal;
+import io.pekkoraft.journal.admin.FailingEvent;
+import io.pekkoraft.journal.admin.JournalAdmin;
+import io.pekkoraft.journal.admin.ProjectionStatus;
+import io.pekkoraft.journal.protocol.ProjectionName;
+import io.pekkoraft.journal.protocol.SerializedValue;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.projection.ProjectionId;
+import org.apache.pekko.projection.eventsourced.EventEnvelope;
+import org.apache.pekko.projection.eventsourced.javadsl.EventSourcedProvider;
+import org.apache.pekko.projection.javadsl.Handler;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** The projection runs on b, which stores nothing, and a is asked. */
+@ExtendWith(QuietLog.class)
+class ProjectionControlTest {
+  private final QueryCluster world = new QueryCluster(QueryCluster.partitioned(2, ""));
+  private final ApplicationCluster cluster = world.cluster;
+  private final List<String> handled = new ArrayList<>();
+  private final CompletableFuture<Done> slow = new CompletableFuture<>();
+
+  @AfterEach
+  void close() {
+    world.close();
+  }
+
+  private CompletionStage<Done> handle(EventEnvelope<String> envelope) {
+    if (envelope.event().equals("bad")) {
+      throw new IllegalStateException("no product");
+    }
+    handled.add(envelope.event());
+    return envelope.event().equals("slow") ? slow : completedFuture(Done.done());
+  }
+
+  /** It stores its offset only when it stops, and waits a day after a failure. */
+  private RaftProjection<Offset, EventEnvelope<String>> projection(ActorSystem<?> system) {
+    Supplier<Handler<EventEnvelope<String>>> handlers = () -> Handler.fromFunction(this::handle);
+    return RaftProjection.atLeastOnce(
+            ProjectionId.of("p|q", "k"),
+            EventSourcedProvider.<String>eventsByTag(system, RaftReadJournal.IDENTIFIER, "t"),
+            handlers)
+        .withSaveOffset(1000, Duration.ofDays(1))
+        .withRestartBackoff(Duration.ofDays(1), Duration.ofDays(1), 0);
+  }
+
+  private void spawn() {
+    cluster.on(
+        "b", system -> system.systemActorOf(projection(system).behavior(), "p", Props.empty()));
+    cluster.elapse(Duration.ofSeconds(3));
+  }
+
+  private void control(Function<JournalAdmin, CompletionStage<Done>> change) {
+    world.admin("a", change);
+    cluster.elapse(Duration.ofSeconds(3));
+  }
+
+  private ProjectionStatus status() {
+    return world.admin("a", JournalAdmin::projections).get(0);
+  }
+
+  private void skip() {
+    String offset = status().failingEvent().orElseThrow().offset();
+    control(admin -> admin.skip("p|q", "k", offset));
+  }
+
+  @Test
+  void a_failing_event_is_shown_and_only_that_one_is_skipped() {
+    world.store("Cart|1", "t", "1", "bad", "bad", "4");
+    spawn();
+    ProjectionStatus stuck = status();
+    FailingEvent event = stuck.failingEvent().orElseThrow();
+    assertThat(event.persistenceId() + "/" + event.number()).isEqualTo("Cart|1/2");
+    assertThat(stuck.failure().orElseThrow()).contains("no product");
+    assertThat(stuck.lag().orElseThrow()).isGreaterThan(Duration.ofSeconds(3));
+
+    skip();
+    assertThat(world.refusal("a", admin -> admin.skip("p|q", "k", event.offset())))
+        .contains("is not stuck at");
+    control(admin -> admin.pause("p|q", "k"));
+    skip();
+    assertThat(handled).containsExactly("1");
+    control(admin -> admin.resume("p|q", "k"));
+    assertThat(handled).containsExactly("1", "4");
+    assertThat(status().isStuck()).isFalse();
+    assertThat(status().lag()).hasValue(Duration.ZERO);
+  }
+
+  @Test
+  void an_event_that_no_serializer_reads_can_be_skipped() {
+    world.store(
+        "Cart|1",
+        "t",
+        "",
+        null,
+        List.of(
+            world.serialize("1"),
+            world.serialize("2"),
+            new SerializedValue(999, "", new byte[1]),
+            world.serialize("4")));
+    spawn();
+    assertThat(status().failingEvent().orElseThrow().number()).isEqualTo(3);
+    skip();
+    assertThat(handled).containsExactly("1", "2", "4");
+  }
+
+  @Test
+  void a_pause_outlasts_a_restart_and_repeats_no_event() {
+    world.store("Cart|1", "t", "1");
+    spawn();
+    control(admin -> admin.pause("p|q", "k"));
+    world.store("Cart|1", "t", "2");
+    cluster.crash("b");
+    assertThat(status().node()).isEmpty();
+    cluster.start("b");
+    spawn();
+    assertThat(status().isPaused()).isTrue();
+    Offset stored =
+        world.find("b", system -> projection(system).storedOffset(system)).orElseThrow();
+    world.ask("b", system -> projection(system).updateOffset(system, stored));
+    cluster.elapse(Duration.ofSeconds(6));
+    assertThat(handled).containsExactly("1");
+
+    control(admin -> admin.resume("p|q", "k"));
+    assertThat(handled).containsExactly("1", "2");
+  }
+
+  @Test
+  void a_projection_that_was_not_told_of_its_resumption_notices_it() {
+    world.store("Cart|1", "t", "1");
+    spawn();
+    control(admin -> admin.pause("p|q", "k"));
+    world.store("Cart|1", "t", "2");
+    cluster.pause("b");
+    world.ask("a", system -> JournalAdmin.get(system).resume("p|q", "k"));
+    cluster.resume("b");
+    world.awaitSize(handled, 2);
+    assertThat(handled).containsExactly("1", "2");
+  }
+
+  @Test
+  void a_reset_takes_effect_once_although_its_request_is_repeated_and_the_handler_hangs() {
+    world.store("Cart|1", "t", "1");
+    Offset first = world.admin("a", admin -> admin.endOfTag("t"));
+    world.store("Cart|1", "t", "slow");
+    spawn();
+    control(admin -> admin.reset("p|q", "k", first));
+    String id = new ProjectionName("p|q", "k").persistenceId();
+    assertThat(world.admin("a", admin -> admin.state(id)).orElseThrow().number()).isOne();
+    cluster.on("b", system -> slow.complete(Done.done()));
+    world.awaitSize(handled, 3);
+    control(admin -> admin.reset("p|q", "k", Offset.noOffset()));
+
+    assertThat(handled).containsExactly("1", "slow", "slow", "1", "slow");
+    assertThat(
+            world.refusal("a", admin -> admin.reset("p|q", "k", Offset.sequence(Long.MAX_VALUE))))
+        .contains("no offset of this journal");
+    assertThat(world.refusal("a", admin -> admin.pause("p", "k"))).contains("Check its name");
+  }
+}
