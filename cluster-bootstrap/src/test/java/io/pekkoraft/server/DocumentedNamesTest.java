@@ -98,6 +98,8 @@ class DocumentedNamesTest {
       return RAFT.getUsageMessage();
     }
     assertThat(commands).containsKey(words.get(first));
-    return Objects.requireNonNull(commands.get(words.get(first))).getUsageMessage();
+    CommandLine command = Objects.requireNonNull(commands.get(words.get(first)));
+    String next = first + 1 < words.size() ? words.get(first + 1) : "";
+    return command.getSubcommands().getOrDefault(next, command).getUsageMessage();
   }
 }

@@ -13,6 +13,7 @@ import io.pekkoraft.cli.group.MembersCommand;
 import io.pekkoraft.cli.group.SnapshotCommand;
 import io.pekkoraft.cli.group.StatusCommand;
 import io.pekkoraft.cli.group.WhyCommand;
+import io.pekkoraft.cli.journal.JournalCommand;
 import io.pekkoraft.cli.load.LoadCommand;
 import io.pekkoraft.cli.offline.LogCommand;
 import io.pekkoraft.cli.offline.RecoverCommand;
@@ -74,6 +75,7 @@ import picocli.CommandLine.HelpCommand;
       MemberChanges.Remove.class,
       MemberChanges.Replace.class,
       MemberChanges.Transfer.class,
+      JournalCommand.class,
       SnapshotCommand.class,
       BackupCommand.class,
       RestoreCommand.class,

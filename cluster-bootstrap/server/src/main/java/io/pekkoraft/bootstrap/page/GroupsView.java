@@ -2,6 +2,7 @@ package io.pekkoraft.bootstrap.page;
 
 import io.pekkoraft.api.Explanation;
 import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.cluster.SystemGroup;
 import io.pekkoraft.cluster.SystemServices;
 import io.pekkoraft.cluster.config.ProductVersion;
 import io.pekkoraft.observe.GroupNames;
@@ -41,6 +42,20 @@ final class GroupsView {
     this.system = system;
     this.server = server;
     this.names = names;
+  }
+
+  ActorSystem<?> system() {
+    return system;
+  }
+
+  /** Returns the partitions of the replicated journal that are among the page's groups. */
+  List<String> partitions() {
+    return SystemServices.of(system).stream()
+        .flatMap(service -> service.systemGroups().stream())
+        .filter(SystemGroup::isPartition)
+        .map(SystemGroup::name)
+        .filter(names.get()::contains)
+        .toList();
   }
 
   /** Each group keeps its surveyor for as long as it is listed. */
@@ -96,16 +111,25 @@ final class GroupsView {
     return new GroupsSummary.Row(group.name(), condition, "", problem);
   }
 
-  private static Map<String, Object> withSummary(Map<String, Object> page, GroupsSummary summary) {
+  private Map<String, Object> withSummary(Map<String, Object> page, GroupsSummary summary) {
     List<GroupsSummary.Row> troubled = summary.troubled();
+    List<String> partitions = partitions();
     page.put(
         "summary",
         Map.of(
-            "headline", summary.headline(),
-            "leaders", summary.leaders(),
+            "headline",
+            summary.headline(),
+            "leaders",
+            summary.leaders(),
+            "partitions",
+            summary.groups().stream()
+                .filter(row -> partitions.contains(row.name()))
+                .map(GroupsSummary.Row::fields)
+                .toList(),
             "troubled",
-                troubled.stream().limit(GroupNames.FEW).map(GroupsSummary.Row::fields).toList(),
-            "moreTroubled", Math.max(0, troubled.size() - GroupNames.FEW)));
+            troubled.stream().limit(GroupNames.FEW).map(GroupsSummary.Row::fields).toList(),
+            "moreTroubled",
+            Math.max(0, troubled.size() - GroupNames.FEW)));
     return page;
   }
 
@@ -157,6 +181,7 @@ final class GroupsView {
   private Map<String, Object> page(List<Group> all, @Nullable ServerFacts facts) {
     Map<String, Object> page = new HashMap<>();
     page.put("version", ProductVersion.get());
+    page.put("partitions", partitions());
     page.put("cluster", system.settings().config().getString("pekko-raft.node.cluster"));
     page.put("groups", all.stream().map(Group::fields).toList());
     all.stream()

@@ -25,7 +25,9 @@ import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.Query;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A live web page that shows the status of all members of some groups. Any process that has a
@@ -37,8 +39,9 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
  * Route route = path("raft", () -> get(() -> handle(page::handle)));
  * }</pre>
  *
- * <p>The page shows the names and addresses of the members, but none of the groups' data. It needs
- * the dependency {@code pekko-http}, and loads nothing from other sites.
+ * <p>The page shows the names and addresses of the members, but none of the groups' data unless you
+ * ask for it {@link #withStoredData}. It needs the dependency {@code pekko-http}, and loads nothing
+ * from other sites.
  */
 @DoNotInherit
 public final class StatusPage {
@@ -47,9 +50,14 @@ public final class StatusPage {
   /** The query with which the page asks for its data. {@code groups=NAME} chooses one of many. */
   private static final String GROUPS = "groups";
 
+  /** The query that names a view of the journal. */
+  private static final String JOURNAL = "journal";
+
   private final GroupsView groups;
+  private final boolean showsData;
   private final String html;
   private final String policy;
+  private @Nullable JournalView journal;
 
   /**
    * Creates a page for the given groups. With more than ten, it shows a summary and the details of
@@ -95,7 +103,21 @@ public final class StatusPage {
     return new StatusPage(new GroupsView(system, () -> List.of(group), facts));
   }
 
+  /**
+   * Returns a page that also shows the ids, events, snapshots and states of the replicated journal,
+   * its size by entity type, and the failures of projections. The page checks no permissions, so
+   * serve it only to users who may read all of that data. It changes nothing.
+   */
+  public StatusPage withStoredData() {
+    return new StatusPage(groups, true);
+  }
+
   private StatusPage(GroupsView groups) {
+    this(groups, false);
+  }
+
+  private StatusPage(GroupsView groups, boolean showsData) {
+    this.showsData = showsData;
     this.groups = groups;
     this.html = read();
     this.policy =
@@ -133,12 +155,31 @@ public final class StatusPage {
   public CompletionStage<HttpResponse> handle(HttpRequest request) {
     String[] query = request.getUri().rawQueryString().orElse("").split("=", 2);
     if (query[0].equals(GROUPS)) {
-      return groups.look(query.length > 1 ? query[1] : "").thenApply(StatusPage::json);
+      return groups
+          .look(query.length > 1 ? query[1] : "")
+          .thenApply(
+              page -> {
+                page.put("showsData", showsData);
+                return json(page);
+              });
+    }
+    if (query[0].equals(JOURNAL) && !groups.partitions().isEmpty()) {
+      Query parameters = request.getUri().query();
+      return journal()
+          .look(parameters.getOrElse(JOURNAL, ""), parameters)
+          .thenApply(StatusPage::json);
     }
     return CompletableFuture.completedFuture(
         HttpResponse.create()
             .withEntity(ContentTypes.TEXT_HTML_UTF8, html)
             .addHeader(RawHeader.create("Content-Security-Policy", policy)));
+  }
+
+  private synchronized JournalView journal() {
+    if (journal == null) {
+      journal = new JournalView(groups.system(), showsData);
+    }
+    return journal;
   }
 
   private static HttpResponse json(Map<String, Object> page) {

@@ -1,0 +1,183 @@
+package io.pekkoraft.cli.journal;
+
+import io.pekkoraft.journal.admin.Erasure;
+import io.pekkoraft.journal.admin.FailingEvent;
+import io.pekkoraft.journal.admin.JournalStorage;
+import io.pekkoraft.journal.admin.ProjectionStatus;
+import io.pekkoraft.journal.admin.StoredItem;
+import io.pekkoraft.journal.admin.TypeSize;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Describes the results of {@code raft journal} for people. */
+final class JournalLines {
+  private static final Pattern CONTROLS =
+      Pattern.compile("[\\p{Cc}\\x{2028}-\\x{202e}\\x{2066}-\\x{2069}]");
+
+  private JournalLines() {}
+
+  /** Escapes what would control a terminal, in the way of JSON, so that JSON stays valid. */
+  static String printable(String text) {
+    return CONTROLS
+        .matcher(text)
+        .replaceAll(found -> "\\\\u%04x".formatted((int) found.group().charAt(0)));
+  }
+
+  static List<String> storage(JournalStorage storage) {
+    List<String> lines =
+        table(
+            List.of("partition", "leader", "members", "size"),
+            storage.partitions(),
+            it ->
+                List.of(
+                    it.name(),
+                    it.leader().orElse("none"),
+                    String.join(", ", it.members()),
+                    size(it.bytes())));
+    lines.add("");
+    lines.addAll(
+        table(
+            List.of("node", "stores", "free", "room"),
+            storage.nodes(),
+            it ->
+                List.of(
+                    it.id(),
+                    size(it.bytes()),
+                    size(it.freeBytes()),
+                    it.roomBytes() == 0 ? "none: the disk is low" : size(it.roomBytes()))));
+    storage
+        .silentNodes()
+        .forEach(node -> lines.add(node + " does not answer, or runs a release before 0.4.0"));
+    lines.add("");
+    lines.add(
+        "last backup: "
+            + storage
+                .lastBackup()
+                .map(Instant::toString)
+                .orElse("none was found in pekko-raft.backup.directory"));
+    return lines;
+  }
+
+  static List<String> sizes(List<TypeSize> types) {
+    return table(
+        List.of("entity type", "events", "snapshots", "states", "size"),
+        types,
+        it ->
+            List.of(
+                it.entityType().isEmpty() ? "(none)" : it.entityType(),
+                it.events(),
+                it.snapshots(),
+                it.states(),
+                size(it.bytes())));
+  }
+
+  static List<String> item(StoredItem item) {
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        item.number()
+            + "  "
+            + item.time()
+            + "  "
+            + item.type()
+            + "  "
+            + size(item.bytes())
+            + item.offset().map(offset -> "  offset " + offset).orElse("")
+            + (item.tags().isEmpty() ? "" : "  tags " + String.join(", ", item.tags())));
+    item.problem().ifPresent(problem -> lines.add("  " + problem));
+    item.json().or(item::text).orElse("").lines().forEach(line -> lines.add("    " + line));
+    return lines;
+  }
+
+  static List<String> projections(List<ProjectionStatus> all) {
+    List<String> lines =
+        table(
+            List.of("name", "key", "state", "node", "lag", "offset"),
+            all,
+            it ->
+                List.of(
+                    it.name(),
+                    it.key(),
+                    stateOf(it),
+                    it.node().orElse("-"),
+                    it.lag().map(lag -> lag.toSeconds() + " s").orElse("-"),
+                    it.offset().orElse("none")));
+    all.stream()
+        .filter(ProjectionStatus::isStuck)
+        .forEach(
+            it ->
+                lines.add(
+                    "%s %s is stuck%s: %s"
+                        .formatted(
+                            it.name(),
+                            it.key(),
+                            it.failingEvent().map(at -> " at " + event(at)).orElse(""),
+                            it.failure().orElse("its handler has not answered"))));
+    return lines;
+  }
+
+  private static String stateOf(ProjectionStatus projection) {
+    if (projection.isPaused()) {
+      return "paused";
+    } else if (projection.node().isEmpty()) {
+      return "not running";
+    }
+    return projection.isStuck() ? "stuck" : "running";
+  }
+
+  static String event(FailingEvent event) {
+    return (event.persistenceId().isEmpty()
+            ? "the event"
+            : "number " + event.number() + " of " + event.persistenceId())
+        + " (offset "
+        + event.offset()
+        + ")";
+  }
+
+  static List<String> erasure(Erasure erasure) {
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        erasure.isComplete()
+            ? "erased from the stores and logs of " + String.join(", ", erasure.cleanedNodes())
+            : "deleted, but not erased everywhere. Fix the following, and run this command again:");
+    erasure.unfinished().forEach(text -> lines.add("  " + text));
+    erasure
+        .unknownIds()
+        .forEach(
+            id -> lines.add("warning: the journal has no trace of " + id + ". Check its spelling"));
+    lines.add("what remains:");
+    erasure.remains().forEach(text -> lines.add("  " + text));
+    return lines;
+  }
+
+  private static String size(long bytes) {
+    int power = Math.min(4, (Long.SIZE - 1 - Long.numberOfLeadingZeros(bytes | 1)) / 10);
+    return power == 0
+        ? bytes + " B"
+        : String.format(
+            Locale.ROOT, "%.1f %ciB", bytes / Math.pow(1024, power), "KMGT".charAt(power - 1));
+  }
+
+  private static <T> List<String> table(
+      List<String> heads, List<T> items, Function<T, List<Object>> cells) {
+    List<List<String>> rows = new ArrayList<>(List.of(heads));
+    items.forEach(
+        item ->
+            rows.add(cells.apply(item).stream().map(cell -> printable(cell.toString())).toList()));
+    String format =
+        IntStream.range(0, heads.size())
+            .map(
+                column ->
+                    rows.stream().mapToInt(row -> row.get(column).length()).max().orElseThrow())
+            .mapToObj(width -> "%-" + width + "s")
+            .collect(Collectors.joining("  "));
+    return rows.stream()
+        .map(row -> format.formatted(row.toArray()).stripTrailing())
+        .collect(Collectors.toCollection(ArrayList::new));
+  }
+}
