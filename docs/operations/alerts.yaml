@@ -106,7 +106,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.cluster }}: the projection {{ $labels.projection }} does not advance"
-          description: The log of that process names the event at which it fails
+          description: "`raft journal projections` names the event: see docs/operations/journal.md"
       - alert: RaftBackupOverdue
         expr: pekko_raft_backup_age_seconds > 2 * pekko_raft_backup_interval_seconds
         for: 5m
@@ -127,3 +127,50 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: the certificate for {{ $labels.use }} has expired, so new connections fail"
           description: "Renew it: see docs/operations/secure.md"
+      - alert: RaftJournalFull
+        expr: sum by (job, cluster) (increase(pekko_raft_journal_failed_total{reason="full"}[5m])) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.cluster }}: the journal is full, and refuses writes"
+          description: "Enlarge the disks, or erase data: see docs/journal.md"
+      - alert: RaftJournalFailing
+        expr: sum by (job, cluster, reason) (increase(pekko_raft_journal_failed_total{reason=~"unavailable|overloaded|locked"}[2m])) > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.cluster }}: requests to the journal keep failing as {{ $labels.reason }}"
+          description: "Entities cannot persist or recover. Begin with `raft journal status`"
+      - alert: RaftNodeWithoutLease
+        expr: pekko_raft_downing_state{state="running"} == 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.cluster }}: {{ $labels.instance }} has no lease, and runs no entities"
+          description: "`raft why` has the reason: see docs/cluster.md"
+      - alert: RaftDowningStuck
+        expr: pekko_raft_downing_stuck == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.cluster }}: nodes cannot reach each other, and none can be expelled"
+          description: "An expulsion would cost a group its majority. Repair the network: see docs/cluster.md"
+      - alert: RaftNodeExpelled
+        expr: max by (job, cluster, cause) (increase(pekko_raft_downing_expulsions_total{cause=~"silent|cut"}[15m])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.cluster }}: a node was expelled as {{ $labels.cause }}"
+          description: "Check that it has been restarted: see docs/cluster.md"
+      - alert: RaftProjectionLagging
+        expr: pekko_raft_journal_projection_lag_seconds > 300
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.cluster }}: the projection {{ $labels.projection }} is more than five minutes behind"
+          description: "Its handler is too slow, or it is being rebuilt: see docs/operations/journal.md"
+      - alert: RaftGroupsUnhealthy
+        expr: pekko_raft_groups{condition!="healthy"} > 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.cluster }}: {{ $labels.node }} has groups that are {{ $labels.condition }}"
+          description: "`raft groups` names them: see docs/many-groups.md"

@@ -244,7 +244,7 @@ tests:
           - exp_labels: { severity: warning, cluster: shop, projection: totals-all }
             exp_annotations:
               summary: "shop: the projection totals-all does not advance"
-              description: The log of that process names the event at which it fails
+              description: "`raft journal projections` names the event: see docs/operations/journal.md"
   - name: the hourly backups stop
     interval: 1m
     input_series:
@@ -259,3 +259,94 @@ tests:
             exp_annotations:
               summary: "a: the last complete backup is overdue"
               description: "raft why has the reason. See docs/operations/backup.md"
+  - name: the journal has refused a write in the last five minutes because its disks are low
+    interval: 1m
+    input_series:
+      - { series: 'pekko_raft_journal_failed_total{cluster="shop", reason="full"}', values: "0x5 1+1x30" }
+    alert_rule_test:
+      - { eval_time: 4m30s, alertname: RaftJournalFull }
+      - eval_time: 25m
+        alertname: RaftJournalFull
+        exp_alerts:
+          - exp_labels: { severity: critical, cluster: shop }
+            exp_annotations:
+              summary: "shop: the journal is full, and refuses writes"
+              description: "Enlarge the disks, or erase data: see docs/journal.md"
+  - name: requests have kept failing for five minutes because the journal is unavailable, overloaded or locked
+    interval: 1m
+    input_series:
+      - { series: 'pekko_raft_journal_failed_total{cluster="shop", reason="unavailable"}', values: "0 1x8 2+1x30" }
+    alert_rule_test:
+      - { eval_time: 4m30s, alertname: RaftJournalFailing }
+      - eval_time: 25m
+        alertname: RaftJournalFailing
+        exp_alerts:
+          - exp_labels: { severity: critical, cluster: shop, reason: unavailable }
+            exp_annotations:
+              summary: "shop: requests to the journal keep failing as unavailable"
+              description: "Entities cannot persist or recover. Begin with `raft journal status`"
+  - name: a Cluster node has lacked its lease for two minutes, and so runs no entities or singletons
+    interval: 1m
+    input_series:
+      - { series: 'pekko_raft_downing_state{cluster="shop", instance="a", state="running"}', values: "1x3 0 1 0x30" }
+    alert_rule_test:
+      - { eval_time: 4m30s, alertname: RaftNodeWithoutLease }
+      - eval_time: 25m
+        alertname: RaftNodeWithoutLease
+        exp_alerts:
+          - exp_labels: { severity: critical, cluster: shop, instance: a, state: running }
+            exp_annotations:
+              summary: "shop: a has no lease, and runs no entities"
+              description: "`raft why` has the reason: see docs/cluster.md"
+  - name: a cut between Cluster nodes has gone on for a minute because ending it would cost a group its majority
+    interval: 1m
+    input_series:
+      - { series: 'pekko_raft_downing_stuck{cluster="shop"}', values: "0x5 1x30" }
+    alert_rule_test:
+      - { eval_time: 4m30s, alertname: RaftDowningStuck }
+      - eval_time: 25m
+        alertname: RaftDowningStuck
+        exp_alerts:
+          - exp_labels: { severity: critical, cluster: shop }
+            exp_annotations:
+              summary: "shop: nodes cannot reach each other, and none can be expelled"
+              description: "An expulsion would cost a group its majority. Repair the network: see docs/cluster.md"
+  - name: a silent or cut-off node was expelled from the Cluster in the last 15 minutes
+    interval: 1m
+    input_series:
+      - { series: 'pekko_raft_downing_expulsions_total{cluster="shop", cause="silent"}', values: "0x19 1x20" }
+    alert_rule_test:
+      - { eval_time: 4m30s, alertname: RaftNodeExpelled }
+      - eval_time: 25m
+        alertname: RaftNodeExpelled
+        exp_alerts:
+          - exp_labels: { severity: warning, cluster: shop, cause: silent }
+            exp_annotations:
+              summary: "shop: a node was expelled as silent"
+              description: "Check that it has been restarted: see docs/cluster.md"
+  - name: a projection has been more than five minutes behind for 15 minutes
+    interval: 1m
+    input_series:
+      - { series: 'pekko_raft_journal_projection_lag_seconds{cluster="shop", projection="totals-all"}', values: "600x40" }
+    alert_rule_test:
+      - { eval_time: 4m30s, alertname: RaftProjectionLagging }
+      - eval_time: 25m
+        alertname: RaftProjectionLagging
+        exp_alerts:
+          - exp_labels: { severity: warning, cluster: shop, projection: totals-all }
+            exp_annotations:
+              summary: "shop: the projection totals-all is more than five minutes behind"
+              description: "Its handler is too slow, or it is being rebuilt: see docs/operations/journal.md"
+  - name: a process has had unhealthy groups for two minutes, including those without meters of their own
+    interval: 1m
+    input_series:
+      - { series: 'pekko_raft_groups{cluster="shop", node="a", condition="leaderless"}', values: "0x3 9 0 2x30" }
+    alert_rule_test:
+      - { eval_time: 4m30s, alertname: RaftGroupsUnhealthy }
+      - eval_time: 25m
+        alertname: RaftGroupsUnhealthy
+        exp_alerts:
+          - exp_labels: { severity: warning, cluster: shop, node: a, condition: leaderless }
+            exp_annotations:
+              summary: "shop: a has groups that are leaderless"
+              description: "`raft groups` names them: see docs/many-groups.md"

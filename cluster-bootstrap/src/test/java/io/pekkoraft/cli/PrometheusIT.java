@@ -65,7 +65,9 @@ class PrometheusIT {
       try {
         awaitAny("pekko_raft_term");
         for (Config panel : DASHBOARD.getConfigList("panels")) {
-          await(panel.getString("title"), values -> !values.isEmpty());
+          if (panel.hasPath("targets")) { // the others are rows, for features that these nodes lack
+            await(panel.getString("title"), values -> !values.isEmpty());
+          }
         }
         await("Leaders of each group", List.of(1.0)::equals);
         await("Commands committed a second", values -> values.get(0) > 0);

@@ -47,6 +47,7 @@ class RaftMetricsTest {
         .map(MatchResult::group)
         .filter(name -> !name.equals("pekko_raft_certificate_expiry_seconds")) // only with TLS
         .filter(name -> !name.startsWith("pekko_raft_journal_")) // only with the journal
+        .filter(name -> !name.startsWith("pekko_raft_downing_")) // only in a Cluster
         .distinct()
         .toList();
   }
