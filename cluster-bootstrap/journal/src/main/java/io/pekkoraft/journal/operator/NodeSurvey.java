@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 
-/** The {@link NodeReports} of all nodes that answer. Each one names further nodes to ask. */
+/** The {@link LocalReport} of each node that answers. Each one names further nodes to ask. */
 final class NodeSurvey {
   private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(3);
 
@@ -55,7 +55,7 @@ final class NodeSurvey {
         .exceptionally(silent -> FieldTree.EMPTY)
         .thenCompose(
             report -> {
-              if (!report.text("journal").equals(NodeReports.identityOf(scope.journal()))) {
+              if (!report.text("journal").equals(LocalReport.identityOf(scope.journal()))) {
                 return askAll(List.of());
               }
               reports.put(process, report);

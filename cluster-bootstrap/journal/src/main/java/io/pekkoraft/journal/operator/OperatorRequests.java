@@ -7,12 +7,12 @@ import java.util.concurrent.CompletionStage;
 final class OperatorRequests {
   private final JournalGroup journal;
   private final OperatorEndpoint endpoint;
-  private final NodeReports reports;
+  private final LocalReport reports;
 
   OperatorRequests(JournalGroup journal, OperatorEndpoint endpoint) {
     this.journal = journal;
     this.endpoint = endpoint;
-    this.reports = new NodeReports(journal);
+    this.reports = new LocalReport(journal);
   }
 
   CompletionStage<FieldTree> answer(FieldTree request, TimeLimit limit) {

@@ -30,7 +30,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.Cluster;
 
 /** Describes this node for a {@link NodeSurvey}. Thread-safe. */
-final class NodeReports {
+final class LocalReport {
   private static final Duration BACKUPS_WITHIN = Duration.ofSeconds(1);
 
   private final JournalGroup journal;
@@ -39,7 +39,7 @@ final class NodeReports {
   /** The backups are often on a network mount. If that hangs, it holds only one thread. */
   private CompletableFuture<Optional<Instant>> backupSearch = completedFuture(Optional.empty());
 
-  NodeReports(JournalGroup journal) {
+  LocalReport(JournalGroup journal) {
     this.journal = journal;
     this.system = journal.here().system();
   }
