@@ -153,7 +153,10 @@ class StatusPageBrowserTest {
       browser.evaluate("document.querySelector('#summary a').click()");
       Systems.await(
           "the first troubled group is shown",
-          () -> browser.evaluate("document.querySelector('h2').innerText").startsWith("tenant-18"));
+          () ->
+              browser
+                  .evaluate("document.querySelector('#groups h2').innerText")
+                  .startsWith("tenant-18"));
       assertThat(browser.complaints()).isEmpty();
     }
   }
