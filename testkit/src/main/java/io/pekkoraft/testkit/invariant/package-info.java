@@ -1,6 +1,6 @@
 /**
  * What must hold in every run, whatever goes wrong. Start with {@link
- * io.pekkoraft.testkit.invariant.Invariants}; docs/simulation.md lists them by number.
+ * io.pekkoraft.testkit.invariant.Invariants}; docs/internals/simulation.md lists them by number.
  */
 @InternalApi
 @NullMarked

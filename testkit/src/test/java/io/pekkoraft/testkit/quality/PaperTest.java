@@ -14,14 +14,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/paper.md} leads to classes, methods, tests and scenarios that there are. */
+/** {@code docs/internals/paper.md} leads to classes, methods, tests and scenarios that there are. */
 class PaperTest {
   private static final Pattern NAMED = Pattern.compile("`([A-Z]\\w+)(?:\\.(\\w+))?`");
   private static final Pattern SCENARIO = Pattern.compile("`(\\w+/[\\w-]+)`");
 
   @Test
   void all_that_is_named_is_there() throws IOException {
-    String page = Files.readString(Path.of("../docs/paper.md"));
+    String page = Files.readString(Path.of("../docs/internals/paper.md"));
     Map<String, Path> sources = sources();
     List<String> missing = new ArrayList<>();
     Matcher named = NAMED.matcher(page);
