@@ -160,7 +160,7 @@ public final class LoggingObserver implements NodeObserver {
   public void resultsDiffer(long index, NodeId other) {
     say(
         Level.ERROR,
-        "the command at index %d has had another result here than on %s: the state machine is not deterministic, and the states may differ from there on (docs/embedding.md, \"Members that differ\")"
+        "the command at index %d has had another result here than on %s: the state machine is not deterministic, and the states may differ from there on (docs/state-machines.md, \"Members that differ\")"
             .formatted(index, other));
   }
 

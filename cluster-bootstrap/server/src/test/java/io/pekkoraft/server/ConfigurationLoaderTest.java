@@ -159,7 +159,10 @@ class ConfigurationLoaderTest {
   @Test
   void what_all_nodes_share_is_included() throws IOException {
     String shared = Page.of("docs/node.md").blocks("hocon").get(0);
-    Files.writeString(temporary.resolve("all.conf"), shared);
+    Path token = Files.writeString(temporary.resolve("token"), "0123456789abcdef".repeat(4));
+    Files.writeString(
+        temporary.resolve("all.conf"),
+        shared.replace("/run/secrets/raft-token", "\"" + token + "\""));
     Path own = temporary.resolve("b.conf");
     Files.writeString(own, "include \"all.conf\"\npekko-raft.node { id = b, data-dir = /srv/b }");
     ServerConfiguration configuration = ConfigurationLoader.load(own, Map.of());

@@ -20,8 +20,7 @@ import org.junit.jupiter.api.Test;
 /** An application's state machine in a network that is not kind. */
 class BankTest {
 
-  // docs: begin partition
-  @RaftTest(stateMachine = Bank.class, seeds = 20)
+  @RaftTest(stateMachine = ByteBank.class, seeds = 20)
   void an_isolated_leader_commits_nothing(Cluster cluster) {
     TypedClient<String, Long> bank =
         cluster.client(command -> command.getBytes(UTF_8), b -> Long.valueOf(new String(b, UTF_8)));
@@ -36,14 +35,11 @@ class BankTest {
     cluster.heal();
     cluster.awaitConverged();
     assertThat(doubtful.isCommitted()).isFalse();
-    assertThat(cluster.stateMachine(old, Bank.class).balance("ann")).isEqualTo(6);
+    assertThat(cluster.stateMachine(old, ByteBank.class).balance("ann")).isEqualTo(6);
   }
 
-  // docs: end
-
-  // docs: begin faults
   static final RaftTestKit KIT =
-      RaftTestKit.of(Bank::new)
+      RaftTestKit.of(ByteBank::new)
           .members(5)
           .drift(0.05)
           .commands(random -> ("deposit ann " + random.nextInt(100)).getBytes(UTF_8));
@@ -54,9 +50,6 @@ class BankTest {
     cluster.checkRecovery();
   }
 
-  // docs: end
-
-  // docs: begin determinism
   @Test
   void the_bank_is_deterministic() {
     Random random = new Random(1);
@@ -64,14 +57,12 @@ class BankTest {
     for (int i = 0; i < 300; i++) {
       commands.add(("deposit guest" + random.nextInt(10) + " " + i).getBytes(UTF_8));
     }
-    Determinism.check(Bank::new, commands);
+    Determinism.check(ByteBank::new, commands);
   }
-
-  // docs: end
 
   @Test
   void a_deposit_that_only_a_dead_leader_has_is_forgotten() {
-    Cluster cluster = RaftTestKit.of(Bank::new).start();
+    Cluster cluster = RaftTestKit.of(ByteBank::new).start();
     cluster.members().forEach(cluster::crash);
     cluster.writeLog("a", 1, List.of("deposit ann 100".getBytes(UTF_8))); // term 1
     cluster.writeLog("b", 2, List.of("deposit ann 5".getBytes(UTF_8))); // term 2
@@ -81,12 +72,12 @@ class BankTest {
     cluster.fireElectionTimer("b");
     cluster.awaitConverged();
     assertThat(cluster.leader()).isEqualTo("b");
-    assertThat(cluster.stateMachine("a", Bank.class).balance("ann")).isEqualTo(5);
+    assertThat(cluster.stateMachine("a", ByteBank.class).balance("ann")).isEqualTo(5);
   }
 
   @Test
   void two_of_three_go_on_without_the_disk_of_the_third() {
-    Cluster cluster = RaftTestKit.of(Bank::new).start();
+    Cluster cluster = RaftTestKit.of(ByteBank::new).start();
     cluster.call(cluster.awaitLeader(), "deposit ann 5".getBytes(UTF_8));
     cluster.awaitConverged();
 
@@ -101,12 +92,12 @@ class BankTest {
     cluster.calm(); // nothing is held or cut any more
     cluster.call(cluster.awaitLeader(), "deposit ann 1".getBytes(UTF_8));
     cluster.awaitConverged();
-    assertThat(cluster.stateMachine("b", Bank.class).balance("ann")).isEqualTo(6);
+    assertThat(cluster.stateMachine("b", ByteBank.class).balance("ann")).isEqualTo(6);
   }
 
   @Test
   void a_command_that_makes_no_sense_is_refused_and_nothing_throws() {
-    assertThat(new Bank().apply(1, "hello".getBytes(UTF_8)))
+    assertThat(new ByteBank().apply(1, "hello".getBytes(UTF_8)))
         .asString(UTF_8)
         .isEqualTo("refused: no deposit");
   }

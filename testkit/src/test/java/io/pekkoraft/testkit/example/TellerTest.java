@@ -18,8 +18,7 @@ class TellerTest {
     ACTORS.shutdownTestKit();
   }
 
-  // docs: begin teller
-  @RaftTest(stateMachine = Bank.class)
+  @RaftTest(stateMachine = ByteBank.class)
   void a_teller_confirms_only_committed_deposits(Cluster cluster) {
     String leader = cluster.awaitLeader();
     ActorRef<Teller.Command> teller = ACTORS.spawn(Teller.create(cluster.group(leader)));
@@ -35,5 +34,4 @@ class TellerTest {
     assertThat(second).isEqualTo("ask again");
     ACTORS.stop(teller); // otherwise it keeps this run's cluster in memory
   }
-  // docs: end
 }

@@ -13,7 +13,6 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 
-// docs: begin checkout
 final class Checkout extends AbstractBehavior<Checkout.Message> {
   sealed interface Message {}
 
@@ -65,4 +64,3 @@ final class Checkout extends AbstractBehavior<Checkout.Message> {
     return this;
   }
 }
-// docs: end

@@ -112,14 +112,11 @@ final class Recipes {
   // docs: end
 
   static Source<MapUpdate<String>, NotUsed> resume(RaftMap<String> services, MapUpdate<?> last) {
-    // docs: begin changes
     Source<MapUpdate<String>, NotUsed> rest =
         services.changes("mail/", last.epoch(), last.revision());
-    // docs: end
     return rest;
   }
 
-  // docs: begin subscribe
   static Behavior<GroupEvent> leaderReporter(RaftGroup member, ActorRef<String> log) {
     return Behaviors.setup(
         context -> {
@@ -134,17 +131,13 @@ final class Recipes {
         });
   }
 
-  // docs: end
-
   static CompletionStage<Done> reportMembers(
       ActorSystem<?> system, RaftGroup member, ActorRef<String> log) {
-    // docs: begin events
     CompletionStage<Done> memberStopped =
         member
             .events()
             .collectType(GroupEvent.MembersChanged.class)
             .runForeach(changed -> log.tell("The members are " + changed.members()), system);
-    // docs: end
     return memberStopped;
   }
 }

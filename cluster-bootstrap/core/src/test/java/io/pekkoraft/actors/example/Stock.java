@@ -5,7 +5,6 @@ import io.pekkoraft.replicated.Handlers;
 import io.pekkoraft.replicated.Replicated;
 import io.pekkoraft.replicated.Update;
 
-// docs: begin stock
 final class Stock extends Replicated<Integer> {
   /** The reply tells whether there were enough tickets. */
   record Take(int tickets) implements Command<Boolean>, CborSerializable {}
@@ -34,4 +33,3 @@ final class Stock extends Replicated<Integer> {
             });
   }
 }
-// docs: end

@@ -72,7 +72,6 @@ class ByteCounterTest {
   }
 
   private static CompletionStage<String> read(RaftGroup counter) {
-    // docs: begin read
     CompletionStage<String> report =
         counter
             .read(new byte[0], ReadConsistency.linearizable(), Duration.ofSeconds(5))
@@ -81,12 +80,10 @@ class ByteCounterTest {
                     outcome instanceof ReadOutcome.Answered answered
                         ? "The count is " + ByteCounter.decode(answered.answer())
                         : "No answer: " + outcome);
-    // docs: end
     return report;
   }
 
   private static CompletionStage<Outcome> bySessionAndKey(RaftGroup counter) {
-    // docs: begin session
     byte[] addOne = ByteCounter.encode(1);
     Duration timeout = Duration.ofSeconds(30);
 
@@ -95,7 +92,6 @@ class ByteCounterTest {
 
     CompletionStage<Outcome> byKey =
         counter.proposeOnce("order-4711", Duration.ofMinutes(10), addOne, timeout);
-    // docs: end
     session.close();
     return bySession.thenCompose(done -> byKey);
   }

@@ -6,7 +6,6 @@ import io.pekkoraft.structures.RaftMap;
 import java.util.concurrent.CompletionStage;
 
 /** The map that checks fencing tokens in docs/locks.md. */
-// docs: begin results
 final class FencedResults {
   private final RaftMap<String> results;
   private final long token;
@@ -27,4 +26,3 @@ final class FencedResults {
     return results.step().ifValue("token", "" + token).put("result/" + name, result).commit();
   }
 }
-// docs: end

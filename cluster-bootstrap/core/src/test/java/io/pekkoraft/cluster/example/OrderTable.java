@@ -3,7 +3,6 @@ package io.pekkoraft.cluster.example;
 import java.util.ArrayList;
 import java.util.List;
 
-// docs: begin table
 /** Stands for a database that all processes use. Each method is one transaction. */
 final class OrderTable {
   private final List<String> open = new ArrayList<>();
@@ -29,4 +28,3 @@ final class OrderTable {
     open.remove(order);
   }
 }
-// docs: end

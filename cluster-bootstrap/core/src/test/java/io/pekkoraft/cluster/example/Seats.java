@@ -8,7 +8,6 @@ import io.pekkoraft.replicated.Update;
 import java.util.ArrayList;
 import java.util.List;
 
-// docs: begin seats
 /** Gives each guest the next free seat, starting with number 1. */
 final class Seats extends Replicated<Seats.State> {
   interface Json {}
@@ -44,4 +43,3 @@ final class Seats extends Replicated<Seats.State> {
     return Update.of(new State(guests), guests.size());
   }
 }
-// docs: end

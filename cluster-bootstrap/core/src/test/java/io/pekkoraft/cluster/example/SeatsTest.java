@@ -41,7 +41,6 @@ class SeatsTest {
 
   // docs: end
 
-  // docs: begin handle
   @RaftTest(replicated = Seats.class, seeds = 5)
   void an_isolated_member_answers_only_local_reads(Cluster cluster) {
     cluster.ask("a", new Book("ann"));
@@ -59,8 +58,6 @@ class SeatsTest {
     cluster.heal();
     assertThat(cluster.await(linearizable)).isEqualTo(2);
   }
-
-  // docs: end
 
   // docs: begin faults
   static final RaftTestKit KIT = RaftTestKit.replicating(new Seats()).members(5).drift(0.05);

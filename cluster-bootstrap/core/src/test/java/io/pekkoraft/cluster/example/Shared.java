@@ -55,10 +55,8 @@ final class Shared {
   // docs: end
 
   static CompletionStage<TypedOutcome<RaftEntry<String>>> reference(RaftStructures shared) {
-    // docs: begin reference
     RaftReference<String> banner = shared.reference("banner", Codec.text());
     return banner.set("Closed on Monday").thenCompose(written -> banner.get());
-    // docs: end
   }
 
   static CompletionStage<String> map(RaftStructures shared) {
@@ -105,14 +103,12 @@ final class Shared {
   }
 
   static Map<String, String> mailHosts(ActorSystem<?> system, RaftStructures shared) {
-    // docs: begin discover
     RaftMap<String> services = shared.map("services", Codec.text());
     Map<String, String> mailHosts = new ConcurrentHashMap<>();
     RestartSettings backoff =
         RestartSettings.create(Duration.ofSeconds(1), Duration.ofSeconds(10), 0.2);
     RestartSource.onFailuresWithBackoff(backoff, () -> services.watch("mail/"))
         .runForeach(update -> update.applyTo(mailHosts), system);
-    // docs: end
     return mailHosts;
   }
 
@@ -143,7 +139,6 @@ final class Shared {
   }
 
   static CompletionStage<String> cleanUpUnlessBusy(RaftStructures shared, LongConsumer cleanUp) {
-    // docs: begin try
     return shared
         .lock("cleanup")
         .tryAcquire()
@@ -163,7 +158,6 @@ final class Shared {
                 holding.get().release();
               }
             });
-    // docs: end
   }
 
   /** Uses the lock from code that blocks. */

@@ -17,7 +17,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 final class Shop {
   private Shop() {}
 
-  // docs: begin start
   static final ReplicatedValue<Long, Long> COUNTER =
       Replicated.of("counter", 0L, Long.class, (count, delta) -> count + delta);
 
@@ -30,10 +29,7 @@ final class Shop {
     }
   }
 
-  // docs: end
-
   static CompletionStage<String> add(ReplicatedValueRef<Long, Long> counter) {
-    // docs: begin outcome
     CompletionStage<String> report =
         counter
             .withTimeout(Duration.ofSeconds(3))
@@ -44,14 +40,11 @@ final class Shop {
                     thrown.getCause() instanceof RaftRequestException e && !e.mayBeDone()
                         ? "Not counted, so it is safe to send it again"
                         : "Perhaps counted");
-    // docs: end
     return report;
   }
 
   static CompletionStage<Long> read(ReplicatedValueRef<Long, Long> counter) {
-    // docs: begin read
     CompletionStage<Long> count = counter.state(ReadConsistency.atMost(Duration.ofSeconds(1)));
-    // docs: end
     return count;
   }
 
@@ -63,7 +56,6 @@ final class Shop {
   }
 
   static Runnable reportLeaders(ReplicatedValueRef<Long, Long> counter, Consumer<String> log) {
-    // docs: begin events
     Runnable unsubscribe =
         counter
             .member()
@@ -73,13 +65,11 @@ final class Shop {
                     log.accept("The leader is " + changed.leader()); // null if none is known
                   }
                 });
-    // docs: end
     return unsubscribe;
   }
 
   static CompletionStage<Done> delete(
       ActorSystem<?> system, ReplicatedValueRef<Long, Long> counter) {
-    // docs: begin delete
     PekkoRaft raft = PekkoRaft.get(system);
     Duration timeout = Duration.ofSeconds(30);
     CompletionStage<Done> deleted =
@@ -89,7 +79,6 @@ final class Shop {
             .thenApply(stopped -> raft.start(COUNTER)) // continues with the stored data
             .thenCompose(again -> again.member().stop(timeout))
             .thenCompose(stopped -> raft.delete("counter", timeout)); // removes the data
-    // docs: end
     return deleted;
   }
 }

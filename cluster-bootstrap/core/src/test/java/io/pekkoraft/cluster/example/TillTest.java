@@ -14,7 +14,7 @@ import io.pekkoraft.api.TypedRaftClient;
 import io.pekkoraft.cluster.DistantGroup;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.RaftMember;
-import io.pekkoraft.cluster.example.Bank.Transfer;
+import io.pekkoraft.cluster.example.TypedBank.Transfer;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import java.time.Duration;
@@ -52,19 +52,16 @@ class TillTest {
 
   private static void start(ActorSystem<?> system) {
     if (!system.settings().config().getString("pekko-raft.node.id").isEmpty()) {
-      PekkoRaft.get(system).start("bank", new Bank(system));
+      PekkoRaft.get(system).start("bank", new TypedBank(system));
     }
   }
 
-  // docs: begin client
   /** Runs in a process without a member. One of the two addresses has to answer. */
   private static TypedRaftClient<Transfer, String, Long> till(ActorSystem<?> system) {
     DistantGroup bank =
         DistantGroup.at(system, "bank", "pekko://application@a:2551", "pekko://application@b:2551");
-    return TypedRaftClient.of(bank, Bank.codecs(system));
+    return TypedRaftClient.of(bank, TypedBank.codecs(system));
   }
-
-  // docs: end
 
   @AfterEach
   void end() {
@@ -125,7 +122,7 @@ class TillTest {
         cluster.on(
             "d",
             system -> {
-              Codecs<Transfer, String, Long> codecs = Bank.codecs(system);
+              Codecs<Transfer, String, Long> codecs = TypedBank.codecs(system);
               return TypedRaftClient.of(
                   DistantGroup.at(system, "bank", "pekko://application@c:2551"),
                   new Codecs<>(broken, codecs.queries(), codecs.answers()));

@@ -66,25 +66,19 @@ final class BankCalls {
   }
 
   static CompletionStage<Long> depositOnce(ReplicatedRef<Accounts> bank) {
-    // docs: begin once
     CompletionStage<Long> balance =
         bank.askOnce("payment-4711", Duration.ofMinutes(10), new Deposit("ann", 100));
-    // docs: end
     return balance;
   }
 
   static CompletionStage<Done> awaitGroup(ReplicatedRef<Accounts> bank) {
-    // docs: begin ready
     CompletionStage<Done> ready = bank.whenReady(Duration.ofMinutes(2));
-    // docs: end
     return ready;
   }
 
   static CompletionStage<Long> depositRemotely(ActorSystem<?> system) {
-    // docs: begin connect
     ReplicatedRef<Accounts> bank = PekkoRaft.get(system).connect(new Bank());
     CompletionStage<Long> balance = bank.ask(new Deposit("ann", 100));
-    // docs: end
     return balance.whenComplete((reply, failure) -> bank.close());
   }
 }

@@ -8,7 +8,6 @@ import java.nio.ByteBuffer;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
 /** Writes the bank's most frequent command in few bytes. */
-// docs: begin serializer
 public final class DepositSerializer extends SerializerWithStringManifest {
   @Override
   public int identifier() {
@@ -36,4 +35,3 @@ public final class DepositSerializer extends SerializerWithStringManifest {
     return new Deposit(account, ByteBuffer.wrap(bytes).getLong());
   }
 }
-// docs: end

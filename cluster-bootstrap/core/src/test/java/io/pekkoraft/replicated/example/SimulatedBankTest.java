@@ -40,7 +40,6 @@ class SimulatedBankTest {
       ActorTestKit.create(ConfigFactory.parseString(JACKSON + COMPACT));
   private static final ActorSystem<?> SYSTEM = PEKKO.system();
 
-  // docs: begin test
   @RaftTest(replicated = Bank.class, seeds = 3)
   void a_deposit_survives_the_loss_of_the_leader(Cluster cluster) {
     String leader = cluster.awaitLeader();
@@ -52,8 +51,6 @@ class SimulatedBankTest {
     assertThat(cluster.ask(other, new Withdraw("ann", 101))).isEqualTo(new Receipt(false, 100));
     assertThat(cluster.read(other, new Balance("ann"))).isEqualTo(100);
   }
-
-  // docs: end
 
   @AfterAll
   static void terminate() {

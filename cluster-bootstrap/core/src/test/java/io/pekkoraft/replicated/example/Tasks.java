@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.Done;
 
-// docs: begin tasks
 final class Tasks extends Replicated<Tasks.State> {
   static final long CLAIM_MILLIS = 60_000;
 
@@ -60,4 +59,3 @@ final class Tasks extends Replicated<Tasks.State> {
     return Update.of(state, Optional.empty());
   }
 }
-// docs: end

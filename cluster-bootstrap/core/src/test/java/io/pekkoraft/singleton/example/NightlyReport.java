@@ -6,11 +6,10 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
 import org.apache.pekko.coordination.lease.javadsl.LeaseProvider;
 
-/** The use of a lease that {@code docs/leases.md} shows. */
+/** The use of a lease that {@code docs/leases.md} links to. */
 final class NightlyReport {
   private NightlyReport() {}
 
-  // docs: begin lease
   /** Runs the steps, unless another process is doing so. Returns whether all of them ran here. */
   static CompletionStage<Boolean> run(ActorSystem<?> system, List<Runnable> steps) {
     String owner = system.address().toString();
@@ -33,5 +32,4 @@ final class NightlyReport {
       lease.release();
     }
   }
-  // docs: end
 }

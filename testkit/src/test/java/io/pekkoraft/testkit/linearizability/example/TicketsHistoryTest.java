@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
 /** An application's own specification: a counter that hands out numbers, none of them twice. */
 class TicketsHistoryTest {
 
-  // docs: begin tickets
   enum Ask {
     NEXT,
     HOW_MANY
@@ -35,8 +34,6 @@ class TicketsHistoryTest {
       };
     }
   }
-
-  // docs: end
 
   /** Four clients at once ask the system under test. */
   private static Verdict check(LongSupplier next, LongSupplier howMany)
@@ -65,14 +62,12 @@ class TicketsHistoryTest {
 
   @Test
   void the_first_ticket_has_number_one() {
-    // docs: begin history
     History<Ask, Long> history = new History<>();
 
     History.Call<Ask, Long> call = history.invoke("client 1", Ask.NEXT); // before you send it
     call.returned(1L); // after the reply has arrived
 
     new LinearizabilityChecker<>(new Tickets()).check(history).orFail();
-    // docs: end
   }
 
   @Test

@@ -12,7 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Accounts with a balance each. Commands are lines of text: {@code deposit ann 5}. */
-final class Bank implements StateMachine {
+final class ByteBank implements StateMachine {
   private static final Pattern DEPOSIT = Pattern.compile("deposit (\\S+) (\\d{1,9})");
 
   private final Map<String, Long> balances = new TreeMap<>();

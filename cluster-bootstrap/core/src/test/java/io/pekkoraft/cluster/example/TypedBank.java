@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /** Accounts: a transfer is answered by what the sender has left, a name by its balance. */
-final class Bank extends TypedStateMachine<Bank.Transfer, String, Long> {
+final class TypedBank extends TypedStateMachine<TypedBank.Transfer, String, Long> {
   /** What goes from one account to another. */
   record Transfer(String from, String to, long cents) {
     byte[] toBytes() {
@@ -31,11 +31,10 @@ final class Bank extends TypedStateMachine<Bank.Transfer, String, Long> {
 
   private final Map<String, Long> balances = new TreeMap<>();
 
-  Bank(ActorSystem<?> system) {
+  TypedBank(ActorSystem<?> system) {
     super(codecs(system));
   }
 
-  // docs: begin bank
   /** The members and all clients use these codecs. */
   static Codecs<Transfer, String, Long> codecs(ActorSystem<?> system) {
     return new Codecs<>(
@@ -54,8 +53,6 @@ final class Bank extends TypedStateMachine<Bank.Transfer, String, Long> {
   protected Long onQuery(String account) {
     return balances.getOrDefault(account, 0L);
   }
-
-  // docs: end
 
   @Override
   public void writeSnapshot(OutputStream out) throws IOException {
