@@ -10,7 +10,7 @@ import io.pekkoraft.testkit.Cluster;
 import io.pekkoraft.testkit.junit.RaftTest;
 import java.time.Duration;
 
-/** The work queue that docs/replicated-state.md shows. */
+/** The work queue that docs/replicated-state.md describes. */
 class TasksTest {
 
   @RaftTest(replicated = Tasks.class, seeds = 2)
