@@ -212,4 +212,58 @@ class ErasureTest {
           .hasSize(1);
     }
   }
+
+  @Test
+  void a_witness_that_stood_in_for_a_member_keeps_no_data_and_can_erase() throws IOException {
+    String members =
+        """
+        pekko-raft.node.members = [
+          { id = a, host = a, port = 2551, witness = true }
+          { id = b, host = b, port = 2551 }
+          { id = c, host = c, port = 2551 }
+        ]
+        """;
+    try (SimulatedEntities entities =
+        SimulatedEntities.start(
+            KIT.config("a", members).config("b", members).config("c", members))) {
+      ApplicationCluster cluster = entities.cluster();
+      cluster.names().forEach(entities::awaitReady);
+      String follower = entities.leader().equals("b") ? "c" : "b";
+      cluster.crash(follower);
+      entities.await(entities.diary("a", "1").append(SECRET));
+      cluster.start(follower);
+      entities.awaitReady(follower);
+
+      assertThat(entities.await(erase(cluster, "a", "Diary|1")).unfinished()).isEmpty();
+      assertThat(nodesWithSecret(cluster)).isEmpty();
+    }
+  }
+
+  @Test
+  void a_node_that_has_joined_and_retired_is_cleaned_too() throws IOException {
+    try (PlacedJournal journal = new PlacedJournal(2)) {
+      journal.add("d");
+      journal.settle();
+      journal.append("a", SECRET);
+      journal.retire("d");
+      journal.settle();
+      assertThat(nodesWithSecret(journal.cluster)).contains("d");
+
+      String[] ids = {
+        "Diary|" + SteadyDiaries.idIn(0, 2, "shared"), "Diary|" + SteadyDiaries.idIn(1, 2, "shared")
+      };
+      assertThat(journal.entities.await(erase(journal.cluster, "a", ids)).unfinished()).isEmpty();
+      assertThat(nodesWithSecret(journal.cluster)).isEmpty();
+    }
+  }
+
+  @Test
+  void the_answer_names_the_data_that_no_id_leads_to() {
+    try (SimulatedEntities entities = SimulatedEntities.start(KIT.processes(1))) {
+      entities.await(entities.diary("a", "1").append(SECRET));
+      assertThat(entities.await(erase(entities.cluster(), "a", "Diary|1")).remains())
+          .anyMatch(text -> text.contains("whose saving was interrupted"))
+          .anyMatch(text -> text.contains("Tags of events"));
+    }
+  }
 }

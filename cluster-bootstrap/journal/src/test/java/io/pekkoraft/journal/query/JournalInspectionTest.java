@@ -225,4 +225,17 @@ class JournalInspectionTest {
     assertThat(world.refusal("b", admin -> admin.endOfSlices("x", 0, 1024)))
         .contains("between 0 and 1023");
   }
+
+  @Test
+  void pages_end_at_the_lowest_and_the_highest_number() {
+    snapshot("Ends|1", 0, "empty");
+    world.store("Ends|1", "", "1");
+
+    ItemPage snapshots = world.admin("b", admin -> admin.snapshots("Ends|1", Long.MAX_VALUE, 5));
+    assertThat(snapshots.items()).extracting(StoredItem::number).containsExactly(0L);
+    assertThat(snapshots.next()).isEmpty();
+    assertThat(world.admin("b", admin -> admin.events("Ends|1", -1, 5)).items()).hasSize(1);
+    assertThat(world.admin("b", admin -> admin.events("Ends|1", Long.MAX_VALUE, 5)).items())
+        .isEmpty();
+  }
 }

@@ -15,11 +15,14 @@ import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.persistence.query.Offset;
@@ -27,17 +30,32 @@ import org.apache.pekko.projection.ProjectionId;
 import org.apache.pekko.projection.eventsourced.EventEnvelope;
 import org.apache.pekko.projection.eventsourced.javadsl.EventSourcedProvider;
 import org.apache.pekko.projection.javadsl.Handler;
+import org.apache.pekko.projection.javadsl.SourceProvider;
+import org.apache.pekko.stream.OverflowStrategy;
+import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The projection runs on b, which stores nothing, and a is asked. */
 @ExtendWith(QuietLog.class)
 class ProjectionControlTest {
-  private final QueryCluster world = new QueryCluster(QueryCluster.partitioned(2, ""));
+  private static final String WORDS =
+      """
+      pekko-raft.journal.events {
+        event-adapters.words = "io.pekkoraft.journal.query.ReadJournalTest$Words"
+        event-adapter-bindings { "java.lang.String" = words }
+      }
+      """;
+
+  private final QueryCluster world =
+      new QueryCluster(QueryCluster.partitioned(2, "").config(WORDS));
   private final ApplicationCluster cluster = world.cluster;
   private final List<String> handled = new ArrayList<>();
   private final CompletableFuture<Done> slow = new CompletableFuture<>();
+  private UnaryOperator<SourceProvider<Offset, EventEnvelope<String>>> wrapper = source -> source;
 
   @AfterEach
   void close() {
@@ -57,7 +75,8 @@ class ProjectionControlTest {
     Supplier<Handler<EventEnvelope<String>>> handlers = () -> Handler.fromFunction(this::handle);
     return RaftProjection.atLeastOnce(
             ProjectionId.of("p|q", "k"),
-            EventSourcedProvider.<String>eventsByTag(system, RaftReadJournal.IDENTIFIER, "t"),
+            wrapper.apply(
+                EventSourcedProvider.eventsByTag(system, RaftReadJournal.IDENTIFIER, "t")),
             handlers)
         .withSaveOffset(1000, Duration.ofDays(1))
         .withRestartBackoff(Duration.ofDays(1), Duration.ofDays(1), 0);
@@ -79,7 +98,9 @@ class ProjectionControlTest {
   }
 
   private void skip() {
-    String offset = status().failingEvent().orElseThrow().offset();
+    ProjectionStatus stuck = status();
+    assertThat(stuck.failingEvent()).as("%s after %s", stuck, handled).isPresent();
+    String offset = stuck.failingEvent().orElseThrow().offset();
     control(admin -> admin.skip("p|q", "k", offset));
   }
 
@@ -175,5 +196,123 @@ class ProjectionControlTest {
             world.refusal("a", admin -> admin.reset("p|q", "k", Offset.sequence(Long.MAX_VALUE))))
         .contains("no offset of this journal");
     assertThat(world.refusal("a", admin -> admin.pause("p", "k"))).contains("Check its name");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"sequence", "timestamp"})
+  void a_skip_leaves_out_the_rest_of_a_split_event(String offsets) {
+    cluster.crash("b");
+    cluster.configure(
+        "b",
+        """
+        pekko-raft.node { id = "", data-dir = "", members = [{ id = a, host = a, port = 2551 }] }
+        pekko-raft.journal.query.offsets = %s
+        """
+            .formatted(offsets));
+    cluster.start("b");
+    world.store(
+        "Cart|1",
+        "t",
+        "words",
+        null,
+        List.of(world.serialize("1 bad 2"), world.serialize("3 bad"), world.serialize("4")));
+    spawn();
+    skip();
+    skip();
+    assertThat(handled).containsExactly("1", "3", "4");
+  }
+
+  @Test
+  void an_unreadable_event_does_not_overtake_those_that_wait_for_a_slow_handler() {
+    world.store(
+        "Cart|1",
+        "t",
+        "",
+        null,
+        List.of(
+            world.serialize("slow"),
+            world.serialize("2"),
+            new SerializedValue(999, "", new byte[1]),
+            world.serialize("4")));
+    spawn();
+    cluster.on("b", system -> slow.complete(Done.done()));
+    cluster.elapse(Duration.ofSeconds(3));
+    skip();
+    assertThat(handled).containsExactly("slow", "2", "4");
+  }
+
+  @Test
+  void a_skip_does_not_undo_a_reset_that_waits_for_the_handler() {
+    world.store("Cart|1", "t", "1", "slow");
+    spawn();
+    cluster.elapse(Duration.ofSeconds(30));
+    String offset = status().failingEvent().orElseThrow().offset();
+    control(admin -> admin.reset("p|q", "k", Offset.noOffset()));
+
+    assertThat(world.refusal("a", admin -> admin.skip("p|q", "k", offset)))
+        .contains("another offset");
+    cluster.on("b", system -> slow.complete(Done.done()));
+    world.awaitSize(handled, 4);
+    assertThat(handled).containsExactly("1", "slow", "1", "slow");
+  }
+
+  @Test
+  void a_skip_does_not_jump_from_an_offset_that_the_application_has_cleared() {
+    world.store("Cart|1", "t", "1", "bad", "3");
+    spawn();
+    String offset = status().failingEvent().orElseThrow().offset();
+    control(admin -> admin.pause("p|q", "k"));
+    world.ask("b", system -> projection(system).clearOffset(system));
+
+    assertThat(world.refusal("a", admin -> admin.skip("p|q", "k", offset)))
+        .contains("another offset");
+    control(admin -> admin.resume("p|q", "k"));
+    skip();
+    assertThat(handled).containsExactly("1", "1", "3");
+  }
+
+  @Test
+  void no_skip_is_offered_where_an_unreadable_event_may_have_overtaken_others() {
+    wrapper = ProjectionControlTest::buffered;
+    world.store(
+        "Cart|1",
+        "t",
+        "",
+        null,
+        List.of(
+            world.serialize("slow"),
+            world.serialize("2"),
+            new SerializedValue(999, "", new byte[1])));
+    spawn();
+    cluster.on("b", system -> slow.complete(Done.done()));
+    cluster.elapse(Duration.ofSeconds(31));
+
+    assertThat(handled).doesNotContain("2");
+    assertThat(status().isStuck()).isTrue();
+    assertThat(status().failure().orElseThrow()).contains("number 3 of 'Cart|1'");
+    assertThat(status().failingEvent()).isEmpty();
+  }
+
+  private static <E> SourceProvider<Offset, E> buffered(SourceProvider<Offset, E> provider) {
+    return new SourceProvider<>() {
+      @Override
+      public CompletionStage<Source<E, NotUsed>> source(
+          Supplier<CompletionStage<Optional<Offset>>> offset) {
+        return provider
+            .source(offset)
+            .thenApplyAsync(
+                source -> source.buffer(16, OverflowStrategy.backpressure()), Runnable::run);
+      }
+
+      @Override
+      public Offset extractOffset(E envelope) {
+        return provider.extractOffset(envelope);
+      }
+
+      @Override
+      public long extractCreationTime(E envelope) {
+        return provider.extractCreationTime(envelope);
+      }
+    };
   }
 }
