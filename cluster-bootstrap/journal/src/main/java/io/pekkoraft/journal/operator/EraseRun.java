@@ -242,6 +242,9 @@ final class EraseRun {
             List.of(
                 "The id itself, with its last sequence number or revision, and the tag of a durable"
                     + " state.",
+                "Tags of events, in RocksDB's index of its files.",
+                "Parts of a snapshot of more than 256 KiB whose saving was interrupted in the last"
+                    + " 20 minutes. If there may be one, erase the id again after that time.",
                 "Earlier backups and exports, and the disks of removed nodes. Erase the id again"
                     + " after a restore.",
                 "What projections have copied into read models.",
