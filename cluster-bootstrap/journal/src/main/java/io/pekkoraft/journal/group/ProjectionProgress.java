@@ -23,13 +23,16 @@ public final class ProjectionProgress {
   /** The envelope that the handler has, has failed at, or has finished last. */
   private @Nullable Supplier<EnvelopePlace> envelope;
 
+  /** The revision of the stored offset from which the projection has come to its envelope. */
+  private long revision;
+
   private boolean isUnfinished;
   private boolean isRunning;
   private long finishedNanos;
   private @Nullable Throwable cause;
   private @Nullable Long stalledSinceNanos;
   private @Nullable Long idleSinceNanos;
-  
+
   private long failures;
 
   ProjectionProgress(TimeAndChance time) {
@@ -39,6 +42,27 @@ public final class ProjectionProgress {
   public synchronized void started() {
     isRunning = true;
     idleSinceNanos = time.monotonicNanos();
+  }
+
+  /** A run begins at this revision of the stored offset. */
+  public synchronized void loaded(long stored) {
+    if (!comesFrom(stored)) {
+      envelope = null;
+      isUnfinished = false;
+    }
+    revision = stored;
+  }
+
+  /** This revision was stored by the projection itself, or has not changed its offset. */
+  public synchronized void saved(long stored) {
+    if (comesFrom(stored - 1)) {
+      revision = stored;
+    }
+  }
+
+  /** Whether all envelopes between this revision's offset and the present one were handled. */
+  public synchronized boolean comesFrom(long stored) {
+    return revision == stored;
   }
 
   /** The handler is given an envelope, or the source cannot read it. */
@@ -75,13 +99,12 @@ public final class ProjectionProgress {
     finishedNanos = time.monotonicNanos();
     cause = null;
     stalledSinceNanos = null;
-    
   }
 
-  public synchronized void failed( Throwable thrown) {
+  public synchronized void failed(Throwable thrown) {
     busy();
     cause = thrown;
-    
+
     failures++;
   }
 
@@ -135,7 +158,10 @@ public final class ProjectionProgress {
         : Duration.ofNanos(time.monotonicNanos() - stalledSinceNanos);
   }
 
-  /** Continues a sentence about the projection; empty unless it is stuck. It names no entity, because every status page shows it. */
+  /**
+   * Continues a sentence about the projection; empty unless it is stuck. It names no entity,
+   * because every status page shows it.
+   */
   synchronized String trouble() {
     Duration stalled = stalled();
     return stalled.compareTo(STUCK_AFTER) < 0
@@ -143,6 +169,8 @@ public final class ProjectionProgress {
         : "has not advanced for %d s: %s (see raft journal projections)"
             .formatted(
                 stalled.toSeconds(),
-                cause == null ? "its handler has not answered" : "it has failed with " + cause.getClass().getName());
+                cause == null
+                    ? "its handler has not answered"
+                    : "it has failed with " + cause.getClass().getName());
   }
 }

@@ -68,11 +68,12 @@ final class ProjectionChange {
   }
 
   private CompletionStage<FieldTree> changeHere() {
-    return (running == null
-            ? change()
-            : running.whileStopped(
-                this::change, job == OperatorJob.SKIP || job == OperatorJob.RESET))
+    return (running == null ? change() : running.whileStopped(this::change, moves()))
         .thenApply(done -> FieldTree.EMPTY);
+  }
+
+  private boolean moves() {
+    return job == OperatorJob.SKIP || job == OperatorJob.RESET;
   }
 
   private CompletionStage<Done> change() {
@@ -80,10 +81,13 @@ final class ProjectionChange {
         .thenCompose(
             next -> {
               scope.limit().check();
-              return next.write(scope, name);
+              return next.write(scope, name).thenApply(written -> next.revision() + 1);
             })
         .thenApply(
-            written -> {
+            revision -> {
+              if (running != null && !moves()) {
+                watch.progressOf(name).saved(revision);
+              }
               LOG.info(
                   "The projection {} was changed on request: {} {}",
                   name,
@@ -98,7 +102,7 @@ final class ProjectionChange {
       throw refusal("neither runs nor has a stored offset. Check its name and key.");
     }
     return switch (job) {
-      case SKIP -> afterFailingEvent().thenCompose(offset -> moved(stored, offset));
+      case SKIP -> afterFailingEvent(stored).thenCompose(offset -> moved(stored, offset));
       case RESET ->
           request.find("offset", Long.class).isEmpty()
               ? completedFuture(stored.with(null))
@@ -136,7 +140,7 @@ final class ProjectionChange {
             });
   }
 
-  private CompletionStage<Object> afterFailingEvent() {
+  private CompletionStage<Object> afterFailingEvent(StoredOffset stored) {
     EnvelopePlace at = running == null ? null : watch.progressOf(name).stuckAt().orElse(null);
     Object offset = at == null ? null : at.offset();
     if (at == null
@@ -144,6 +148,11 @@ final class ProjectionChange {
         || !ValueText.ofOffset(offset).equals(request.text("offset"))) {
       throw refusal(
           "is not stuck at the offset " + request.text("offset") + ". Look at its status again.");
+    }
+    if (!watch.progressOf(name).comesFrom(stored.revision())) {
+      throw refusal(
+          "may have been given another offset since it got stuck. Resume it, and look at its status"
+              + " again.");
     }
     String id = at.persistenceId();
     if (id.isEmpty()) {

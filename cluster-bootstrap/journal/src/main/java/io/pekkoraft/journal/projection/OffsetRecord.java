@@ -82,6 +82,10 @@ public final class OffsetRecord<O> {
     return isPaused;
   }
 
+  long revision() {
+    return revision;
+  }
+
   public CompletionStage<Done> save(O offset) {
     return isPaused
         ? payloads.serialize(offset).thenCompose(bytes -> put(new PausedOffset(bytes)))

@@ -207,7 +207,7 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
       var watched =
           new WatchedHandler<>(
               handler, plan.source(), progress, getContext().getExecutionContext());
-      var run = new ProjectionRun<>(getContext().getSystem(), plan, watched, saving);
+      var run = new ProjectionRun<>(getContext().getSystem(), plan, watched, saving, progress);
       getContext()
           .pipeToSelf(run.start(), (failure, never) -> new Ended(run, failure, watched.place()));
       running = run;
@@ -276,7 +276,7 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
   }
 
   private void restartLater(Throwable failure, String place) {
-    if (place.isEmpty() && failure instanceof JournalQueryException ofSource) {
+    if (place.isEmpty() && hasPlainSource() && failure instanceof JournalQueryException ofSource) {
       ofSource.unreadable().ifPresent(item -> progress.reached(() -> placeOf(item)));
     }
     progress.failed(failure);
@@ -291,6 +291,14 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
             delay.toMillis(),
             failure);
     timers.startSingleTimer(new Restart(), delay);
+  }
+
+  /**
+   * Pekko's providers pass a query on as it is. In other sources, a failure can overtake buffered
+   * events, and the offsets need not be those of the journal.
+   */
+  private boolean hasPlainSource() {
+    return plan.source().getClass().getName().startsWith("org.apache.pekko.projection.");
   }
 
   private static EnvelopePlace placeOf(ItemPlace item) {

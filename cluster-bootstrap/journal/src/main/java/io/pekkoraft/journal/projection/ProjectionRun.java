@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.journal.JournalQueryException;
+import io.pekkoraft.journal.group.ProjectionProgress;
 import io.pekkoraft.journal.plugin.ScalaFutures;
 import io.pekkoraft.journal.projection.ProjectionPlan.Saving;
 import java.util.List;
@@ -41,6 +42,7 @@ final class ProjectionRun<O, E> {
   private final SourceProvider<O, E> provider;
   private final Handler<E> handler;
   private final Saving saving;
+  private final ProjectionProgress progress;
   private final OffsetRecord<O> record;
   private final SharedKillSwitch stopSwitch = KillSwitches.shared("stop");
   private final AtomicReference<@Nullable Throwable> firstFailure = new AtomicReference<>();
@@ -48,13 +50,18 @@ final class ProjectionRun<O, E> {
   private volatile boolean hasSaved;
 
   ProjectionRun(
-      ActorSystem<?> system, ProjectionPlan<O, E> plan, Handler<E> handler, Saving saving) {
+      ActorSystem<?> system,
+      ProjectionPlan<O, E> plan,
+      Handler<E> handler,
+      Saving saving,
+      ProjectionProgress progress) {
     this.system = system;
     this.id = plan.id().id();
     this.executor = system.executionContext();
     this.provider = plan.source();
     this.handler = handler;
     this.saving = saving;
+    this.progress = progress;
     this.record = new OffsetRecord<>(system, plan);
   }
 
@@ -81,6 +88,7 @@ final class ProjectionRun<O, E> {
     if (isPaused()) {
       return completedFuture(Done.getInstance());
     }
+    progress.loaded(record.revision());
     return noted(call(handler::start).thenComposeAsync(started -> runStream(offset), executor))
         .thenCompose(ended -> noted(processing))
         .thenComposeAsync(idle -> call(handler::stop), executor);
@@ -148,6 +156,7 @@ final class ProjectionRun<O, E> {
         .thenApply(
             done -> {
               hasSaved = true;
+              progress.saved(record.revision());
               return done;
             });
   }
