@@ -121,6 +121,27 @@ class AllGroupsToolTest {
         "d has not joined them: tenant\ngroups: order, order-placement\n", "add", "d", "--learner");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"remove c", "replace c b"})
+  void a_member_also_leaves_the_groups_that_the_asked_process_does_not_run(String command) {
+    List<RaftMember> tenant = new ArrayList<>();
+    for (String id : List.of("a", "b", "c")) {
+      PekkoRaft raft = start(id, COORDINATION + systems.members("a", "b", "c"));
+      raft.start("counter", new Counter());
+      if (!id.equals("a")) {
+        tenant.add(
+            raft.start(RaftGroupSetup.of("tenant", new Counter()).formedOn(List.of("b", "c"))));
+      }
+    }
+    tenant.forEach(member -> member.whenReady(PATIENCE).toCompletableFuture().join());
+    awaitHealth("2 of 2 groups are healthy");
+
+    assertDone(
+        "groups: tenant, counter, coordination\nc is no member any more\n", command.split(" ", -1));
+    systems.kill("c");
+    Waiting.await("b leads alone").until(() -> tenant.get(0).leadership() != null);
+  }
+
   @Test
   void a_dead_member_is_shown_in_each_of_many_groups() {
     for (String id : List.of("a", "b")) {
