@@ -105,6 +105,31 @@ public final class ProcessGroups {
     return groups;
   }
 
+  /**
+   * Returns the groups to take a member out of. These are the {@link #unplaced} ones, after those
+   * that have the member but run only in other processes.
+   */
+  public Map<String, Group> toLeave(String id) {
+    List<String> own = List.copyOf(unplaced().keySet());
+    Map<String, List<Node>> holders = holdersAmong(own.get(own.size() - 1));
+    Map<String, Group> groups = new LinkedHashMap<>();
+    holders.forEach(
+        (name, nodes) -> {
+          boolean mayBePlaced =
+              name.endsWith(PLACEMENT_SUFFIX) || holders.containsKey(placementGroupOf(name));
+          if (!names.all().contains(name) && !mayBePlaced) {
+            groups.put(name, new Group(nodes, grace));
+          }
+        });
+    Map<String, Boolean> has =
+        inEach(
+            groups,
+            (name, group) -> group.survey().members().flatMap(all -> all.member(id)).isPresent());
+    groups.keySet().removeIf(name -> !has.getOrDefault(name, false));
+    groups.putAll(unplaced());
+    return groups;
+  }
+
   /** Returns the groups that are meant for every member process. For 0.3.0 these are all. */
   public Set<String> meantForAll() {
     return inventory() instanceof RemoteAnswer.Inventory
@@ -132,21 +157,8 @@ public final class ProcessGroups {
 
   /** Asks the storage nodes. A partition that none of them names is a group that never answers. */
   private Map<String, Group> placedBy(String placement) {
-    Map<String, List<Node>> holders = new TreeMap<>();
-    List<Node> nodes =
-        group(process, placement).survey().nodes().stream()
-            .filter(node -> node.named() || node.answers())
-            .toList();
-    for (AdminReply<List<String>> reply :
-        AdminReply.ofAll(nodes, admin -> ((ArteryAdmin) admin).groupsOfProcess())) {
-      for (String name : reply.value().orElse(List.of())) {
-        if (placementGroupOf(name).equals(placement)) {
-          holders
-              .computeIfAbsent(name, any -> new ArrayList<>())
-              .add(node(reply.node().admin().address(), name));
-        }
-      }
-    }
+    Map<String, List<Node>> holders = holdersAmong(placement);
+    holders.keySet().removeIf(name -> !placementGroupOf(name).equals(placement));
     Map<String, Group> partitions = new TreeMap<>();
     List<String> expected =
         inventory() instanceof RemoteAnswer.Inventory known
@@ -155,6 +167,24 @@ public final class ProcessGroups {
     expected.forEach(name -> partitions.put(name, group(process, name)));
     holders.forEach((name, ofPartition) -> partitions.put(name, new Group(ofPartition, grace)));
     return partitions;
+  }
+
+  /** Asks the members of a group which groups they run, and returns the nodes of each. */
+  private Map<String, List<Node>> holdersAmong(String group) {
+    Map<String, List<Node>> holders = new TreeMap<>();
+    List<Node> nodes =
+        group(process, group).survey().nodes().stream()
+            .filter(node -> node.named() || node.answers())
+            .toList();
+    for (AdminReply<List<String>> reply :
+        AdminReply.ofAll(nodes, admin -> ((ArteryAdmin) admin).groupsOfProcess())) {
+      for (String name : reply.value().orElse(List.of())) {
+        holders
+            .computeIfAbsent(name, any -> new ArrayList<>())
+            .add(node(reply.node().admin().address(), name));
+      }
+    }
+    return holders;
   }
 
   private Optional<String> placementGroup() {

@@ -108,7 +108,7 @@ public final class MemberChanges {
     int runWithSeveral(Console console, ProcessGroups groups) {
       Deadline deadline = Deadline.in(wait);
       groups.storageNodes().ifPresent(storage -> storage.vacate(id, deadline, console::progress));
-      return new Change(console, groups.unplaced(), deadline).remove(id);
+      return new Change(console, groups.toLeave(id), deadline).remove(id);
     }
   }
 
@@ -138,7 +138,7 @@ public final class MemberChanges {
 
     @Override
     int runWithSeveral(Console console, ProcessGroups groups) {
-      return replace(console, groups.unplaced(), groups.storageNodes());
+      return replace(console, groups.toLeave(old), groups.storageNodes());
     }
 
     /** The old member stays in all groups until the new one is in all of them. */
