@@ -14,7 +14,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/internals/paper.md} leads to classes, methods, tests and scenarios that there are. */
+/**
+ * {@code docs/internals/paper.md} leads to classes, methods, tests and scenarios that there are.
+ */
 class PaperTest {
   private static final Pattern NAMED = Pattern.compile("`([A-Z]\\w+)(?:\\.(\\w+))?`");
   private static final Pattern SCENARIO = Pattern.compile("`(\\w+/[\\w-]+)`");

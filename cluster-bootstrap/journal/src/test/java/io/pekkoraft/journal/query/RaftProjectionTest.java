@@ -1,6 +1,5 @@
 package io.pekkoraft.journal.query;
 
-import io.pekkoraft.journal.admin.JournalAdmin;
 import static io.pekkoraft.journal.query.QueryCluster.LIMIT;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,6 +10,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.pekkoraft.journal.RaftJournal;
 import io.pekkoraft.journal.RaftProjection;
 import io.pekkoraft.journal.RaftReadJournal;
+import io.pekkoraft.journal.admin.JournalAdmin;
 import io.pekkoraft.metrics.RaftMetrics;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.QuietLog;
@@ -159,8 +159,13 @@ class RaftProjectionTest {
     cluster.elapse(Duration.ofSeconds(35));
 
     assertThat(why("b"))
-        .contains("test-stuck has not advanced", "IOException").doesNotContain("id stuck");
-assertThat(world.admin("a", JournalAdmin::projections).stream().flatMap(it -> it.failingEvent().stream())).extracting(event -> event.persistenceId() + "/" + event.number()).containsExactly("stuck/2");
+        .contains("test-stuck has not advanced", "IOException")
+        .doesNotContain("id stuck");
+    assertThat(
+            world.admin("a", JournalAdmin::projections).stream()
+                .flatMap(it -> it.failingEvent().stream()))
+        .extracting(event -> event.persistenceId() + "/" + event.number())
+        .containsExactly("stuck/2");
     var stalled = registry.get("pekko.raft.journal.projection.stalled").gauge();
     assertThat(stalled.value()).isBetween(30.0, 35.0);
     assertThat(registry.get("pekko.raft.journal.projection.failures").functionCounter().count())
