@@ -60,8 +60,8 @@ class AllGroupsToolTest {
 
     PekkoRaft d = start("d", JOINS);
     d.start("counter", new Counter());
-    assertDone("d votes\n", "add", "d", "--group", "counter");
-    Said partly = raft("add", "d", "--wait", "3", "--json");
+    assertDone("d has not joined them: coordination\n", "add", "d");
+    Said partly = raft("replace", "c", "d", "--wait", "3", "--json");
     assertThat(partly.text()).contains("\"done\":\"partly\"", "It is done in [counter]");
     assertThat(partly.code()).isEqualTo(1);
     assertThat(raft("why", "d").text()).contains("group counter:").doesNotContain("group coord");
@@ -72,6 +72,7 @@ class AllGroupsToolTest {
     assertThat(raft("members", "--group", "counter").text()).contains("\nc ");
 
     d.session();
+    assertDone("d votes\n", "add", "d", "--group", "coordination");
     assertDone("groups: counter, coordination\nd votes\n", "add", "d");
     assertDone("groups: counter, coordination\nb leads\n", "transfer", "b");
     assertDone("\"leaders\":{\"coordination\":", "transfer", "--json");

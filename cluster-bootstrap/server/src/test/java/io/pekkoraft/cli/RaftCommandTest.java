@@ -40,6 +40,13 @@ class RaftCommandTest {
   }
 
   @Test
+  void options_may_stand_before_a_command_of_two_words() {
+    assertThat(Run.raft("--member", UNUSED_ADDRESS, "journal", "events").endsWith(2).err())
+        .contains("'ID'")
+        .doesNotContain("--member");
+  }
+
+  @Test
   void the_version_is_shown() {
     assertThat(Run.raft("--version").done()).isEqualTo("pekko-raft " + ProductVersion.get() + "\n");
   }

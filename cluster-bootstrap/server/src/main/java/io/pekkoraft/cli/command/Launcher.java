@@ -134,6 +134,9 @@ public final class Launcher {
     CommandLine command = at < arguments.length ? line.getSubcommands().get(arguments[at]) : null;
     if (command != null && command.getCommand() instanceof Subcommand) {
       words.add(0, words.remove(at));
+      if (at + 1 < arguments.length && command.getSubcommands().containsKey(arguments[at + 1])) {
+        words.add(1, words.remove(at + 1));
+      }
     }
     return words.toArray(String[]::new);
   }

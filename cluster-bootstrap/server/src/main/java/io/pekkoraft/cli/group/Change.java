@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntSupplier;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +69,11 @@ final class Change {
               Map.of("added", id, "votes", !learner, "joined", joined),
               id + (!learner ? " votes" : joined ? " learns" : " will learn"));
         });
+  }
+
+  /** Makes the member a voter without reporting that, and goes on if it has succeeded. */
+  int promoteThen(String id, IntSupplier next) {
+    return until(id, (group, node, mayBeDone) -> node.admin().add(id, true), done -> next.getAsInt());
   }
 
   /** Skips the groups that lack the member, and fails if all do. */

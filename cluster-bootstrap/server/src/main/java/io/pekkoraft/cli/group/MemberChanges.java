@@ -63,12 +63,26 @@ public final class MemberChanges {
     @Override
     int runWithSeveral(Console console, ProcessGroups process) {
       Deadline deadline = Deadline.in(wait);
+      Optional<String> only = process.only();
+      if (only.isEmpty() || learner) {
+        return add(console, process, process.meantForAll(), deadline);
+      }
+      // A node may start the coordination group only at its first singleton, and scripts for an
+      // application with one group do not wait for that.
+      return new Change(console, Map.of(only.get(), process.one(only.get())), deadline)
+          .promoteThen(id, () -> add(console, process, Set.of(), deadline));
+    }
+
+    /**
+     * @param awaited the groups that count even if the node has not joined them yet
+     */
+    private int add(Console console, ProcessGroups process, Set<String> awaited, Deadline deadline) {
       Map<String, Group> groups = process.unplaced();
-      Set<String> others = meantForOthers(process);
+      Set<String> others = notJoined(process, awaited);
       if (!others.isEmpty() && others.size() < groups.size()) {
         groups.keySet().removeAll(others);
         console.note(
-            "left out, because they run on a part of the processes and %s has not joined them: %s"
+            "left out, because %s has not joined them: %s"
                 .formatted(id, GroupNames.brief(others)));
       }
       if (!learner) {
@@ -77,9 +91,9 @@ public final class MemberChanges {
       return new Change(console, groups, deadline).add(id, learner);
     }
 
-    private Set<String> meantForOthers(ProcessGroups process) {
+    private Set<String> notJoined(ProcessGroups process, Set<String> awaited) {
       Map<String, Group> groups = process.unplaced();
-      groups.keySet().removeAll(process.meantForAll());
+      groups.keySet().removeAll(awaited);
       process.only().ifPresent(groups::remove);
       groups.keySet().removeAll(ProcessGroups.mayHave(id, groups).keySet());
       return groups.keySet();
