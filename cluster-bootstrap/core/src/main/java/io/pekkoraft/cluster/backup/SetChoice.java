@@ -4,6 +4,7 @@ import io.pekkoraft.cluster.OperatorException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -15,6 +16,12 @@ import java.util.function.Consumer;
 
 /** Chooses the set that a restore takes from a directory, and verifies it. All methods block. */
 public final class SetChoice {
+  /**
+   * Backups that begin within this time can overtake each other, as when the schedule moves to
+   * another process. The one with the higher number still has all writes from before it began.
+   */
+  private static final Duration OVERLAP = Duration.ofMinutes(1);
+
   private SetChoice() {}
 
   /** A set, and those of its backups that were wanted. */
@@ -96,7 +103,8 @@ public final class SetChoice {
       throws IOException {
     for (BackupSet other : sets.finished()) {
       boolean isEarlier =
-          BackupSets.number(other.directory()) < BackupSets.number(chosen.directory());
+          BackupSets.number(other.directory()) < BackupSets.number(chosen.directory())
+              && Duration.between(other.time(), chosen.time()).abs().compareTo(OVERLAP) > 0;
       for (BackupSet.Entry entry : other.groups().values()) {
         BackupSet.Entry own = chosen.groups().get(entry.group().group());
         if (own == null || entry.group().isReplacedBy(own.group())) {

@@ -91,6 +91,27 @@ class RestoredSetTest {
   }
 
   @Test
+  void a_set_with_fewer_writes_than_the_one_before_is_taken_only_if_their_runs_overlapped()
+      throws IOException {
+    try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
+      OfflineTools tools = new OfflineTools(entities.cluster(), work);
+      entities.awaitReady("a");
+      BackupSet fewer = tools.set("a", backups);
+      entities.await(entities.diary("a", "1").append("x"));
+      BackupSet more = tools.set("a", backups);
+      Path last = Files.move(fewer.directory(), backups.resolve("set-000003-20260101T000000Z"));
+
+      assertThat(BackedUpGroups.of(List.of(backups), Assertions::fail).describe())
+          .anyMatch(line -> line.contains(last.toString()));
+
+      new BackupSet(last, more.time().plus(Duration.ofHours(1)), true, fewer.groups(), List.of())
+          .writeManifest();
+      assertThatThrownBy(() -> BackedUpGroups.of(List.of(backups), Assertions::fail))
+          .hasMessageContaining("has later writes");
+    }
+  }
+
+  @Test
   void a_journal_from_a_file_that_was_made_during_an_import_is_not_ready_and_says_why()
       throws IOException {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {

@@ -73,7 +73,8 @@ final class Change {
 
   /** Makes the member a voter without reporting that, and goes on if it has succeeded. */
   int promoteThen(String id, IntSupplier next) {
-    return until(id, (group, node, mayBeDone) -> node.admin().add(id, true), done -> next.getAsInt());
+    return until(
+        id, (group, node, mayBeDone) -> node.admin().add(id, true), done -> next.getAsInt());
   }
 
   /** Skips the groups that lack the member, and fails if all do. */

@@ -76,14 +76,14 @@ public final class MemberChanges {
     /**
      * @param awaited the groups that count even if the node has not joined them yet
      */
-    private int add(Console console, ProcessGroups process, Set<String> awaited, Deadline deadline) {
+    private int add(
+        Console console, ProcessGroups process, Set<String> awaited, Deadline deadline) {
       Map<String, Group> groups = process.unplaced();
       Set<String> others = notJoined(process, awaited);
       if (!others.isEmpty() && others.size() < groups.size()) {
         groups.keySet().removeAll(others);
         console.note(
-            "left out, because %s has not joined them: %s"
-                .formatted(id, GroupNames.brief(others)));
+            "left out, because %s has not joined them: %s".formatted(id, GroupNames.brief(others)));
       }
       if (!learner) {
         process.storageNodes().ifPresent(storage -> storage.reinstate(id, deadline));
