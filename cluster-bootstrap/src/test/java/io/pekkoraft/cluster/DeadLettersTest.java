@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
 import io.pekkoraft.api.RaftRequestException;
 import io.pekkoraft.cluster.formation.FormationEvent;
+import io.pekkoraft.journal.protocol.PausedOffset;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.DeadLetterSuppression;
@@ -25,7 +26,8 @@ class DeadLettersTest {
       String name = ConfigUtil.splitPath(binding.getKey()).get(0);
       boolean isStored =
           binding.getValue().unwrapped().equals("pekko-raft-journal")
-              || name.equals(FormationEvent.class.getName());
+              || name.equals(FormationEvent.class.getName())
+              || name.equals(PausedOffset.class.getName());
       boolean isForApplication =
           name.equals(RaftRequestException.class.getName()) || name.contains(".example.");
       if (name.startsWith("io.pekkoraft.") && !isStored && !isForApplication) {
