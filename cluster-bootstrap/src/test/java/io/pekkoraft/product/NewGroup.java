@@ -1,5 +1,8 @@
 package io.pekkoraft.product;
 
+import io.pekkoraft.persistence.file.Storage;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
 /** What follows a recovery or a restore: one member starts alone, and the others join it. */
@@ -35,10 +38,21 @@ final class NewGroup {
     return run.mix.founders == Mix.Founders.TWO_AND_A_WITNESS && run.deployment.full().size() == 2;
   }
 
+  private static boolean hasStartedLedger(Node node) {
+    try (Storage files = node.machine.disk().durable("/data/group-" + Group.LEDGER.id)) {
+      return files.list().contains("STARTED");
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+  }
+
   /** Clients are kept away from it: until it hears of the new group, it cannot know better. */
   private static void switchOn(Run run, Node stray, Node first) {
     run.story.tell(stray + " is switched on with its old data, and " + first + " restarts");
     run.story.reached(Situation.OLD_MEMBER_STARTED);
+    if (!hasStartedLedger(stray)) {
+      stray.era = run.history.era(); // its disk was emptied, so it joins the new group
+    }
     Runnable heal =
         NetworkFaults.cut(run, stray, run.deployment.select(node -> node.kind == Node.Kind.CLIENT));
     run.deployment.startWithoutWorkloads(stray);
