@@ -68,8 +68,9 @@ groups:
         annotations:
           summary: "{{ $labels.cluster }}/{{ $labels.group }}: member {{ $labels.node }} uses {{ $value | humanizePercentage }} of its limit for {{ $labels.queue }}"
           description: "At the limit, requests are refused as Overloaded: see docs/operations/troubleshoot.md"
+      # A request that does not fit is refused, so a full queue stays a little below its limit.
       - alert: RaftNodeFull
-        expr: pekko_raft_queue >= pekko_raft_queue_limit
+        expr: pekko_raft_queue >= 0.99 * pekko_raft_queue_limit
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -167,6 +168,16 @@ groups:
         annotations:
           summary: "{{ $labels.cluster }}: the projection {{ $labels.projection }} is more than five minutes behind"
           description: "Its handler is too slow, or it is being rebuilt: see docs/operations/journal.md"
+      # The lag is NaN on a node where the projection has stopped.
+      - alert: RaftProjectionNotRunning
+        expr: |
+          group by (job, cluster, projection) (last_over_time(pekko_raft_journal_projection_lag_seconds[1d]))
+          unless on (job, cluster, projection) pekko_raft_journal_projection_lag_seconds >= 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.cluster }}: the projection {{ $labels.projection }} runs on no node"
+          description: "`raft journal projections` says whether it is paused. If it was removed on purpose, silence this alert for a day"
       - alert: RaftGroupsUnhealthy
         expr: pekko_raft_groups{condition!="healthy"} > 0
         for: 2m

@@ -172,6 +172,19 @@ tests:
             exp_annotations:
               summary: "shop/kv: member a has reached its limit for store, and refuses requests"
               description: "See \"A node is full\" in docs/operations/troubleshoot.md"
+  - name: a queue is full when the next request does not fit
+    interval: 15s
+    input_series:
+      - { series: 'pekko_raft_queue{cluster="shop", group="kv", node="a", queue="uncommitted"}', values: "99900x24" }
+      - { series: 'pekko_raft_queue_limit{cluster="shop", group="kv", node="a", queue="uncommitted"}', values: "100000x24" }
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: RaftNodeFull
+        exp_alerts:
+          - exp_labels: { severity: critical, cluster: shop, group: kv, node: a, queue: uncommitted }
+            exp_annotations:
+              summary: "shop/kv: member a has reached its limit for uncommitted, and refuses requests"
+              description: "See \"A node is full\" in docs/operations/troubleshoot.md"
   - name: certificates are reported two weeks before they expire, and when they have
     interval: 15s
     input_series:
@@ -337,6 +350,26 @@ tests:
             exp_annotations:
               summary: "shop: the projection totals-all is more than five minutes behind"
               description: "Its handler is too slow, or it is being rebuilt: see docs/operations/journal.md"
+  - name: a projection has run on no node for 15 minutes, unlike one that has moved
+    interval: 1m
+    input_series:
+      - { series: 'pekko_raft_journal_projection_lag_seconds{cluster="shop", instance="a", projection="paused"}', values: "0x4 NaN+0x30" }
+      - { series: 'pekko_raft_journal_projection_lag_seconds{cluster="shop", instance="c", projection="lost"}', values: "0x4 stale" }
+      - { series: 'pekko_raft_journal_projection_lag_seconds{cluster="shop", instance="a", projection="moved"}', values: "0x4 NaN+0x30" }
+      - { series: 'pekko_raft_journal_projection_lag_seconds{cluster="shop", instance="b", projection="moved"}', values: "_x6 0x30" }
+    alert_rule_test:
+      - { eval_time: 15m, alertname: RaftProjectionNotRunning }
+      - eval_time: 25m
+        alertname: RaftProjectionNotRunning
+        exp_alerts:
+          - exp_labels: { severity: warning, cluster: shop, projection: paused }
+            exp_annotations:
+              summary: "shop: the projection paused runs on no node"
+              description: "`raft journal projections` says whether it is paused. If it was removed on purpose, silence this alert for a day"
+          - exp_labels: { severity: warning, cluster: shop, projection: lost }
+            exp_annotations:
+              summary: "shop: the projection lost runs on no node"
+              description: "`raft journal projections` says whether it is paused. If it was removed on purpose, silence this alert for a day"
   - name: a process has had unhealthy groups for two minutes, including those without meters of their own
     interval: 1m
     input_series:
