@@ -115,7 +115,7 @@ class ApplicationsIT {
         Program.of(
                 java,
                 "-Xmx256m",
-                // As docs/embedding.md says.
+                // As docs/setup.md says.
                 "-XX:+IgnoreUnrecognizedVMOptions",
                 "--sun-misc-unsafe-memory-access=allow",
                 // With less than two, as on a small machine, the common pool is not used.

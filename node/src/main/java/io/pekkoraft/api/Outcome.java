@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * if (outcome.isAnswered()) {
  *   // Committed: the command took effect.
  * } else if (outcome.mayBeDone()) {
- *   // Indeterminate: it may have taken effect, or may do so later. Read before you repeat it.
+ *   // Indeterminate: it may have taken effect, or may do so later, even after a read.
  * } else {
  *   // It did not take effect and never will. The kind of outcome says why.
  * }

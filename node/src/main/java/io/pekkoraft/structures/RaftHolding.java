@@ -16,7 +16,7 @@ import org.apache.pekko.annotation.DoNotInherit;
  * thread-safe.
  *
  * <pre>{@code
- * holding.lost().thenRun(job::stop);
+ * holding.lost().thenRun(job::stopAndWait);
  * job.run(holding.token()).whenComplete((result, failure) -> holding.release());
  * }</pre>
  */

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Plays each {@link Fault} at the same time on a Cluster with {@code pekko-raft-cluster.conf} and
  * on one with the Split Brain Resolver, both with their default times. It prints the table of
- * docs/performance.md. Needs root, PostgreSQL's server and an idle machine.
+ * docs/internals/benchmarks.md. Needs root, PostgreSQL's server and an idle machine.
  *
  * <p>The property {@code raft.resolver.faults} is a regular expression that selects faults by a
  * part of their names:
