@@ -168,15 +168,16 @@ groups:
         annotations:
           summary: "{{ $labels.cluster }}: the projection {{ $labels.projection }} is more than five minutes behind"
           description: "Its handler is too slow, or it is being rebuilt: see docs/operations/journal.md"
-      # The lag is NaN on a node where the projection has stopped.
+      # The lag is NaN on a node where the projection has stopped. If its source fails, RaftProjectionStuck reports it.
       - alert: RaftProjectionNotRunning
         expr: |
           group by (job, cluster, projection) (last_over_time(pekko_raft_journal_projection_lag_seconds[1d]))
           unless on (job, cluster, projection) pekko_raft_journal_projection_lag_seconds >= 0
+          unless on (job, cluster, projection) pekko_raft_journal_projection_stalled_seconds > 0
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.cluster }}: the projection {{ $labels.projection }} runs on no node"
+          summary: "{{ $labels.cluster }}: the projection {{ $labels.projection }} does not seem to run on any node"
           description: "`raft journal projections` says whether it is paused. If it was removed on purpose, silence this alert for a day"
       - alert: RaftGroupsUnhealthy
         expr: pekko_raft_groups{condition!="healthy"} > 0

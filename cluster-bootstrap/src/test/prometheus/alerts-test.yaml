@@ -350,13 +350,15 @@ tests:
             exp_annotations:
               summary: "shop: the projection totals-all is more than five minutes behind"
               description: "Its handler is too slow, or it is being rebuilt: see docs/operations/journal.md"
-  - name: a projection has run on no node for 15 minutes, unlike one that has moved
+  - name: a projection has run on no node for 15 minutes, unlike one that has moved or fails
     interval: 1m
     input_series:
       - { series: 'pekko_raft_journal_projection_lag_seconds{cluster="shop", instance="a", projection="paused"}', values: "0x4 NaN+0x30" }
       - { series: 'pekko_raft_journal_projection_lag_seconds{cluster="shop", instance="c", projection="lost"}', values: "0x4 stale" }
       - { series: 'pekko_raft_journal_projection_lag_seconds{cluster="shop", instance="a", projection="moved"}', values: "0x4 NaN+0x30" }
       - { series: 'pekko_raft_journal_projection_lag_seconds{cluster="shop", instance="b", projection="moved"}', values: "_x6 0x30" }
+      - { series: 'pekko_raft_journal_projection_lag_seconds{cluster="shop", instance="a", projection="failing"}', values: "NaN+0x30" }
+      - { series: 'pekko_raft_journal_projection_stalled_seconds{cluster="shop", instance="a", projection="failing"}', values: "0+60x30" }
     alert_rule_test:
       - { eval_time: 15m, alertname: RaftProjectionNotRunning }
       - eval_time: 25m
@@ -364,11 +366,11 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, cluster: shop, projection: paused }
             exp_annotations:
-              summary: "shop: the projection paused runs on no node"
+              summary: "shop: the projection paused does not seem to run on any node"
               description: "`raft journal projections` says whether it is paused. If it was removed on purpose, silence this alert for a day"
           - exp_labels: { severity: warning, cluster: shop, projection: lost }
             exp_annotations:
-              summary: "shop: the projection lost runs on no node"
+              summary: "shop: the projection lost does not seem to run on any node"
               description: "`raft journal projections` says whether it is paused. If it was removed on purpose, silence this alert for a day"
   - name: a process has had unhealthy groups for two minutes, including those without meters of their own
     interval: 1m

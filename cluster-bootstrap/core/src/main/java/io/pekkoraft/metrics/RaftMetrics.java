@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes the metrics of an actor system's members to a Micrometer registry. {@code
- * docs/operations/metrics.md} lists the meters. The application needs the dependency {@code
+ * docs/operations/metrics.md} lists the main meters. The application needs the dependency {@code
  * io.micrometer:micrometer-core}.
  *
  * <pre>{@code
