@@ -1,7 +1,12 @@
 package io.pekkoraft.downing.actor;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
 import com.typesafe.config.Config;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -11,6 +16,8 @@ import org.slf4j.LoggerFactory;
  * Pekko ends only the actor system, after which the JVM lives on or exits with 0.
  *
  * <p>Pekko's {@code exit-jvm} cannot be set for this, because it also ends a JVM that runs tests.
+ * Like that setting, this waits for the actor system only until the last phase of the shutdown
+ * times out. An actor can block its end, and so can Pekko's remoting while a link is cut.
  */
 final class ProcessExit {
   private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
@@ -21,11 +28,22 @@ final class ProcessExit {
   private static final AtomicInteger NODES_OF_THIS_JVM = new AtomicInteger();
 
   private final ActorSystem<?> system;
+  private final CompletableFuture<Done> mayExit = new CompletableFuture<>();
   private boolean isArmed;
 
   ProcessExit(ActorSystem<?> system) {
     this.system = system;
     NODES_OF_THIS_JVM.incrementAndGet();
+    system.getWhenTerminated().thenAccept(mayExit::complete);
+    CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
+    String phase = CoordinatedShutdown.PhaseActorSystemTerminate();
+    shutdown.addTask(
+        phase,
+        "pekko-raft-exit",
+        () -> {
+          mayExit.completeOnTimeout(Done.done(), shutdown.timeout(phase).toMillis(), MILLISECONDS);
+          return CompletableFuture.completedFuture(Done.done());
+        });
   }
 
   /**
@@ -34,6 +52,7 @@ final class ProcessExit {
   static boolean isWanted(Config config) {
     return Origins.isDefault(config, SHUTDOWN + "exit-jvm")
         && !config.hasPath(WHEN_DOWNED + "exit-jvm")
+        && config.getBoolean(SHUTDOWN + "terminate-actor-system")
         && config.getBoolean(SHUTDOWN + "run-by-jvm-shutdown-hook")
         && config.getBoolean("pekko.jvm-shutdown-hooks");
   }
@@ -53,7 +72,7 @@ final class ProcessExit {
     Thread exit =
         new Thread(
             () -> {
-              system.getWhenTerminated().toCompletableFuture().join();
+              mayExit.join();
               System.exit(code);
             },
             "pekko-raft-exit");

@@ -76,6 +76,7 @@ class ClusterIncludeTest {
   @CsvSource({
     "'', true",
     "pekko.coordinated-shutdown.exit-jvm = off, false",
+    "pekko.coordinated-shutdown.terminate-actor-system = off, false",
     "pekko.coordinated-shutdown.run-by-jvm-shutdown-hook = off, false",
     "pekko.jvm-shutdown-hooks = off, false"
   })
