@@ -91,7 +91,8 @@ class GroupCommandsTest {
   @Test
   void health_succeeds_if_a_member_has_a_problem_and_the_leader_goes_on_applying() {
     String before = nodes.status("a", ",'lastIndex':12");
-    nodes.on("a GET /status", before, before.replace("'appliedIndex':9", "'appliedIndex':10"));
+    String after = before.replace("'appliedIndex':9", "'appliedIndex':10");
+    nodes.on("a GET /status", before, before, after); // The first request only finds the members.
     nodes.on("b GET /status", nodes.status("b", ",'reason':'the disk hangs'"));
     assertThat(raft("health").done()).startsWith("Writes succeed, but b needs attention");
   }

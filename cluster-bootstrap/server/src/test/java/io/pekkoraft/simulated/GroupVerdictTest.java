@@ -4,6 +4,10 @@ import static io.pekkoraft.simulated.ThreeMembers.GROUP;
 import static io.pekkoraft.simulated.ThreeMembers.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.log.NodeId;
+import io.pekkoraft.bootstrap.page.StatusPage;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.cluster.PekkoRaft;
@@ -108,6 +112,34 @@ class GroupVerdictTest {
       assertThat(write).isNotDone();
       assertThat(verdict(members.cluster, slow).headline())
           .isEqualTo("Writes succeed, but " + followers.get(0) + " needs attention");
+    }
+  }
+
+  @Test
+  void the_page_gets_a_row_for_each_member_whether_it_answers_or_not() {
+    try (ThreeMembers members = new ThreeMembers(kit())) {
+      ApplicationCluster cluster = members.cluster;
+      cluster.names().forEach(at -> members.ask(at, member -> member.transferLeadership(NodeId.of("c"), TIMEOUT)));
+      assertThat(writes(members, "a")).isTrue();
+      cluster.elapse(Duration.ofSeconds(1));
+      cluster.crash("a");
+      cluster.elapse(Duration.ofSeconds(2));
+      var page = members.ask("b", member -> new StatusPage(cluster.system("b"), List.of(GROUP)).handle(HttpRequest.GET("/?groups")));
+      String json = ((HttpEntity.Strict) page.entity()).getData().utf8String().replace('"', '\'');
+      assertThat(json.replaceAll("':\\d[\\d.E-]*", "':N").replaceAll("'pekko[^']*'", "A"))
+          .contains(
+              """
+              'members':[{'address':A,'http':null,'id':'a','lacks':N,'part':'voter'},\
+              {'address':A,'ageMillis':N,'answerMillis':N,'applied':N,'committed':N,'http':null,\
+              'id':'b','lacks':N,'part':'voter','reason':'','role':'FOLLOWER','term':N},\
+              {'address':A,'ageMillis':N,'answerMillis':N,'applied':N,'committed':N,'http':null,\
+              'id':'c','lacks':N,'part':'voter','reason':'','role':'LEADER','term':N}],\
+              """,
+              """
+              'seenFrom':'b','snapshot':N,'verdict':{'detail':'c leads. a is unavailable.',\
+              'headline':'2 of 3: one more loss stops writes','level':'degraded','problems':[],\
+              'writable':true}\
+              """);
     }
   }
 

@@ -1,0 +1,86 @@
+package io.pekkoraft.cli;
+
+import static io.pekkoraft.cli.MockNodes.HANG_UP;
+import static io.pekkoraft.cli.MockNodes.problem;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Scripts read the JSON of {@code raft status} and {@code raft health}, so it stays as it is. */
+class ReleasedJsonTest {
+  private final MockNodes nodes = new MockNodes("a", "b");
+
+  @AfterEach
+  void stop() {
+    nodes.close();
+  }
+
+  private String json(String command, int exitCode) {
+    return Run.raft(command, "--json", "--timeout=1m", "--node=" + nodes.address("a"))
+        .endsWith(exitCode)
+        .out()
+        .replace('"', '\'')
+        .replace("'" + nodes.address("a") + "'", "'A'")
+        .replace("'" + nodes.address("b") + "'", "'B'");
+  }
+
+  @Test
+  void a_status_has_the_released_fields_and_no_others() {
+    nodes.on(
+        "a GET /status",
+        nodes.status("a", ",'groupIncarnation':'1f','version':'0.3.0','pid':7,'lastIndex':12"));
+    nodes.on("b GET /status", problem(503, "Stopping", "no"));
+    assertThat(json("status", 0))
+        .isEqualTo(
+            """
+            {'leader':'a','members':[{'address':'A','error':'','id':'a','status':{'appliedIndex':9,\
+            'groupIncarnation':'1f','lastIndex':12,'leader':'a','node':'a','peers':[\
+            {'address':'pekko://s@a:1','http':'A','id':'a'},\
+            {'address':'pekko://s@b:1','http':'B','id':'b'}],'pid':7,'reason':'','removed':false,\
+            'role':'leader','stopped':false,'term':2,'version':'0.3.0','witness':false}},\
+            {'address':'B','error':'because','id':'b','status':null}]}
+            """);
+  }
+
+  @Test
+  void a_derived_verdict_lists_the_problem_of_each_node_by_itself() {
+    nodes.on("a GET /status", nodes.status("a", ",'reason':'slow'"));
+    nodes.on("b GET /status", nodes.status("b", ",'reason':'slow'"));
+    assertThat(json("health", 0))
+        .isEqualTo(
+            """
+            {'detail':'a leads.','headline':'Writes succeed, but a and b need attention',\
+            'level':'degraded','problems':[{'members':['a'],'text':'slow'},\
+            {'members':['b'],'text':'slow'}],'writable':true}
+            """);
+  }
+
+  @Test
+  void nodes_that_are_forming_or_were_removed_are_no_group() {
+    nodes.on("a GET /status", nodes.status("a", ",'removed':true,'reason':'removed'"));
+    nodes.on("b GET /status", "200 {'node':'b','role':'FORMING','reason':'it waits'}");
+    nodes.on("b GET /members", problem(503, "NoLeader", "no"));
+    assertThat(json("health", 1))
+        .isEqualTo(
+            """
+            {'detail':'No node that answers is a member of a group.',\
+            'headline':'No group: writes fail','level':'failing','problems':[\
+            {'members':['a'],'text':'removed'},{'members':['b'],'text':'it waits'}],\
+            'writable':false}
+            """);
+  }
+
+  @Test
+  void a_leader_that_falls_silent_after_it_was_found_leaves_the_verdict_to_the_others() {
+    nodes.on("a GET /members", HANG_UP);
+    assertThat(json("health", 0)).contains("'headline':'The leader a does not answer'");
+  }
+
+  @Test
+  void the_leader_says_who_the_members_are() {
+    nodes.leader = "b";
+    nodes.on("a GET /members", "200 {'members':[{'id':'a','address':'','votes':true}]}");
+    assertThat(json("health", 0)).contains("'detail':'b leads. All voters answer, but");
+  }
+}
