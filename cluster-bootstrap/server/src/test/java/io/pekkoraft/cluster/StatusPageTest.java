@@ -7,14 +7,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.pekkoraft.bootstrap.local.RaftTool;
 import io.pekkoraft.bootstrap.page.StatusPage;
 import io.pekkoraft.cluster.member.HostReport;
 import io.pekkoraft.server.http.limits.Usage;
 import io.pekkoraft.server.http.limits.UsageReport;
+import java.io.ByteArrayOutputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -103,6 +106,22 @@ class StatusPageTest {
         .hasSizeLessThan(3000);
     assertThat(read(data + "=counter")).contains("\"id\":\"b\"");
     assertThat(read(data + "=unknown")).contains("\"worst\":\"g1\"");
+  }
+
+  @Test
+  void the_tool_comes_to_the_verdict_of_the_page() {
+    Usage full = new Usage(Usage.Resource.STORE, 990, 1000, true, 1);
+    HostReport.set(systems.running("b"), why -> UsageReport.addTo(why, List.of(full)));
+    Systems.await(
+        "both say the same",
+        () -> {
+          var out = new ByteArrayOutputStream();
+          RaftTool.run(out, "health", "--member", systems.running("a").address().toString());
+          Config page =
+              ConfigFactory.parseString(read(address + "?groups")).getConfigList("groups").get(0);
+          return out.toString(StandardCharsets.UTF_8)
+              .startsWith("Memory is full on b. " + page.getString("verdict.detail"));
+        });
   }
 
   @Test

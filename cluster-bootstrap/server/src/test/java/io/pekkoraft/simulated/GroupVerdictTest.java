@@ -4,13 +4,11 @@ import static io.pekkoraft.simulated.ThreeMembers.GROUP;
 import static io.pekkoraft.simulated.ThreeMembers.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.log.NodeId;
-import io.pekkoraft.bootstrap.page.StatusPage;
-import org.apache.pekko.http.javadsl.model.HttpEntity;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.StateMachine;
+import io.pekkoraft.bootstrap.page.StatusPage;
 import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.log.NodeId;
 import io.pekkoraft.server.health.HealthVerdict;
 import io.pekkoraft.server.health.Surveyor;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
@@ -19,6 +17,8 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.junit.jupiter.api.Test;
 
 /** The verdict of {@code /health} and the status page agrees with what happens to writes. */
@@ -119,12 +119,20 @@ class GroupVerdictTest {
   void the_page_gets_a_row_for_each_member_whether_it_answers_or_not() {
     try (ThreeMembers members = new ThreeMembers(kit())) {
       ApplicationCluster cluster = members.cluster;
-      cluster.names().forEach(at -> members.ask(at, member -> member.transferLeadership(NodeId.of("c"), TIMEOUT)));
+      cluster
+          .names()
+          .forEach(
+              at -> members.ask(at, member -> member.transferLeadership(NodeId.of("c"), TIMEOUT)));
       assertThat(writes(members, "a")).isTrue();
       cluster.elapse(Duration.ofSeconds(1));
       cluster.crash("a");
       cluster.elapse(Duration.ofSeconds(2));
-      var page = members.ask("b", member -> new StatusPage(cluster.system("b"), List.of(GROUP)).handle(HttpRequest.GET("/?groups")));
+      var page =
+          members.ask(
+              "b",
+              member ->
+                  new StatusPage(cluster.system("b"), List.of(GROUP))
+                      .handle(HttpRequest.GET("/?groups")));
       String json = ((HttpEntity.Strict) page.entity()).getData().utf8String().replace('"', '\'');
       assertThat(json.replaceAll("':\\d[\\d.E-]*", "':N").replaceAll("'pekko[^']*'", "A"))
           .contains(

@@ -22,8 +22,7 @@ final class GroupFields {
   private GroupFields() {}
 
   static Map<String, Object> of(HealthSurvey survey, Map<NodeId, String> httpAddresses) {
-    RaftStatus own = survey.own().status();
-    Optional<RaftStatus> leader = survey.leader();
+    RaftStatus own = survey.basis().status();
     Map<String, Object> group = new HashMap<>();
     group.put("name", own.group().group());
     group.put("verdict", survey.health().fields());
@@ -31,13 +30,13 @@ final class GroupFields {
     group.put("seenFrom", own.node().value());
     group.put("committed", own.commitIndex());
     group.put("snapshot", own.snapshotIndex());
-    group.put("room", survey.own().queues().stream().map(GroupFields::room).toList());
+    group.put("room", survey.basis().queues().stream().map(GroupFields::room).toList());
     group.put(
         "members",
-        survey.answers().stream()
-            .map(answer -> member(own.configuration(), answer, leader, httpAddresses))
+        own.configuration().members().stream()
+            .map(member -> member(member, survey, httpAddresses))
             .toList());
-    group.put("events", events(survey.own()));
+    group.put("events", events(survey.basis()));
     return group;
   }
 
@@ -66,11 +65,9 @@ final class GroupFields {
   }
 
   private static Map<String, @Nullable Object> member(
-      Configuration members,
-      HealthSurvey.Answer answer,
-      Optional<RaftStatus> leader,
-      Map<NodeId, String> httpAddresses) {
-    Member member = answer.member();
+      Member member, HealthSurvey survey, Map<NodeId, String> httpAddresses) {
+    Configuration members = survey.basis().status().configuration();
+    Optional<RaftStatus> leader = survey.leader();
     Map<String, @Nullable Object> fields = new HashMap<>();
     fields.put("id", member.id().value());
     fields.put("address", member.address());
@@ -81,9 +78,9 @@ final class GroupFields {
             ? "witness"
             : members.isVoter(member.id()) ? "voter" : "learner");
     leader.ifPresent(status -> status.lag(member.id()).ifPresent(lag -> fields.put("lacks", lag)));
-    Explanation why = answer.why();
-    if (why != null) {
-      RaftStatus status = why.status();
+    HealthSurvey.Answer answer = survey.answer(member.id()).orElse(null);
+    if (answer != null) {
+      RaftStatus status = answer.status();
       Duration age = status.age();
       fields.put("role", status.role().name());
       fields.put("term", status.term());

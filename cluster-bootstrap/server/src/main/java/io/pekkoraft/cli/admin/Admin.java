@@ -1,9 +1,8 @@
 package io.pekkoraft.cli.admin;
 
-import io.pekkoraft.log.Configuration;
+import io.pekkoraft.api.Explanation;
 import io.pekkoraft.persistence.snapshot.BackupHeader;
 import io.pekkoraft.server.health.Health;
-import io.pekkoraft.server.health.MemberReport;
 import io.pekkoraft.server.members.Why;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -33,7 +32,7 @@ public interface Admin {
   Optional<Health> health();
 
   /** Returns the facts from which a verdict can be derived if no member gives one. */
-  Report report();
+  Explanation report();
 
   /** Returns {@link io.pekkoraft.api.RaftGroup#record}. */
   String record();
@@ -61,7 +60,4 @@ public interface Admin {
    * @throws IOException if the file cannot be written
    */
   BackupHeader backup(Path file, boolean stale, AtomicLong received) throws IOException;
-
-  /** What one member knows of the group and of itself. */
-  record Report(Configuration members, MemberReport self) {}
 }

@@ -11,7 +11,6 @@ import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.snapshot.BackupHeader;
 import io.pekkoraft.server.health.Health;
-import io.pekkoraft.server.health.MemberReport;
 import io.pekkoraft.server.members.MemberLocations;
 import io.pekkoraft.server.members.Members;
 import io.pekkoraft.server.members.Why;
@@ -143,12 +142,12 @@ final class ArteryAdmin implements Admin {
   }
 
   @Override
-  public Report report() {
+  public Explanation report() {
     Explanation why = await(member.why(group, timeout));
     if (why.status().group().incarnation() == 0) {
       throw RequestFailedException.refused("NoGroup", why.status().reason());
     }
-    return new Report(why.status().configuration(), MemberReport.of(why));
+    return why;
   }
 
   @Override

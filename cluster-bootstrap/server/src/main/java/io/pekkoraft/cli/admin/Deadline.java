@@ -32,11 +32,6 @@ public record Deadline(long nanos) {
     return !hasPassed();
   }
 
-  /** Waits until then. */
-  void await() {
-    sleep(left().toNanos());
-  }
-
   private static void sleep(long duration) {
     try {
       TimeUnit.NANOSECONDS.sleep(duration);

@@ -2,15 +2,20 @@ package io.pekkoraft.cli.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.pekkoraft.api.Explanation;
+import io.pekkoraft.api.MemberProgress;
 import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.snapshot.BackupFile;
 import io.pekkoraft.persistence.snapshot.BackupHeader;
 import io.pekkoraft.persistence.snapshot.SnapshotDamagedException;
 import io.pekkoraft.server.health.Health;
-import io.pekkoraft.server.health.MemberReport;
+import io.pekkoraft.server.health.HealthVerdict;
+import io.pekkoraft.server.health.HealthVerdict.Level;
 import io.pekkoraft.server.json.Json;
 import io.pekkoraft.server.members.Why;
 import java.io.IOException;
@@ -19,11 +24,9 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
@@ -87,16 +90,28 @@ public record HttpAdmin(NodeClient client) implements Admin {
   @Override
   public Optional<Health> health() {
     JsonFields answer = client.exchange(client.request("/health").build()).json();
-    return answer.has("writable") ? Optional.of(Verdicts.of(answer)) : Optional.empty();
+    return answer.has("writable") ? Optional.of(health(answer)) : Optional.empty();
   }
 
+  private static Health health(JsonFields json) {
+    Level level = json.text("level").equals("healthy") ? Level.HEALTHY : Level.DEGRADED;
+    return new Health(
+        new HealthVerdict(
+            json.flag("writable") ? level : Level.FAILING,
+            json.text("headline"),
+            json.text("detail")),
+        json.objects(
+            "problems", one -> new Health.Problem(one.texts("members"), one.text("text"))));
+  }
+
+  /** Only what a verdict depends on is filled in. The routes do not tell the age of the state. */
   @Override
-  public Report report() {
+  public Explanation report() {
     Membership members = members();
     NodeStatus status = status();
     List<Member> voters = new ArrayList<>();
     List<Member> learners = new ArrayList<>();
-    Set<NodeId> hears = new HashSet<>();
+    List<MemberProgress> heard = new ArrayList<>();
     for (Membership.Entry entry : members.members()) {
       NodeId id = NodeId.of(entry.id());
       switch (entry.part()) {
@@ -105,7 +120,7 @@ public record HttpAdmin(NodeClient client) implements Admin {
         case LEARNS, LEAVES -> learners.add(new Member(id, 1, entry.address()));
       }
       if (entry.progress() != null && entry.progress().answers()) {
-        hears.add(id);
+        heard.add(new MemberProgress(id, true, 0, 0, 1, 0, Duration.ZERO));
       }
     }
     RaftStatus.Role role =
@@ -113,17 +128,27 @@ public record HttpAdmin(NodeClient client) implements Admin {
             .filter(known -> NodeStatus.role(known.name()).equals(status.role()))
             .findFirst()
             .orElse(RaftStatus.Role.RECOVERING);
-    return new Report(
-        new Configuration(voters, learners),
-        new MemberReport(
+    return new Explanation(
+        new RaftStatus(
+            new GroupIdentity("unknown", "unknown", 1),
             NodeId.of(status.node()),
             role,
             status.term(),
             status.leader().isEmpty() ? null : NodeId.of(status.leader()),
-            hears,
-            status.stopped(),
-            false,
-            status.reason()));
+            /* commitIndex= */ 0,
+            status.appliedIndex(),
+            /* durableIndex= */ 0,
+            status.lastIndex(),
+            /* firstIndex= */ 0,
+            /* snapshotIndex= */ 0,
+            new Configuration(voters, learners),
+            status.reason(),
+            status.stopped() ? new StoppedApplying(0, 0, status.reason(), "") : null,
+            heard,
+            members.autopilot(),
+            status.removed(),
+            /* age= */ Duration.ZERO,
+            /* version= */ 1));
   }
 
   @Override

@@ -1,11 +1,18 @@
 package io.pekkoraft.cli.admin;
 
+import io.pekkoraft.server.health.Health;
+import io.pekkoraft.server.health.Health.Problem;
+import io.pekkoraft.server.health.HealthVerdict;
+import io.pekkoraft.server.health.Surveyor;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /** What the nodes of a group said of themselves at one time. */
@@ -81,6 +88,42 @@ public record Survey(List<Node> nodes) {
       }
     }
     return Optional.empty();
+  }
+
+  /** Takes the verdict of a member, preferably the leader, or else derives it as a member would. */
+  public Health health() {
+    if (answering().isEmpty()) {
+      return new Health(
+          HealthVerdict.NO_ANSWER,
+          nodes.stream()
+              .map(node -> new Problem(List.of(node.name()), node.failure().detail()))
+              .toList());
+    }
+    return AdminReply.values(AdminReply.ofAll(leaderFirst().subList(0, 1), Admin::health)).stream()
+        .flatMap(Optional::stream)
+        .findFirst()
+        .orElseGet(this::derivedHealth);
+  }
+
+  private Health derivedHealth() {
+    List<Surveyor.Source> members =
+        answering().stream()
+            .filter(node -> !node.says(NodeStatus::removed))
+            .map(Survey::source)
+            .toList();
+    Executor later =
+        CompletableFuture.delayedExecutor(Surveyor.STALLED_AFTER.toNanos(), TimeUnit.NANOSECONDS);
+    return new Health(
+        Surveyor.judge(members, later).toCompletableFuture().join(),
+        statuses().stream()
+            .filter(status -> !status.reason().isEmpty())
+            .map(status -> new Problem(List.of(status.node()), status.reason()))
+            .toList());
+  }
+
+  private static Surveyor.Source source(Node node) {
+    return () ->
+        AdminReply.later(node, Admin::report).thenApply(reply -> reply.value().orElseThrow());
   }
 
   /** Returns whether the leader says so. A removed node need not know it. */

@@ -2,7 +2,6 @@ package io.pekkoraft.cli.group;
 
 import io.pekkoraft.cli.admin.Group;
 import io.pekkoraft.cli.admin.ProcessGroups;
-import io.pekkoraft.cli.admin.Verdicts;
 import io.pekkoraft.cli.command.Console;
 import io.pekkoraft.observe.GroupNames;
 import io.pekkoraft.server.health.Health;
@@ -32,7 +31,7 @@ public final class HealthCommand extends GroupCommand {
 
   @Override
   int run(Console console, Group group) {
-    Health health = Verdicts.of(group.survey());
+    Health health = group.survey().health();
     console.result(health.fields(), lines("", health));
     return health.verdict().writable() ? DONE : NOT_DONE;
   }
@@ -41,7 +40,7 @@ public final class HealthCommand extends GroupCommand {
   int runWithSeveral(Console console, ProcessGroups process) {
 
     return report(
-        console, ProcessGroups.inEach(process.all(), (name, group) -> Verdicts.of(group.survey())));
+        console, ProcessGroups.inEach(process.all(), (name, group) -> group.survey().health()));
   }
 
   /** The first line and the JSON have the form of one group's, with the worst group's headline. */

@@ -5,7 +5,6 @@ import io.pekkoraft.cli.admin.Node;
 import io.pekkoraft.cli.admin.NodeStatus;
 import io.pekkoraft.cli.admin.ProcessGroups;
 import io.pekkoraft.cli.admin.Survey;
-import io.pekkoraft.cli.admin.Verdicts;
 import io.pekkoraft.cli.command.Console;
 import io.pekkoraft.server.health.Health;
 import java.util.ArrayList;
@@ -116,7 +115,7 @@ public final class StatusCommand extends GroupCommand {
     List<String> lines = new ArrayList<>(rows.values().stream().map(Row::inWords).toList());
     boolean good = !survey.answering().isEmpty();
     if (check) {
-      Health health = Verdicts.of(survey);
+      Health health = survey.health();
       verdicts.add(health);
       json.put("health", health.fields());
       lines.add(health.verdict().sentence());

@@ -2,54 +2,48 @@ package io.pekkoraft.server.health;
 
 import io.pekkoraft.api.Explanation;
 import io.pekkoraft.api.RaftStatus;
-import io.pekkoraft.log.Member;
+import io.pekkoraft.log.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The answers of all members of a group to one round of questions.
+ * The answers of the members of a group to one round of questions.
  *
- * @param own the answer of the member in the process that asked
- * @param answers one for each member of the configuration in {@code own}
+ * @param basis the answer that says who the members are
+ * @param answers of those that answered in time, including {@code basis}
  * @param stalled whether the leader was asked a second time, and had applied nothing in between
  */
-public record HealthSurvey(Explanation own, List<Answer> answers, boolean stalled) {
+public record HealthSurvey(Explanation basis, List<Answer> answers, boolean stalled) {
 
-  /**
-   * One member's answer.
-   *
-   * @param why null if the member did not answer in time
-   */
-  public record Answer(Member member, @Nullable Explanation why, Duration took) {}
-
-  public HealthVerdict verdict() {
-    if (own.status().group().incarnation() == 0) {
-      return HealthVerdict.NOT_STARTED;
+  /** One member's answer, and the way to ask it again. */
+  public record Answer(Explanation why, Duration took, Surveyor.Source source) {
+    public RaftStatus status() {
+      return why.status();
     }
-    return stalled
-        ? HealthVerdict.STALLED
-        : HealthVerdict.of(own.status().configuration(), reports());
+  }
+
+  public Optional<Answer> answer(NodeId member) {
+    return answers.stream().filter(answer -> answer.status().node().equals(member)).findFirst();
   }
 
   /** Returns the status of the leader of the newest term, among the members that answered. */
   public Optional<RaftStatus> leader() {
     return answers.stream()
-        .map(Answer::why)
-        .filter(Objects::nonNull)
-        .map(Explanation::status)
+        .map(Answer::status)
         .filter(status -> status.role() == RaftStatus.Role.LEADER)
         .max(Comparator.comparingLong(RaftStatus::term));
   }
 
-  boolean hasProblems() {
-    return reports().stream().anyMatch(report -> !report.problem().isEmpty());
+  public HealthVerdict verdict() {
+    if (basis.status().group().incarnation() == 0) {
+      return HealthVerdict.NOT_STARTED;
+    }
+    return stalled ? HealthVerdict.STALLED : new VerdictRule(this).verdict();
   }
 
   /**
@@ -57,11 +51,12 @@ public record HealthSurvey(Explanation own, List<Answer> answers, boolean stalle
    */
   public Health health() {
     Map<String, List<String>> membersByProblem = new LinkedHashMap<>();
-    for (MemberReport report : reports()) {
-      if (!report.problem().isEmpty()) {
+    for (Answer answer : answers) {
+      String problem = VerdictRule.problem(answer.status());
+      if (!problem.isEmpty()) {
         membersByProblem
-            .computeIfAbsent(report.problem(), problem -> new ArrayList<>())
-            .add(report.id().value());
+            .computeIfAbsent(problem, first -> new ArrayList<>())
+            .add(answer.status().node().value());
       }
     }
     return new Health(
@@ -69,15 +64,5 @@ public record HealthSurvey(Explanation own, List<Answer> answers, boolean stalle
         membersByProblem.entrySet().stream()
             .map(one -> new Health.Problem(one.getValue(), one.getKey()))
             .toList());
-  }
-
-  /** Includes the own answer if this member has been removed, or has not joined yet. */
-  private List<MemberReport> reports() {
-    List<Explanation> all =
-        new ArrayList<>(answers.stream().map(Answer::why).filter(Objects::nonNull).toList());
-    if (!all.contains(own)) {
-      all.add(own);
-    }
-    return all.stream().map(MemberReport::of).toList();
   }
 }

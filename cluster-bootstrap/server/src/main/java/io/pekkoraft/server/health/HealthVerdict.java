@@ -1,8 +1,5 @@
 package io.pekkoraft.server.health;
 
-import io.pekkoraft.log.Configuration;
-import java.time.Duration;
-import java.util.Collection;
 import java.util.Locale;
 import java.util.Map;
 
@@ -10,7 +7,7 @@ import java.util.Map;
  * The health of a group in plain words.
  *
  * @param headline a few words without a full stop, such as {@code No leader: writes fail}
- * @param detail whole sentences that give the grounds. The members' own {@link MemberReport#problem
+ * @param detail whole sentences that give the grounds. The members' own {@link Health#problems
  *     problems} are not repeated here
  */
 public record HealthVerdict(Level level, String headline, String detail) {
@@ -38,8 +35,10 @@ public record HealthVerdict(Level level, String headline, String detail) {
           "Not started: writes fail",
           "The group has not been started in this process.");
 
-  /** How long a leader has to apply nothing before it counts as {@link #STALLED}. */
-  public static final Duration STALLED_AFTER = Duration.ofSeconds(1);
+  /** The verdict when the nodes that answer have not joined a group, or were removed. */
+  public static final HealthVerdict NO_GROUP =
+      new HealthVerdict(
+          Level.FAILING, "No group: writes fail", "No node that answers is a member of a group.");
 
   /** The verdict when the leader has entries to apply, and applies none. */
   public static final HealthVerdict STALLED =
@@ -47,16 +46,6 @@ public record HealthVerdict(Level level, String headline, String detail) {
           Level.FAILING,
           "Stalled: writes fail",
           "The leader has entries that wait, and has applied none of them for a second.");
-
-  /**
-   * Judges a group.
-   *
-   * @param members the configuration, as any member that answered knows it
-   * @param reports one from each member that answered
-   */
-  public static HealthVerdict of(Configuration members, Collection<MemberReport> reports) {
-    return reports.isEmpty() ? NO_ANSWER : new VerdictRule(members, reports).verdict();
-  }
 
   /** Returns whether a write can succeed. */
   public boolean writable() {

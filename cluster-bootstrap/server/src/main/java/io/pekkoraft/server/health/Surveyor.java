@@ -5,21 +5,37 @@ import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.cluster.DistantMember;
 import io.pekkoraft.log.Member;
+import io.pekkoraft.server.health.HealthSurvey.Answer;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks all members of one group at once. Callers that come while a round is under way share it, so
- * that many HTTP clients cause no more traffic between the members than one does.
+ * Asks all members of one group at once, for {@code GET /health}, the status page and {@code raft
+ * health}. Callers of one surveyor that come while a round is under way share it, so that many HTTP
+ * clients cause no more traffic between the members than one does.
  */
 public final class Surveyor {
+  /** How long a leader has to apply nothing before it counts as {@link HealthVerdict#STALLED}. */
+  public static final Duration STALLED_AFTER = Duration.ofSeconds(1);
+
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
+  private static final Comparator<RaftStatus> BY_AUTHORITY =
+      Comparator.comparingLong(RaftStatus::term)
+          .thenComparing(status -> status.role() == RaftStatus.Role.LEADER);
+
+  /** A member, however it is reached. */
+  public interface Source {
+    /** Returns a stage that fails if the member does not answer in time. */
+    CompletionStage<Explanation> why();
+  }
 
   private final ActorSystem<?> system;
   private @Nullable CompletableFuture<HealthSurvey> round;
@@ -29,112 +45,117 @@ public final class Surveyor {
   }
 
   /**
+   * Judges a group by the members that the caller has found.
+   *
+   * @param later runs a task after {@link #STALLED_AFTER}
+   */
+  public static CompletionStage<HealthVerdict> judge(List<Source> members, Executor later) {
+    return gather(members.stream().map(Surveyor::ask).toList())
+        .thenCompose(
+            answers ->
+                answers.stream()
+                    .max(Comparator.comparing(Answer::status, BY_AUTHORITY))
+                    .map(basis -> conclude(basis, answers, later).thenApply(HealthSurvey::verdict))
+                    .orElse(CompletableFuture.completedFuture(HealthVerdict.NO_GROUP)));
+  }
+
+  /**
    * Completes at most a second after the local member has answered, or three if the leader has to
    * be asked twice.
    *
    * @param local this process's member of the group
    */
   public CompletionStage<HealthSurvey> survey(RaftGroup local) {
-    return survey(local::why, local);
+    return survey(local::why, true);
   }
 
   /**
    * Surveys a group that has no member in this process, beginning with the answer of any member.
    */
   public CompletionStage<HealthSurvey> surveyFrom(Supplier<CompletionStage<Explanation>> first) {
-    return survey(first, null);
+    return survey(first::get, false);
   }
 
-  private synchronized CompletionStage<HealthSurvey> survey(
-      Supplier<CompletionStage<Explanation>> first, @Nullable RaftGroup local) {
+  private synchronized CompletionStage<HealthSurvey> survey(Source first, boolean isLocal) {
     if (round == null || round.isDone()) {
-      long start = System.nanoTime();
-      round =
-          first
-              .get()
-              .thenCompose(own -> askAll(own, since(start)))
-              .thenCompose(survey -> checkProgress(survey, local))
-              .toCompletableFuture();
+      round = ask(first).thenCompose(answer -> askOthers(answer, isLocal)).toCompletableFuture();
     }
     return round.copy();
   }
 
-  private CompletionStage<HealthSurvey> askAll(Explanation own, Duration took) {
-    List<CompletableFuture<HealthSurvey.Answer>> answers =
-        own.status().configuration().members().stream()
-            .map(
-                member ->
-                    member.id().equals(own.status().node())
-                        ? CompletableFuture.completedFuture(
-                            new HealthSurvey.Answer(member, own, took))
-                        : ask(own.status().group().group(), member))
-            .toList();
-    return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+  private CompletionStage<HealthSurvey> askOthers(Answer first, boolean isLocal) {
+    RaftStatus status = first.status();
+    List<CompletionStage<Answer>> asked = new ArrayList<>();
+    for (Member member : status.configuration().members()) {
+      Source byAddress = () -> why(status.group().group(), member);
+      asked.add(
+          member.id().equals(status.node())
+              ? CompletableFuture.completedFuture(
+                  isLocal ? first : new Answer(first.why(), first.took(), byAddress))
+              : ask(byAddress));
+    }
+    if (status.configuration().member(status.node()) == null) { // It has left, or not joined yet.
+      asked.add(CompletableFuture.completedFuture(first));
+    }
+    Executor later =
+        task -> system.scheduler().scheduleOnce(STALLED_AFTER, task, system.executionContext());
+    return gather(asked).thenCompose(answers -> conclude(first, answers, later));
+  }
+
+  private CompletionStage<Explanation> why(String group, Member member) {
+    return DistantMember.at(system, member.address())
+        .why(group, TIMEOUT)
         .thenApply(
-            all ->
-                new HealthSurvey(
-                    own, answers.stream().map(CompletableFuture::join).toList(), false));
+            why -> {
+              if (!why.status().node().equals(member.id())) {
+                throw new IllegalStateException("another member runs at " + member.address());
+              }
+              return why;
+            });
+  }
+
+  private static CompletionStage<Answer> ask(Source source) {
+    long start = System.nanoTime();
+    return source
+        .why()
+        .thenApply(why -> new Answer(why, Duration.ofNanos(System.nanoTime() - start), source));
+  }
+
+  /** Waits until all questions have ended, and leaves out those that failed. */
+  private static CompletionStage<List<Answer>> gather(List<CompletionStage<Answer>> asked) {
+    var all = asked.stream().map(CompletionStage::toCompletableFuture).toList();
+    return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
+        .handle(
+            (ended, failure) ->
+                all.stream()
+                    .filter(answer -> !answer.isCompletedExceptionally())
+                    .map(CompletableFuture::join)
+                    .toList());
   }
 
   /**
    * Members whose disks or state machines hang still answer, and report a problem. Whether writes
    * succeed all the same shows only in the leader's progress.
    */
-  private CompletionStage<HealthSurvey> checkProgress(
-      HealthSurvey survey, @Nullable RaftGroup local) {
+  private static CompletionStage<HealthSurvey> conclude(
+      Answer basis, List<Answer> answers, Executor later) {
+    HealthSurvey survey = new HealthSurvey(basis.why(), answers, false);
     RaftStatus before = survey.leader().orElse(null);
     if (before == null
         || before.appliedIndex() >= before.lastIndex()
-        || !survey.hasProblems()
+        || survey.health().problems().isEmpty()
         || !survey.verdict().writable()) {
       return CompletableFuture.completedFuture(survey);
     }
-    CompletableFuture<Boolean> paused = new CompletableFuture<>();
-    var unused =
-        system
-            .scheduler()
-            .scheduleOnce(
-                HealthVerdict.STALLED_AFTER,
-                () -> paused.complete(true),
-                system.executionContext());
-    return paused
-        .thenCompose(over -> askAgain(survey, before, local))
+    return CompletableFuture.completedFuture(survey.answer(before.node()).orElseThrow().source())
+        .thenComposeAsync(Source::why, later)
+        .thenApply(Explanation::status)
         .handle(
             (after, failure) ->
-                new HealthSurvey(
-                    survey.own(),
-                    survey.answers(),
-                    failure == null
-                        && after.node().equals(before.node())
-                        && after.term() == before.term()
-                        && after.appliedIndex() == before.appliedIndex()));
-  }
-
-  private CompletionStage<RaftStatus> askAgain(
-      HealthSurvey survey, RaftStatus leader, @Nullable RaftGroup local) {
-    RaftStatus own = survey.own().status();
-    if (local != null && leader.node().equals(own.node())) {
-      return local.status();
-    }
-    Member member = Objects.requireNonNull(own.configuration().member(leader.node()));
-    return DistantMember.at(system, member.address()).status(own.group().group(), TIMEOUT);
-  }
-
-  /** Another member may run at the address by now; its answer does not count for this one. */
-  private CompletableFuture<HealthSurvey.Answer> ask(String group, Member member) {
-    long start = System.nanoTime();
-    return DistantMember.at(system, member.address())
-        .why(group, TIMEOUT)
-        .handle(
-            (why, failure) ->
-                new HealthSurvey.Answer(
-                    member,
-                    failure == null && why.status().node().equals(member.id()) ? why : null,
-                    since(start)))
-        .toCompletableFuture();
-  }
-
-  private static Duration since(long startNanos) {
-    return Duration.ofNanos(System.nanoTime() - startNanos);
+                failure == null
+                    && after.node().equals(before.node())
+                    && after.term() == before.term()
+                    && after.appliedIndex() == before.appliedIndex())
+        .thenApply(stalled -> new HealthSurvey(basis.why(), answers, stalled));
   }
 }

@@ -1,36 +1,37 @@
 package io.pekkoraft.server.health;
 
+import io.pekkoraft.api.Explanation;
+import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.server.health.HealthVerdict.Level;
-import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Derives a {@link HealthVerdict} from the members' reports. The worst finding is the headline. */
+/** Derives a {@link HealthVerdict} from the members' answers. The worst finding is the headline. */
 final class VerdictRule {
-  private final Configuration members;
-  private final List<MemberReport> reports;
+  /** The name under which a runnable node lists its store in {@link Explanation#queues}. */
+  private static final String STORE = "store";
 
-  VerdictRule(Configuration members, Collection<MemberReport> reports) {
-    this.members = members;
-    this.reports = List.copyOf(reports);
+  private final HealthSurvey survey;
+  private final Configuration members;
+
+  VerdictRule(HealthSurvey survey) {
+    this.survey = survey;
+    this.members = survey.basis().status().configuration();
   }
 
   HealthVerdict verdict() {
-    Optional<MemberReport> leader =
-        reports.stream()
-            .filter(report -> report.role() == RaftStatus.Role.LEADER)
-            .max(Comparator.comparingLong(MemberReport::term));
-    long term = leader.map(MemberReport::term).orElse(0L);
-    Optional<MemberReport> followsUnseenLeader =
-        reports.stream()
-            .filter(report -> report.term() > term && report.role() == RaftStatus.Role.FOLLOWER)
-            .filter(report -> report.leader() != null && !says(report.leader(), any -> true))
+    Optional<RaftStatus> leader = survey.leader();
+    long term = leader.map(RaftStatus::term).orElse(0L);
+    Optional<RaftStatus> followsUnseenLeader =
+        survey.answers().stream()
+            .map(HealthSurvey.Answer::status)
+            .filter(status -> status.term() > term && status.role() == RaftStatus.Role.FOLLOWER)
+            .filter(status -> status.leader() != null && !says(status.leader(), any -> true))
             .findFirst();
     return followsUnseenLeader
         .map(VerdictRule::withUnseenLeader)
@@ -39,15 +40,15 @@ final class VerdictRule {
   }
 
   /** The leader is out of the asker's reach, or has died less than an election timeout ago. */
-  private static HealthVerdict withUnseenLeader(MemberReport follower) {
+  private static HealthVerdict withUnseenLeader(RaftStatus follower) {
     return new HealthVerdict(
         Level.DEGRADED,
         "The leader " + follower.leader() + " does not answer",
-        follower.id() + " still follows it, so writes may succeed.");
+        follower.node() + " still follows it, so writes may succeed.");
   }
 
   private HealthVerdict withoutLeader() {
-    Predicate<NodeId> up = id -> says(id, MemberReport::takesPart);
+    Predicate<NodeId> up = id -> says(id, VerdictRule::takesPart);
     return new HealthVerdict(
         Level.FAILING,
         "No leader: writes fail",
@@ -56,21 +57,21 @@ final class VerdictRule {
             : tooFew(up));
   }
 
-  private HealthVerdict withLeader(MemberReport leader) {
-    Predicate<NodeId> up = id -> id.equals(leader.id()) || leader.hears().contains(id);
+  private HealthVerdict withLeader(RaftStatus leader) {
+    Predicate<NodeId> up = id -> id.equals(leader.node()) || hears(leader, id);
     if (!members.isMajority(up)) {
       return new HealthVerdict(Level.FAILING, "No majority: writes fail", tooFew(up));
     }
-    if (leader.stopped()) {
+    if (leader.stopped() != null) {
       return new HealthVerdict(
           Level.FAILING,
           "Stopped: writes fail",
-          "The leader " + leader.id() + " cannot apply a command, nor any that follows it.");
+          "The leader " + leader.node() + " cannot apply a command, nor any that follows it.");
     }
     List<NodeId> absent = ids(up.negate());
     String attendance =
-        leader.id() + " leads." + (absent.isEmpty() ? "" : " " + unavailable(absent) + ".");
-    List<NodeId> full = ids(id -> says(id, MemberReport::full));
+        leader.node() + " leads." + (absent.isEmpty() ? "" : " " + unavailable(absent) + ".");
+    List<NodeId> full = ids(id -> says(id, VerdictRule::isFull));
     if (!full.isEmpty() && ids(id -> up.test(id) && hasRoom(id)).isEmpty()) {
       return new HealthVerdict(
           Level.FAILING,
@@ -87,7 +88,7 @@ final class VerdictRule {
           "Writes succeed only through the other members. " + attendance);
     }
     List<NodeId> troubled =
-        ids(id -> !up.test(id) || says(id, report -> !report.problem().isEmpty()));
+        ids(id -> !up.test(id) || says(id, why -> !problem(why.status()).isEmpty()));
     return troubled.isEmpty()
         ? new HealthVerdict(Level.HEALTHY, "Healthy", attendance + " " + reserve(up))
         : new HealthVerdict(
@@ -100,7 +101,7 @@ final class VerdictRule {
   }
 
   private boolean hasRoom(NodeId id) {
-    return !members.isWitness(id) && says(id, report -> !report.full());
+    return !members.isWitness(id) && says(id, why -> !isFull(why));
   }
 
   private String withMissingVoters(Predicate<NodeId> up) {
@@ -145,8 +146,32 @@ final class VerdictRule {
     return names(ids) + verb(ids, " is", " are") + " unavailable";
   }
 
-  private boolean says(NodeId id, Predicate<MemberReport> what) {
-    return reports.stream().anyMatch(report -> report.id().equals(id) && what.test(report));
+  /**
+   * Returns what is wrong with a member, or an empty text. A member that lags gives no reason
+   * itself. A witness has no state that could lag.
+   */
+  static String problem(RaftStatus status) {
+    return !status.reason().isEmpty() || status.configuration().isWitness(status.node())
+        ? status.reason()
+        : RaftHealth.of(status).reason();
+  }
+
+  private static boolean takesPart(Explanation why) {
+    RaftStatus.Role role = why.status().role();
+    return role != RaftStatus.Role.FAILED && role != RaftStatus.Role.RECOVERING;
+  }
+
+  private static boolean isFull(Explanation why) {
+    return why.queues().stream()
+        .anyMatch(queue -> queue.name().equals(STORE) && queue.holds() >= queue.limit());
+  }
+
+  private static boolean hears(RaftStatus leader, NodeId id) {
+    return leader.progress().stream().anyMatch(one -> one.member().equals(id) && one.answers());
+  }
+
+  private boolean says(NodeId id, Predicate<Explanation> what) {
+    return survey.answer(id).map(HealthSurvey.Answer::why).filter(what).isPresent();
   }
 
   private List<NodeId> ids(Predicate<NodeId> which) {

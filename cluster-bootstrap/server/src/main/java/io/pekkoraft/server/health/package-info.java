@@ -1,6 +1,6 @@
 /**
  * Judges the health of a group for the server, the status page and the command line. Start with
- * {@link io.pekkoraft.server.health.HealthVerdict}.
+ * {@link io.pekkoraft.server.health.Surveyor}.
  */
 @InternalApi
 @NullMarked

@@ -3,6 +3,7 @@ package io.pekkoraft.cli.group;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.api.Explanation;
 import io.pekkoraft.cli.admin.Admin;
 import io.pekkoraft.cli.admin.Deadline;
 import io.pekkoraft.cli.admin.Group;
@@ -169,7 +170,7 @@ class SeveralGroupsTest {
     }
 
     @Override
-    public Report report() {
+    public Explanation report() {
       throw new UnsupportedOperationException();
     }
 

@@ -2,19 +2,76 @@ package io.pekkoraft.server.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.api.Explanation;
+import io.pekkoraft.api.MemberProgress;
+import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.RaftStatus.Role;
+import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.server.health.HealthVerdict.Level;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** A member is a letter, and a witness a capital letter. */
 class HealthVerdictTest {
   private static final Configuration ABC = new Configuration(members("abc"));
+
+  /** The parts of a member's answer that the tests vary. */
+  private record Report(
+      NodeId id,
+      Role role,
+      long term,
+      @Nullable NodeId leader,
+      Set<NodeId> hears,
+      boolean stopped,
+      boolean full,
+      String reason) {
+    Surveyor.Source among(Configuration members) {
+      RaftStatus status =
+          new RaftStatus(
+              new GroupIdentity("cluster", "group", 1),
+              id,
+              role,
+              term,
+              leader,
+              1,
+              1,
+              1,
+              1,
+              1,
+              0,
+              members,
+              reason,
+              stopped ? new StoppedApplying(2, 0, reason, "") : null,
+              members.members().stream()
+                  .map(Member::id)
+                  .map(
+                      one ->
+                          new MemberProgress(one, hears.contains(one), 0, 0, 1, 0, Duration.ZERO))
+                  .toList(),
+              "",
+              false,
+              Duration.ZERO,
+              1);
+      var store = new Explanation.Queue("store", full ? 10 : 9, 10);
+      var why = new Explanation(status, List.of(), List.of(), List.of(store), List.of(), List.of());
+      return () -> CompletableFuture.completedFuture(why);
+    }
+  }
+
+  private static HealthVerdict verdict(Configuration members, Report... reports) {
+    var sources = Stream.of(reports).map(report -> report.among(members)).toList();
+    return Surveyor.judge(sources, Runnable::run).toCompletableFuture().join();
+  }
 
   private static List<Member> members(String letters) {
     return letters
@@ -24,33 +81,32 @@ class HealthVerdictTest {
         .toList();
   }
 
-  private static MemberReport leader(String id, long term, String hears) {
+  private static Report leader(String id, long term, String hears) {
     Set<NodeId> heard = members(hears).stream().map(Member::id).collect(Collectors.toSet());
-    return new MemberReport(
-        NodeId.of(id), Role.LEADER, term, NodeId.of(id), heard, false, false, "");
+    return new Report(NodeId.of(id), Role.LEADER, term, NodeId.of(id), heard, false, false, "");
   }
 
-  private static MemberReport follower(String id, long term, String leader) {
-    return new MemberReport(
+  private static Report follower(String id, long term, String leader) {
+    return new Report(
         NodeId.of(id), Role.FOLLOWER, term, NodeId.of(leader), Set.of(), false, false, "");
   }
 
-  private static MemberReport leaderless(String id, Role role) {
-    return new MemberReport(NodeId.of(id), role, 1, null, Set.of(), false, false, "no leader");
+  private static Report leaderless(String id, Role role) {
+    return new Report(NodeId.of(id), role, 1, null, Set.of(), false, false, "no leader");
   }
 
-  private static MemberReport with(MemberReport r, boolean stopped, boolean full) {
-    return new MemberReport(
+  private static Report with(Report r, boolean stopped, boolean full) {
+    return new Report(
         r.id(), r.role(), r.term(), r.leader(), r.hears(), stopped, full, "a problem");
   }
 
-  private static MemberReport full(MemberReport report) {
+  private static Report full(Report report) {
     return with(report, false, true);
   }
 
   private static void assertVerdict(
-      Level level, String sentence, Configuration members, MemberReport... reports) {
-    HealthVerdict verdict = HealthVerdict.of(members, List.of(reports));
+      Level level, String sentence, Configuration members, Report... reports) {
+    HealthVerdict verdict = verdict(members, reports);
     assertThat(verdict.sentence()).isEqualTo(sentence);
     assertThat(verdict.level()).isEqualTo(level);
     assertThat(verdict.writable()).isEqualTo(level != Level.FAILING);
@@ -133,7 +189,7 @@ class HealthVerdictTest {
         ABC,
         leaderless("a", Role.PRE_CANDIDATE),
         follower("b", 1, "a"));
-    assertThat(HealthVerdict.of(ABC, List.of()).writable()).isFalse();
+    assertThat(verdict(ABC).writable()).isFalse();
   }
 
   @Test
