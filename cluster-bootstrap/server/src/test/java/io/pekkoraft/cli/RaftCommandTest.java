@@ -12,6 +12,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** The command line itself, and the files that a command reads before it asks a node. */
@@ -44,6 +46,19 @@ class RaftCommandTest {
     assertThat(Run.raft("--member", UNUSED_ADDRESS, "journal", "events").endsWith(2).err())
         .contains("'ID'")
         .doesNotContain("--member");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "journal --member no-port status --json",
+        "journal --json status --member no-port",
+        "--limit 5 journal ids --member no-port --json",
+        "--prefix status --json journal --after events --member=no-port ids"
+      })
+  void options_count_wherever_they_stand(String line) {
+    assertThat(Run.raft((Object[]) line.split(" ", -1)).endsWith(2).toString())
+        .contains("\"detail\":\"--member takes HOST:PORT");
   }
 
   @Test

@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.TypeConversionException;
@@ -124,27 +125,35 @@ public final class Launcher {
     return line;
   }
 
-  /** Options may stand before the command, as in {@code raft --node HOST:PORT status}. */
+  /** Options may stand before any word of the command: {@code raft --node HOST:PORT status}. */
   private static String[] commandFirst(CommandLine line, String[] arguments) {
-    int at = 0;
-    while (at < arguments.length && arguments[at].startsWith("-")) {
-      at += takesValue(line, arguments[at]) ? 2 : 1;
-    }
     List<String> words = new ArrayList<>(List.of(arguments));
-    CommandLine command = at < arguments.length ? line.getSubcommands().get(arguments[at]) : null;
-    if (command != null && command.getCommand() instanceof Subcommand) {
-      words.add(0, words.remove(at));
-      if (at + 1 < arguments.length && command.getSubcommands().containsKey(arguments[at + 1])) {
-        words.add(1, words.remove(at + 1));
+    CommandLine command = line;
+    int moved = 0;
+    int at = 0;
+    while (at < arguments.length) {
+      CommandLine next = command.getSubcommands().get(arguments[at]);
+      if (next != null && next.getCommand() instanceof Subcommand) {
+        words.add(moved++, words.remove(at++));
+        command = next;
+      } else if (arguments[at].startsWith("-")) {
+        at += takesValue(command, arguments[at]) ? 2 : 1;
+      } else {
+        break;
       }
     }
     return words.toArray(String[]::new);
   }
 
-  private static boolean takesValue(CommandLine line, String option) {
-    return line.getSubcommands().values().stream()
-        .map(command -> command.getCommandSpec().optionsMap().get(option))
-        .anyMatch(known -> known != null && known.arity().min() > 0);
+  /** Returns whether the option has a value in any command below this one. */
+  private static boolean takesValue(CommandLine parent, String option) {
+    for (CommandLine command : parent.getSubcommands().values()) {
+      OptionSpec known = command.getCommandSpec().optionsMap().get(option);
+      if ((known != null && known.arity().min() > 0) || takesValue(command, option)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static String explain(ParameterException wrong) {
