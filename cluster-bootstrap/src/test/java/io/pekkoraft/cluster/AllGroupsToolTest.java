@@ -144,6 +144,90 @@ class AllGroupsToolTest {
   }
 
   @Test
+  void add_waits_for_each_group_that_the_new_node_runs() {
+    String founders = COORDINATION + systems.members("a", "b");
+    RaftMember counter = start("a", founders).start(counterOn("counter", "a"));
+    start("b", founders);
+    awaitHealth("2 of 2 groups are healthy");
+    systems.kill("b");
+    awaitHealth("1 of 2 groups is failing: coordination.");
+    start("d", JOINS + COORDINATION + systems.members("a", "b", "d"))
+        .start("counter", new Counter());
+    Systems.awaitVoter(counter, "d");
+
+    Said early = raft("add", "d", "--wait", "3");
+    assertThat(early.text()).contains("coordination: d has not asked to join");
+    assertThat(early.code()).isEqualTo(1);
+
+    start("b", founders);
+    assertDone("groups: counter, coordination\nd votes\n", "add", "d");
+  }
+
+  @Test
+  void a_process_with_one_group_removes_a_dead_member_from_the_groups_of_the_others() {
+    RaftMember own = start("a", "").start(counterOn("counter", "a"));
+    List<RaftMember> members = new ArrayList<>(List.of(own));
+    for (String id : List.of("b", "c", "d")) {
+      members.add(start(id, "").start(counterOn("tenant", "b", "c", "d")));
+    }
+    members.forEach(member -> member.whenReady(PATIENCE).toCompletableFuture().join());
+    assertThat(raft("add", "c", "--learner")).isEqualTo(new Said(0, "c will learn\n"));
+    systems.kill("c");
+
+    Said said = raft("remove", "c");
+    assertThat(said.text())
+        .contains(systems.port("c") + "], so groups that run only there are left out")
+        .endsWith("groups: tenant, counter\nc is no member any more\n");
+    assertThat(said.code()).isZero();
+  }
+
+  @Test
+  void another_application_at_a_listed_address_keeps_its_members() {
+    RaftMember own = start("a", systems.members("a", "b")).start(counterOn("counter", "a"));
+    PekkoRaft other = start("b", systems.members("b"));
+    for (RaftMember member :
+        List.of(own, other.start("counter", new Counter()), other.start("tenant", new Counter()))) {
+      member.whenReady(PATIENCE).toCompletableFuture().join();
+    }
+    assertThat(other.addLearner("d").toCompletableFuture().join().isDone()).isTrue();
+    assertDone("d will learn", "add", "d", "--learner");
+
+    assertThat(raft("remove", "d")).isEqualTo(new Said(0, "d is no member any more\n"));
+  }
+
+  @Test
+  void a_process_without_the_journal_has_a_storage_node_vacated_and_refuses_a_learner() {
+    systems = new Systems(temp, "a", "b", "c", "d", "e");
+    String placed =
+        """
+        include classpath("pekko-raft-journal.conf")
+        pekko-raft.journal { partitions = 2, replicas = 3 }
+        """
+            + COORDINATION
+            + systems.members("b", "c", "d", "e");
+    List.of("b", "c", "d", "e").forEach(id -> start(id, placed));
+    RaftJournal journal = RaftJournal.get(systems.running("b"));
+    journal.whenReady(PATIENCE).toCompletableFuture().join();
+    start("a", JOINS + COORDINATION);
+    assertDone("a votes", "add", "a", "--group", "coordination");
+
+    assertDone("groups: journal-placement, coordination\nd is no member any more\n", "remove", "d");
+    assertThat(journal.placement(PATIENCE).toCompletableFuture().join().replicas().values())
+        .containsOnly(List.of("b", "c", "e"));
+    assertLearnerIsRefused("add", "c", "--learner");
+  }
+
+  private void assertLearnerIsRefused(String... words) {
+    Said said = raft(words);
+    assertThat(said.text()).contains("not done: ", "pekko-raft.node.learner = true");
+    assertThat(said.code()).isEqualTo(1);
+  }
+
+  private static RaftGroupSetup counterOn(String group, String... ids) {
+    return RaftGroupSetup.of(group, new Counter()).formedOn(List.of(ids));
+  }
+
+  @Test
   void a_dead_member_is_shown_in_each_of_many_groups() {
     for (String id : List.of("a", "b")) {
       PekkoRaft raft = start(id, systems.members("a", "b"));
@@ -198,6 +282,9 @@ class AllGroupsToolTest {
     for (int n = 0; n < 4; n++) {
       assertDone("leads", "members", "--group", "journal-" + n + "-of-4");
     }
+
+    assertLearnerIsRefused("add", "d", "--learner");
+    assertLearnerIsRefused("replace", "c", "d", "--learner");
 
     // One of the replicas of d can only move to c.
     systems.kill("c");

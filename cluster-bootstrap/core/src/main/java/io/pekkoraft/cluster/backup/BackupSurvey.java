@@ -20,17 +20,19 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 
 /** What the processes of an application say that they have of each group. */
-final class BackupSurvey {
+public final class BackupSurvey {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   /** A running member, and where it is. */
-  record Holder(String process, NodeId node, Replica replica) {
+  public record Holder(String process, NodeId node, Replica replica) {
     String group() {
       return replica.group().group();
     }
   }
 
+  private final Duration timeout;
   private final Set<String> asked = new TreeSet<>();
+  private final Set<String> answered = new TreeSet<>();
   private final Set<String> older = new TreeSet<>();
   private final Map<NodeId, String> nodes = new TreeMap<>();
   private final Set<String> partitions = new TreeSet<>();
@@ -38,18 +40,26 @@ final class BackupSurvey {
   private final Map<String, List<Holder>> holders = new TreeMap<>();
   private String cluster = "";
 
-  private BackupSurvey() {}
+  private BackupSurvey(Duration timeout) {
+    this.timeout = timeout;
+  }
 
   /** Asks a process, and all that it and the others know of. Fails if the first is silent. */
   static CompletionStage<BackupSurvey> from(RemoteAdmin admin, String process) {
-    BackupSurvey survey = new BackupSurvey();
+    return from(admin, process, TIMEOUT);
+  }
+
+  /** The same, with the time that each process has for its answer. */
+  public static CompletionStage<BackupSurvey> from(
+      RemoteAdmin admin, String process, Duration timeout) {
+    BackupSurvey survey = new BackupSurvey(timeout);
     survey.asked.add(process);
     return survey.ask(admin, process).thenApply(done -> survey);
   }
 
   private CompletionStage<Done> ask(RemoteAdmin admin, String process) {
     return admin
-        .ask(process, new RemoteQuestion.Inventory(), TIMEOUT)
+        .ask(process, new RemoteQuestion.Inventory(), timeout)
         .thenCompose(
             answer ->
                 Steps.forAll(
@@ -59,6 +69,7 @@ final class BackupSurvey {
 
   /** Returns the processes that have not been asked yet. */
   private synchronized List<String> add(String process, RemoteAnswer answer) {
+    answered.add(process);
     if (!(answer instanceof Inventory inventory)) {
       if (answer instanceof RemoteAnswer.Groups groups && !groups.all().isEmpty()) {
         older.add(process);
@@ -83,8 +94,13 @@ final class BackupSurvey {
     return inventory.processes().stream().filter(asked::add).toList();
   }
 
+  /** Returns the addresses at which no process has answered. */
+  public List<String> silent() {
+    return asked.stream().filter(process -> !answered.contains(process)).toList();
+  }
+
   /** Returns the processes whose version cannot give backups to another one. */
-  Set<String> older() {
+  public Set<String> older() {
     return older;
   }
 
@@ -93,7 +109,7 @@ final class BackupSurvey {
   }
 
   /** Returns the groups that run somewhere, or that a process has on its disk. */
-  Set<String> groups() {
+  public Set<String> groups() {
     Set<String> all = new TreeSet<>(holders.keySet());
     all.addAll(idle);
     all.addAll(partitions);
@@ -133,7 +149,7 @@ final class BackupSurvey {
   }
 
   /** Leaves out the members of a group that a restore or a recovery has replaced. */
-  List<Holder> holders(String group) {
+  public List<Holder> holders(String group) {
     List<Holder> all = holders.getOrDefault(group, List.of());
     return all.stream()
         .filter(

@@ -1,5 +1,6 @@
 package io.pekkoraft.cli.admin;
 
+import io.pekkoraft.cluster.backup.BackupSurvey;
 import io.pekkoraft.cluster.directory.PartitionNames;
 import io.pekkoraft.cluster.remote.RemoteAdmin;
 import io.pekkoraft.cluster.remote.RemoteAnswer;
@@ -7,12 +8,15 @@ import io.pekkoraft.cluster.remote.RemoteQuestion;
 import io.pekkoraft.observe.GroupNames;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -26,7 +30,10 @@ public final class ProcessGroups {
   /** How many groups are asked at the same time. These are few enough for the queues of Artery. */
   public static final int AT_ONCE = 20;
 
-  private static final String PLACEMENT_SUFFIX = PartitionNames.placementGroupOf("");
+  static final String PLACEMENT_SUFFIX = PartitionNames.placementGroupOf("");
+
+  /** A process waits up to this long for the journal before it answers with its inventory. */
+  private static final Duration INVENTORY_TAKES = Duration.ofSeconds(1);
 
   private final ActorSystem<?> system;
   private final String process;
@@ -96,7 +103,7 @@ public final class ProcessGroups {
   }
 
   /** Returns the groups whose members no placement chooses. The coordination group comes last. */
-  public Map<String, Group> unplaced() {
+  Map<String, Group> unplaced() {
     String placement = placementGroup().orElse("");
     Map<String, Group> groups = new LinkedHashMap<>();
     names.all().stream()
@@ -105,29 +112,69 @@ public final class ProcessGroups {
     return groups;
   }
 
-  /**
-   * Returns the groups to take a member out of. These are the {@link #unplaced} ones, after those
-   * that have the member but run only in other processes.
-   */
-  public Map<String, Group> toLeave(String id) {
+  /** Asks all processes that this one knows of, directly or through others, for their groups. */
+  public ApplicationGroups ofApplication() {
+    Duration timeout = Collections.min(List.of(patience, grace.plus(INVENTORY_TAKES)));
+    BackupSurvey survey = await(BackupSurvey.from(RemoteAdmin.of(system), process, timeout));
+    // A process of 0.3.0 has no inventory, and is found as a member of a group.
     List<String> own = List.copyOf(unplaced().keySet());
-    Map<String, List<Node>> holders = holdersAmong(own.get(own.size() - 1));
-    Map<String, Group> groups = new LinkedHashMap<>();
-    holders.forEach(
-        (name, nodes) -> {
-          boolean mayBePlaced =
-              name.endsWith(PLACEMENT_SUFFIX) || holders.containsKey(placementGroupOf(name));
-          if (!names.all().contains(name) && !mayBePlaced) {
-            groups.put(name, new Group(nodes, grace));
-          }
-        });
-    Map<String, Boolean> has =
-        inEach(
-            groups,
-            (name, group) -> group.survey().members().flatMap(all -> all.member(id)).isPresent());
-    groups.keySet().removeIf(name -> !has.getOrDefault(name, false));
-    groups.putAll(unplaced());
-    return groups;
+    Map<String, List<Node>> holders =
+        survey.older().isEmpty() ? new TreeMap<>() : holdersAmong(own.get(own.size() - 1));
+    Set<String> foreign = foreignIn(survey);
+    for (String name : survey.groups()) {
+      for (BackupSurvey.Holder holder : survey.holders(name)) {
+        if (!foreign.contains(holder.process())) {
+          silent.onAnswered(holder.process());
+          holders.computeIfAbsent(name, any -> new ArrayList<>()).add(node(holder.process(), name));
+        }
+      }
+    }
+    names.all().forEach(holders::remove);
+    Map<String, Group> elsewhere = new TreeMap<>();
+    holders.forEach((name, nodes) -> elsewhere.put(name, new Group(nodes, grace)));
+    return new ApplicationGroups(this, elsewhere, survey.silent());
+  }
+
+  /**
+   * Another installation may have got the address of a former member. Its groups have the names of
+   * ours, but none has the same identity.
+   */
+  private Set<String> foreignIn(BackupSurvey survey) {
+    Set<String> same = new HashSet<>();
+    Set<String> different = new HashSet<>();
+    for (String name : names.all()) {
+      List<BackupSurvey.Holder> holders = survey.holders(name);
+      for (BackupSurvey.Holder own :
+          holders.stream().filter(it -> it.process().equals(process)).toList()) {
+        for (BackupSurvey.Holder other : holders) {
+          boolean isSame = other.replica().group().equals(own.replica().group());
+          (isSame ? same : different).add(other.process());
+        }
+      }
+    }
+    different.removeAll(same);
+    return different;
+  }
+
+  /** Returns the groups of the process of another node. */
+  ProcessGroups at(Node node) {
+    ArteryAdmin admin = (ArteryAdmin) node.admin();
+    return new ProcessGroups(
+        system,
+        admin.address(),
+        new RemoteAnswer.Groups(admin.groupsOfProcess(), ""),
+        patience,
+        grace);
+  }
+
+  /** Asks a member of a group which groups its process runs; empty if it does not answer. */
+  public static Optional<List<String>> runBy(String id, Group group) {
+    List<Node> node = group.surveyUntil(it -> it.id().equals(id)).node(id).stream().toList();
+    return AdminReply.values(groupsOf(node)).stream().findFirst();
+  }
+
+  private static List<AdminReply<List<String>>> groupsOf(List<Node> nodes) {
+    return AdminReply.ofAll(nodes, admin -> ((ArteryAdmin) admin).groupsOfProcess());
   }
 
   /** Returns the groups that are meant for every member process. For 0.3.0 these are all. */
@@ -140,7 +187,7 @@ public final class ProcessGroups {
   }
 
   /** Returns the nodes on which the journal is placed; empty if all members store all of it. */
-  public Optional<StorageNodes> storageNodes() {
+  Optional<StorageNodes> storageNodes() {
     Optional<String> placement = placementGroup();
     if (placement.isEmpty()) {
       return Optional.empty();
@@ -176,8 +223,7 @@ public final class ProcessGroups {
         group(process, group).survey().nodes().stream()
             .filter(node -> node.named() || node.answers())
             .toList();
-    for (AdminReply<List<String>> reply :
-        AdminReply.ofAll(nodes, admin -> ((ArteryAdmin) admin).groupsOfProcess())) {
+    for (AdminReply<List<String>> reply : groupsOf(nodes)) {
       for (String name : reply.value().orElse(List.of())) {
         holders
             .computeIfAbsent(name, any -> new ArrayList<>())
@@ -187,7 +233,7 @@ public final class ProcessGroups {
     return holders;
   }
 
-  private Optional<String> placementGroup() {
+  Optional<String> placementGroup() {
     return names.all().stream()
         .filter(name -> name.endsWith(PLACEMENT_SUFFIX))
         .filter(this::placesJournal)
@@ -212,14 +258,18 @@ public final class ProcessGroups {
   }
 
   private RemoteAnswer ask(RemoteQuestion question) {
+    return await(RemoteAdmin.of(system).ask(process, question, patience));
+  }
+
+  private <T> T await(CompletionStage<T> answer) {
     try {
-      return ArteryAdmin.await(RemoteAdmin.of(system).ask(process, question, patience));
+      return ArteryAdmin.await(answer);
     } catch (RequestFailedException failed) {
       throw failed.withDetail(process + ": " + failed.detail());
     }
   }
 
-  private static String placementGroupOf(String partition) {
+  static String placementGroupOf(String partition) {
     return PartitionNames.placementGroupOf(PartitionNames.ofGroup(partition).whole());
   }
 

@@ -69,15 +69,20 @@ abstract class GroupCommand extends Subcommand {
     }
     try (ArteryConnection connection = ArteryConnection.open(member, config, wait)) {
       ProcessGroups groups = connection.groups(member, nodes.timeout(ARTERY_TIMEOUT));
-      return groupName.isEmpty() && groups.areSeveral()
-          ? runWithSeveral(console, groups)
+      return groupName.isEmpty()
+          ? runWithAll(console, groups)
           : run(console, groups.one(groupName));
     }
   }
 
+  /** Runs if the user has named a process, but no group. */
+  int runWithAll(Console console, ProcessGroups groups) throws IOException {
+    return groups.areSeveral() ? runWithSeveral(console, groups) : run(console, groups.one(""));
+  }
+
   /**
-   * Runs if the process has several groups, and the user has named none of them. Only a command
-   * that applications refuse in any case may keep this default.
+   * Runs if the process has several groups, and the user has named none of them. This default suits
+   * only a command that applications refuse in any case.
    */
   int runWithSeveral(Console console, ProcessGroups groups) throws IOException {
     return run(console, groups.one(""));

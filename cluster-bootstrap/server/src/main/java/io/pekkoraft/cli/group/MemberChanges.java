@@ -1,11 +1,16 @@
 package io.pekkoraft.cli.group;
 
+import io.pekkoraft.cli.admin.ApplicationGroups;
 import io.pekkoraft.cli.admin.Deadline;
 import io.pekkoraft.cli.admin.Group;
 import io.pekkoraft.cli.admin.ProcessGroups;
+import io.pekkoraft.cli.admin.RequestFailedException;
 import io.pekkoraft.cli.admin.StorageNodes;
 import io.pekkoraft.cli.command.Console;
+import io.pekkoraft.cluster.membership.Cause;
 import io.pekkoraft.observe.GroupNames;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -19,7 +24,7 @@ import picocli.CommandLine.Parameters;
 public final class MemberChanges {
   private static final String LEARNER =
       "Let the member receive the log without voting, until it is added again without this option."
-          + " It need not have joined yet.";
+          + " It need not have joined yet. This is refused if the journal is placed.";
 
   private MemberChanges() {}
 
@@ -30,6 +35,36 @@ public final class MemberChanges {
       throw Change.noMember(id, groups.keySet());
     }
     return found;
+  }
+
+  /** The output does not name a group that is the only one of both the process and the change. */
+  private static Map<String, Group> forOutput(Map<String, Group> groups, ProcessGroups process) {
+    return groups.size() > 1 || process.areSeveral()
+        ? groups
+        : Map.of(Change.UNNAMED, groups.values().iterator().next());
+  }
+
+  private static Map<String, Group> toLeave(
+      String id, ApplicationGroups application, Console console) {
+    if (!application.silent().isEmpty()) {
+      console.note(
+          "no process answers at [%s], so groups that run only there are left out"
+              .formatted(GroupNames.brief(application.silent())));
+    }
+    return forOutput(application.toLeave(id), application.asked());
+  }
+
+  /** The placement gives votes to each node whose own settings allow that. */
+  private static void requireCanLearn(String id, ApplicationGroups application) {
+    if (application.hasPlacement()) {
+      throw RequestFailedException.refused(
+          Cause.IMPOSSIBLE.word(),
+          "the journal's partitions are placed, and --learner cannot keep "
+              + id
+              + " from voting in them. Let it join with pekko-raft.node.learner = true and an empty"
+              + " data directory, after raft remove if it is a member. To change only one of the"
+              + " other groups, give --group NAME");
+    }
   }
 
   abstract static class ChangeCommand extends GroupCommand {
@@ -61,42 +96,55 @@ public final class MemberChanges {
     }
 
     @Override
-    int runWithSeveral(Console console, ProcessGroups process) {
+    int runWithAll(Console console, ProcessGroups process) {
+      ApplicationGroups application = process.ofApplication();
+      if (!process.areSeveral() && !application.hasPlacement()) {
+        return run(console, process.one(""));
+      }
       Deadline deadline = Deadline.in(wait);
-      Optional<String> only = process.only();
-      if (only.isEmpty() || learner) {
-        return add(console, process, process.meantForAll(), deadline);
+      if (learner) {
+        requireCanLearn(id, application);
+        return add(console, application, process.meantForAll(), deadline);
       }
       // A node may start the coordination group only at its first singleton, and scripts for an
       // application with one group do not wait for that.
-      return new Change(console, Map.of(only.get(), process.one(only.get())), deadline)
-          .promoteThen(id, () -> add(console, process, Set.of(), deadline));
+      Set<String> required = process.only().map(Set::of).orElseGet(process::meantForAll);
+      Map<String, Group> first = concerned(application, required);
+      return new Change(console, first, deadline)
+          .promoteThen(
+              id,
+              () -> {
+                // Only now is the node's address certain to be known.
+                Set<String> awaited = new HashSet<>(required);
+                ProcessGroups.runBy(id, first.values().iterator().next())
+                    .ifPresentOrElse(awaited::addAll, () -> awaited.addAll(process.meantForAll()));
+                application.storageNodes().ifPresent(storage -> storage.reinstate(id, deadline));
+                return add(console, application, awaited, deadline);
+              });
     }
 
-    /**
-     * @param awaited the groups that count even if the node has not joined them yet
-     */
     private int add(
-        Console console, ProcessGroups process, Set<String> awaited, Deadline deadline) {
-      Map<String, Group> groups = process.unplaced();
-      Set<String> others = notJoined(process, awaited);
-      if (!others.isEmpty() && others.size() < groups.size()) {
-        groups.keySet().removeAll(others);
+        Console console, ApplicationGroups application, Set<String> awaited, Deadline deadline) {
+      Map<String, Group> groups = concerned(application, awaited);
+      Set<String> others = application.toJoin().keySet();
+      others.removeAll(groups.keySet());
+      if (!others.isEmpty()) {
         console.note(
             "left out, because %s has not joined them: %s".formatted(id, GroupNames.brief(others)));
-      }
-      if (!learner) {
-        process.storageNodes().ifPresent(storage -> storage.reinstate(id, deadline));
       }
       return new Change(console, groups, deadline).add(id, learner);
     }
 
-    private Set<String> notJoined(ProcessGroups process, Set<String> awaited) {
-      Map<String, Group> groups = process.unplaced();
-      groups.keySet().removeAll(awaited);
-      process.only().ifPresent(groups::remove);
-      groups.keySet().removeAll(ProcessGroups.mayHave(id, groups).keySet());
-      return groups.keySet();
+    /** Returns the awaited groups and those that the node has joined, or else all. */
+    private Map<String, Group> concerned(ApplicationGroups application, Set<String> awaited) {
+      Map<String, Group> groups = application.toJoin();
+      Map<String, Group> others = new LinkedHashMap<>(groups);
+      others.keySet().removeAll(awaited);
+      others.keySet().removeAll(ProcessGroups.mayHave(id, others).keySet());
+      if (others.size() < groups.size()) {
+        groups.keySet().removeAll(others.keySet());
+      }
+      return groups;
     }
   }
 
@@ -105,7 +153,7 @@ public final class MemberChanges {
       name = "remove",
       description = {
         "Remove a member from the group.",
-        "With --member, it is removed from all groups of that process. Its placed partitions first"
+        "With --member, it is removed from the groups of all processes. Its placed partitions first"
             + " move to other nodes."
       },
       footer = {"  raft remove d", "  raft remove d --member 10.0.0.1:2551"})
@@ -119,10 +167,15 @@ public final class MemberChanges {
     }
 
     @Override
-    int runWithSeveral(Console console, ProcessGroups groups) {
+    int runWithAll(Console console, ProcessGroups process) {
+      ApplicationGroups application = process.ofApplication();
       Deadline deadline = Deadline.in(wait);
-      groups.storageNodes().ifPresent(storage -> storage.vacate(id, deadline, console::progress));
-      return new Change(console, groups.toLeave(id), deadline).remove(id);
+      Optional<StorageNodes> storage = application.storageNodes();
+      if (storage.isPresent()) {
+        storage.get().vacate(id, deadline, console::progress);
+        application = process.ofApplication(); // The moves may have taken hours.
+      }
+      return new Change(console, toLeave(id, application, console), deadline).remove(id);
     }
   }
 
@@ -131,7 +184,7 @@ public final class MemberChanges {
       name = "replace",
       description = {
         "Wait until a new member votes, then remove an old one.",
-        "With --member, this covers all groups of that process that have the old member, and moves"
+        "With --member, this covers the groups of all processes that have the old member, and moves"
             + " its placed partitions."
       },
       footer = "  raft replace a e")
@@ -151,8 +204,12 @@ public final class MemberChanges {
     }
 
     @Override
-    int runWithSeveral(Console console, ProcessGroups groups) {
-      return replace(console, groups.toLeave(old), groups.storageNodes());
+    int runWithAll(Console console, ProcessGroups process) {
+      ApplicationGroups application = process.ofApplication();
+      if (learner) {
+        requireCanLearn(next, application);
+      }
+      return replace(console, toLeave(old, application, console), application.storageNodes());
     }
 
     /** The old member stays in all groups until the new one is in all of them. */
@@ -168,10 +225,8 @@ public final class MemberChanges {
         return NOT_DONE;
       }
       if (storage.isPresent()) {
-        if (!learner) {
-          storage.get().reinstate(next, deadline);
-          storage.get().awaitSuccessor(old, next, deadline);
-        }
+        storage.get().reinstate(next, deadline);
+        storage.get().awaitSuccessor(old, next, deadline);
         storage.get().vacate(old, deadline, console::progress);
       }
       return change.remove(old);

@@ -1,0 +1,90 @@
+package io.pekkoraft.cli.admin;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The groups of all processes of an application, as a change of the members needs them. Placed
+ * partitions are left out, because only the placement changes their members.
+ */
+public final class ApplicationGroups {
+  private final ProcessGroups asked;
+  private final Map<String, Group> elsewhere;
+  private final List<String> silent;
+
+  /** A process that takes part in the journal's placement, or else the asked one. */
+  private final ProcessGroups placing;
+
+  /**
+   * @param elsewhere the groups that run only in other processes than the asked one
+   */
+  ApplicationGroups(ProcessGroups asked, Map<String, Group> elsewhere, List<String> silent) {
+    this.asked = asked;
+    this.elsewhere = elsewhere;
+    this.silent = silent;
+    this.placing = asked.placementGroup().isPresent() ? asked : placingElsewhere().orElse(asked);
+  }
+
+  private Optional<ProcessGroups> placingElsewhere() {
+    return elsewhere.entrySet().stream()
+        .filter(group -> group.getKey().endsWith(ProcessGroups.PLACEMENT_SUFFIX))
+        .map(group -> group.getValue().survey())
+        .map(survey -> survey.leaderFirst().stream().findFirst().orElseThrow(survey::noAnswer))
+        .map(asked::at)
+        .filter(process -> process.placementGroup().isPresent())
+        .findFirst();
+  }
+
+  public ProcessGroups asked() {
+    return asked;
+  }
+
+  /** Returns the addresses at which no process has said what it runs. */
+  public List<String> silent() {
+    return silent;
+  }
+
+  public boolean hasPlacement() {
+    return placing.placementGroup().isPresent();
+  }
+
+  /** Returns the nodes on which the journal is placed; empty if all members store all of it. */
+  public Optional<StorageNodes> storageNodes() {
+    return placing.storageNodes();
+  }
+
+  /** Returns the groups to add a member to: the placement group, and those of the asked process. */
+  public Map<String, Group> toJoin() {
+    Map<String, Group> groups = new LinkedHashMap<>(elsewhere);
+    groups.keySet().retainAll(placing.placementGroup().stream().toList());
+    groups.putAll(unplaced(asked.unplaced()));
+    return groups;
+  }
+
+  /**
+   * Returns the groups to take a member out of. These are the groups of the asked process, after
+   * those of other processes that have the member or no longer answer.
+   */
+  public Map<String, Group> toLeave(String id) {
+    Map<String, Group> groups = unplaced(elsewhere);
+    Map<String, Boolean> mayHave =
+        ProcessGroups.inEach(groups, (name, group) -> mayHave(id, group.survey()));
+    groups.keySet().removeIf(name -> !mayHave.getOrDefault(name, true));
+    groups.putAll(toJoin());
+    return groups;
+  }
+
+  private static boolean mayHave(String id, Survey survey) {
+    return survey.answering().isEmpty()
+        || survey.members().flatMap(all -> all.member(id)).isPresent();
+  }
+
+  private Map<String, Group> unplaced(Map<String, Group> groups) {
+    String placement = placing.placementGroup().orElse("");
+    Map<String, Group> left = new LinkedHashMap<>(groups);
+    left.keySet().removeIf(name -> ProcessGroups.placementGroupOf(name).equals(placement));
+    return left;
+  }
+}
