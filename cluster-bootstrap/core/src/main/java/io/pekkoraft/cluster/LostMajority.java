@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
@@ -206,7 +207,7 @@ public final class LostMajority implements AutoCloseable {
                 + " --group, or give them up with --empty");
       }
     }
-    for (String group : PartitionNames.missingBeside(names)) {
+    for (String group : missingPartitions(names)) {
       lines.add(
           "lost: all of the partition '"
               + group
@@ -214,6 +215,23 @@ public final class LostMajority implements AutoCloseable {
               + " or give it up with --empty");
     }
     return lines;
+  }
+
+  /** An application's groups can have such names too, but have no store or placement group. */
+  private List<String> missingPartitions(List<String> names) {
+    Set<String> journals =
+        names.stream()
+            .filter(name -> survivors.stream().anyMatch(survivor -> survivor.hasStoreOf(name)))
+            .map(name -> PartitionNames.ofGroup(name).whole())
+            .collect(Collectors.toSet());
+    return PartitionNames.missingBeside(names).stream()
+        .filter(
+            missing -> {
+              String whole = PartitionNames.ofGroup(missing).whole();
+              return journals.contains(whole)
+                  || names.contains(PartitionNames.placementGroupOf(whole));
+            })
+        .toList();
   }
 
   /** The process with which the groups are recovered. */

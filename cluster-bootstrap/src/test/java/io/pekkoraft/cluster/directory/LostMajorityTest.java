@@ -141,6 +141,24 @@ public class LostMajorityTest {
   }
 
   @Test
+  void a_group_is_taken_for_a_partition_only_if_it_has_the_store_of_a_journal() throws Exception {
+    try (Systems systems = new Systems(directory, "a", "b")) {
+      PekkoRaft.get(systems.start("b", "")).start("orders-0-of-2", new Counter());
+      Systems.count(
+          PekkoRaft.get(systems.start("a", "")).start("orders-0-of-2", new Counter()), "first");
+      List.of("a", "b").forEach(systems::kill);
+
+      try (LostMajority lost = look(systems.data("a"))) {
+        assertThat(lost.describe()).noneMatch(line -> line.contains("orders-1-of-2"));
+      }
+      Files.createDirectory(systems.data("a").resolve("group-orders-0-of-2/store"));
+      try (LostMajority lost = look(systems.data("a"))) {
+        assertThat(lost.describe()).anyMatch(line -> line.contains("partition 'orders-1-of-2'"));
+      }
+    }
+  }
+
+  @Test
   void a_joiner_finds_a_survivor_that_was_recovered_on_another_machine() throws Exception {
     try (Systems systems = new Systems(directory, "a", "b")) {
       RaftGroup a = counter(systems, "a", "");

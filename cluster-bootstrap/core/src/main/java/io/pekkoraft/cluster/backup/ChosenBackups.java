@@ -29,13 +29,13 @@ public final class ChosenBackups {
   private final Map<String, StoredBackup> groups;
 
   /** The sets that the backups were taken from. */
-  private final List<BackupSet> sets;
+  private final List<SetChoice.Chosen> sets;
 
   /** Whether other groups were left out on purpose. */
   private final boolean isSelection;
 
   private ChosenBackups(
-      Map<String, StoredBackup> groups, List<BackupSet> sets, boolean isSelection) {
+      Map<String, StoredBackup> groups, List<SetChoice.Chosen> sets, boolean isSelection) {
     this.groups = groups;
     this.sets = sets;
     this.isSelection = isSelection;
@@ -49,11 +49,11 @@ public final class ChosenBackups {
   public static ChosenBackups of(List<Path> paths, Set<String> wanted, Consumer<String> unusable)
       throws IOException {
     Map<String, StoredBackup> groups = new TreeMap<>();
-    List<BackupSet> sets = new ArrayList<>();
+    List<SetChoice.Chosen> sets = new ArrayList<>();
     for (Path path : paths) {
       Optional<SetChoice.Chosen> chosen =
           Files.isDirectory(path) ? SetChoice.in(path, wanted, unusable) : Optional.empty();
-      chosen.ifPresent(one -> sets.add(one.set()));
+      chosen.ifPresent(sets::add);
       for (StoredBackup backup :
           chosen.isPresent()
               ? chosen.get().backups()
@@ -101,11 +101,11 @@ public final class ChosenBackups {
   /** Returns the backups of a journal that has several partitions. */
   private List<StoredBackup> partitions() {
     return groups.values().stream()
-        .filter(backup -> FileList.isList(backup.header().contentHash()))
+        .filter(ChosenBackups::mayBePartition)
         .filter(
             backup -> {
               PartitionNames names = PartitionNames.ofGroup(backup.group().group());
-              return names.count() > 1 && !groups.containsKey(names.group(names.count()));
+              return !groups.containsKey(names.group(names.count()));
             })
         .toList();
   }
@@ -145,26 +145,39 @@ public final class ChosenBackups {
   }
 
   private static boolean areOfOneSet(List<StoredBackup> backups) {
+    return setOf(backups.get(0))
+        .filter(BackupSet::isComplete)
+        .filter(set -> backups.stream().allMatch(backup -> set.lists(backup.header())))
+        .isPresent();
+  }
+
+  private static Optional<BackupSet> setOf(StoredBackup backup) {
+    Path directory = Objects.requireNonNull(backup.file().toAbsolutePath().getParent());
     try {
-      BackupSet set =
-          BackupSet.read(
-              Objects.requireNonNull(backups.get(0).file().toAbsolutePath().getParent()));
-      return set.isComplete() && backups.stream().allMatch(backup -> set.lists(backup.header()));
+      return Optional.of(BackupSet.read(directory)).filter(set -> set.lists(backup.header()));
     } catch (IOException noSet) {
-      return false;
+      return Optional.empty();
     }
   }
 
   /**
-   * The journal's backups are lists of files, so a stream is not a partition, whatever its name.
+   * Only the manifest of a set says for certain that a group is one of several partitions. A single
+   * backup counts as one if it has such a name and is a list of files, as the journal's are.
    */
+  private static boolean mayBePartition(StoredBackup backup) {
+    String name = backup.group().group();
+    return PartitionNames.ofGroup(name).count() > 1
+        && FileList.isList(backup.header().contentHash())
+        && setOf(backup).map(set -> set.partitions().contains(name)).orElse(true);
+  }
+
   private static List<String> missingPartitions(Map<String, StoredBackup> groups) {
-    List<String> withFiles =
+    List<String> partitions =
         groups.values().stream()
-            .filter(backup -> FileList.isList(backup.header().contentHash()))
+            .filter(ChosenBackups::mayBePartition)
             .map(backup -> backup.group().group())
             .toList();
-    return PartitionNames.missingBeside(withFiles).stream()
+    return PartitionNames.missingBeside(partitions).stream()
         .filter(group -> !groups.containsKey(group))
         .toList();
   }
@@ -198,7 +211,7 @@ public final class ChosenBackups {
                           + "', which has no backup here. To go on without it, use raft recover"
                           + " --empty afterwards"));
     }
-    sets.forEach(set -> set.notes().forEach(note -> lines.add("warning: " + note)));
+    sets.forEach(set -> set.warnings().forEach(note -> lines.add("warning: " + note)));
     mismatch().ifPresent(lines::add);
     return lines;
   }

@@ -45,7 +45,7 @@ final class FileChoice {
       Optional<StoredBackup> whole = firstWhole(candidates, unusable);
       if (whole.isEmpty() && candidates.size() < ofName.size()) {
         throw OperatorException.refused(
-            "no backup of %s in %s is whole. To go back to an earlier incarnation, name its file"
+            "no backup of %s in %s is whole. To go back to an earlier epoch, name its file"
                 .formatted(candidates.get(0).group(), directory));
       }
       if (whole.isEmpty() && FileList.isList(candidates.get(0).header().contentHash())) {

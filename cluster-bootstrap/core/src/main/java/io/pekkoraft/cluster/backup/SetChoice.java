@@ -24,8 +24,8 @@ public final class SetChoice {
 
   private SetChoice() {}
 
-  /** A set, and those of its backups that were wanted. */
-  public record Chosen(BackupSet set, List<StoredBackup> backups) {}
+  /** A set, those of its backups that were wanted, and what the operator should know of it. */
+  public record Chosen(BackupSet set, List<StoredBackup> backups, List<String> warnings) {}
 
   /**
    * Returns the directory itself if it is a set, and otherwise the newest complete and intact set
@@ -39,7 +39,7 @@ public final class SetChoice {
       throws IOException {
     if (Files.exists(directory.resolve(BackupSet.MANIFEST))) {
       try {
-        return Optional.of(verify(BackupSet.read(directory), groups));
+        return Optional.of(verify(BackupSet.read(directory), groups, List.of()));
       } catch (IOException damaged) {
         throw OperatorException.refused(
             Steps.text(damaged) + ". Name another set, or the files that you want of this one");
@@ -69,8 +69,9 @@ public final class SetChoice {
         continue;
       }
       requireLatestHistory(directory, set, sets);
+      List<BackupSet> fuller = fullerThan(set, sets);
       try {
-        return Optional.of(verify(set, groups));
+        return Optional.of(verify(set, groups, fuller));
       } catch (IOException damaged) {
         passedOver.accept(set.directory() + " is not intact: " + Steps.text(damaged));
       }
@@ -81,7 +82,8 @@ public final class SetChoice {
             .formatted(directory));
   }
 
-  private static Chosen verify(BackupSet set, Set<String> groups) throws IOException {
+  private static Chosen verify(BackupSet set, Set<String> groups, List<BackupSet> fuller)
+      throws IOException {
     for (String group : groups) {
       if (!set.groups().containsKey(group)) {
         throw OperatorException.refused(
@@ -95,16 +97,54 @@ public final class SetChoice {
         backups.add(set.verify(entry));
       }
     }
-    return new Chosen(set, backups);
+    List<String> warnings = new ArrayList<>(set.notes());
+    for (BackupSet other : fuller) {
+      warnings.add(
+          "%s has later writes than this set, because the two were written at the same time. To restore those writes too, name that set"
+              .formatted(other.directory()));
+    }
+    return new Chosen(set, backups, warnings);
+  }
+
+  /**
+   * Returns the complete sets that have later writes, although their numbers are not higher.
+   *
+   * @throws OperatorException if an {@link #OVERLAP} does not explain that
+   */
+  private static List<BackupSet> fullerThan(BackupSet chosen, BackupSets sets) {
+    long number = BackupSets.number(chosen.directory());
+    List<BackupSet> fuller =
+        sets.finished().stream()
+            .dropWhile(other -> !other.equals(chosen))
+            .filter(other -> other.isComplete() && hasLaterWrites(other, chosen))
+            .toList();
+    for (BackupSet other : fuller) {
+      if (BackupSets.number(other.directory()) < number
+          && Duration.between(other.time(), chosen.time()).abs().compareTo(OVERLAP) > 0) {
+        throw OperatorException.refused(
+            "%s has later writes than %s, whose number is higher. Name the set that you mean"
+                .formatted(other.directory(), chosen.directory()));
+      }
+    }
+    return fuller;
+  }
+
+  private static boolean hasLaterWrites(BackupSet set, BackupSet than) {
+    return set.groups().values().stream()
+        .filter(BackupSet.Entry::isPartition)
+        .anyMatch(
+            entry -> {
+              BackupSet.Entry other = than.groups().get(entry.group().group());
+              return other != null
+                  && other.group().equals(entry.group())
+                  && entry.index() > other.index();
+            });
   }
 
   /** A restore must not return to an abandoned history, or overlook newer data, in silence. */
   private static void requireLatestHistory(Path directory, BackupSet chosen, BackupSets sets)
       throws IOException {
     for (BackupSet other : sets.finished()) {
-      boolean isEarlier =
-          BackupSets.number(other.directory()) < BackupSets.number(chosen.directory())
-              && Duration.between(other.time(), chosen.time()).abs().compareTo(OVERLAP) > 0;
       for (BackupSet.Entry entry : other.groups().values()) {
         BackupSet.Entry own = chosen.groups().get(entry.group().group());
         if (own == null || entry.group().isReplacedBy(own.group())) {
@@ -114,11 +154,6 @@ public final class SetChoice {
           throw OperatorException.refused(
               "%s and %s have different histories of the group '%s', because it was restored or formed again. Name the set that you mean"
                   .formatted(chosen.directory(), other.directory(), entry.group().group()));
-        }
-        if (isEarlier && other.isComplete() && entry.isPartition() && entry.index() > own.index()) {
-          throw OperatorException.refused(
-              "%s has later writes than %s, whose number is higher. Name the set that you mean"
-                  .formatted(other.directory(), chosen.directory()));
         }
       }
     }

@@ -284,6 +284,11 @@ public final class Survivor implements AutoCloseable {
         .anyMatch(part -> LeftStore.exists(path, part.group().group(), part.incarnation()));
   }
 
+  /** Whether this directory has a store of the group. Only the journal keeps one there. Blocks. */
+  public boolean hasStoreOf(String group) {
+    return hasStoreOf(parts.stream().filter(part -> part.group().group().equals(group)).toList());
+  }
+
   /** Such a member refuses to start, though its log is intact. */
   private static boolean hasLostFormation(StoredLog stored) {
     // A founder's log has no suffix, but its formation has one if it came back before the founding.

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.pekkoraft.cluster.BackedUpGroups;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.LogPosition;
+import io.pekkoraft.log.NodeId;
 import io.pekkoraft.persistence.file.DirectoryStorage;
 import io.pekkoraft.persistence.file.StateFile;
 import io.pekkoraft.persistence.snapshot.BackupFile;
@@ -22,6 +23,7 @@ import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -63,8 +65,41 @@ class IncompleteCopyTest {
     assertThat(BackedUpGroups.of(List.of(backups), why -> {}).describe()).hasSize(1);
   }
 
+  @Test
+  void the_manifest_of_a_set_says_which_groups_are_partitions() throws IOException {
+    Path file = backUp("orders-0-of-2");
+
+    writeManifest(file, false);
+    assertThat(BackedUpGroups.of(List.of(backups), why -> {}).describe()).hasSize(1);
+    assertThat(BackedUpGroups.of(List.of(file), why -> {}).describe()).hasSize(1);
+
+    writeManifest(file, true);
+    assertThatThrownBy(() -> BackedUpGroups.of(List.of(backups), why -> {}))
+        .hasMessageContaining("[orders-1-of-2]");
+  }
+
+  @Test
+  void a_restore_does_not_go_back_to_an_earlier_epoch_by_itself() throws IOException {
+    backUp("kv");
+    backUp(new GroupIdentity("c", "kv", (1L << 32) + 1), "later");
+    Files.move(backups.resolve("later.backup.files"), elsewhere.resolve("left"));
+
+    assertThatThrownBy(() -> BackedUpGroups.of(List.of(backups), why -> {}))
+        .hasMessageContaining("To go back to an earlier epoch, name its file");
+  }
+
+  private void writeManifest(Path file, boolean isPartition) throws IOException {
+    var entry = BackupSet.Entry.of(BackupFile.header(file), NodeId.of("a"), isPartition);
+    new BackupSet(backups, Instant.EPOCH, true, Map.of(entry.group().group(), entry), List.of())
+        .writeManifest();
+  }
+
   private Path backUp(String group) throws IOException {
-    Path file = backups.resolve(group + ".backup");
+    return backUp(new GroupIdentity("c", group, 1), group);
+  }
+
+  private Path backUp(GroupIdentity group, String name) throws IOException {
+    Path file = backups.resolve(name + ".backup");
     try (SnapshotFiles files = SnapshotFiles.open(DirectoryStorage.open(elsewhere))) {
       SnapshotFile list =
           files.createList(
@@ -74,12 +109,7 @@ class IncompleteCopyTest {
               OutputStream.nullOutputStream());
       BackupHeader header =
           new BackupHeader(
-              new GroupIdentity("c", group, 1),
-              new LogPosition(1, 1),
-              0,
-              Instant.EPOCH,
-              list.length(),
-              list.contentHash());
+              group, new LogPosition(1, 1), 0, Instant.EPOCH, list.length(), list.contentHash());
       try (InputStream in = BackupFile.of(header, files.openVerified(list))) {
         BackupFile.saveIncrementally(in, file);
       }

@@ -102,7 +102,9 @@ class RestoredSetTest {
       Path last = Files.move(fewer.directory(), backups.resolve("set-000003-20260101T000000Z"));
 
       assertThat(BackedUpGroups.of(List.of(backups), Assertions::fail).describe())
-          .anyMatch(line -> line.contains(last.toString()));
+          .anyMatch(line -> line.startsWith("group ") && line.contains(last.toString()))
+          .filteredOn(line -> line.startsWith("warning: " + more.directory() + " has later writes"))
+          .hasSize(1);
 
       new BackupSet(last, more.time().plus(Duration.ofHours(1)), true, fewer.groups(), List.of())
           .writeManifest();
