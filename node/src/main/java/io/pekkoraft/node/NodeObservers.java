@@ -89,10 +89,11 @@ public final class NodeObservers extends Setup {
 
   /**
    * Adds observers for all members that are started in {@code system} from now on. They also
-   * observe the member of the replicated journal, which starts with the actor system.
+   * observe the members of the replicated journal and the coordination group, which may start with
+   * the actor system.
    *
    * @param observers returns an observer each time a member starts. It is called in the member's
-   *     actor, or by this method if the journal's member is running already
+   *     actor, or by this method if such a member is running already
    */
   public static void add(
       ActorSystem<?> system, BiFunction<GroupIdentity, NodeId, NodeObserver> observers) {

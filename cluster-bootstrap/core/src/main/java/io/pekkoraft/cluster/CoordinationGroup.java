@@ -83,9 +83,7 @@ final class CoordinationGroup implements SystemGroup {
       return Coordination.start(
           here.system(), settings, here.book()::addresses, null, session -> List.of());
     }
-    if (downing != null) {
-      NodeObservers.startsEarly(here.system(), name());
-    }
+    NodeObservers.startsEarly(here.system(), name());
     CoordinationTable table = new CoordinationTable();
     LocalMember member = groups.start(RaftGroupSetup.of(settings.group(), table));
     Coordination.Hosted hosted =

@@ -87,8 +87,8 @@ public final class RaftMetrics {
 
   /**
    * Registers meters in {@code registry} for all members that are started in {@code system} from
-   * now on, and for that of the replicated journal. Call this method once, before you start groups,
-   * singletons or leases.
+   * now on, and for those of the replicated journal and the coordination group, which may run
+   * already. Call this method once, before you start groups of your own.
    */
   public static void bind(ActorSystem<?> system, MeterRegistry registry) {
     RaftMetrics metrics = new RaftMetrics(system, registry);
