@@ -54,8 +54,11 @@ groups:
         annotations:
           summary: "{{ $labels.cluster }}/{{ $labels.group }}: member {{ $labels.member }} does not answer its leader"
           description: The group can lose fewer others until it does, or is replaced
+      # A low disk is a problem of every member on its node, and RaftDiskLow reports it once.
       - alert: RaftMemberNotWell
-        expr: pekko_raft_well == 0
+        expr: |
+          pekko_raft_well == 0
+          unless on (job, cluster, node) ALERTS{alertname="RaftDiskLow", alertstate="firing"}
         for: 2m
         labels: { severity: warning }
         annotations:
@@ -78,8 +81,11 @@ groups:
           description: "See \"A node is full\" in docs/operations/troubleshoot.md"
       - alert: RaftDiskFilling
         expr: |
-          pekko_raft_disk_free_bytes < 2 * pekko_raft_disk_needed_bytes
-          or predict_linear(pekko_raft_disk_free_bytes[6h], 86400) < pekko_raft_disk_needed_bytes
+          (
+            pekko_raft_disk_free_bytes < 2 * pekko_raft_disk_needed_bytes
+            or predict_linear(pekko_raft_disk_free_bytes[6h], 86400) < pekko_raft_disk_needed_bytes
+          )
+          unless on (job, cluster, node) ALERTS{alertname="RaftDiskLow", alertstate="firing"}
         for: 30m
         labels: { severity: warning }
         annotations:
@@ -115,6 +121,20 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: the last complete backup is overdue"
           description: "raft why has the reason. See docs/operations/backup.md"
+      # Needs pekko-raft.backup.fetched-every. A member that was down has missed backups, so the least age counts.
+      # If no member knows of a backup, all ages are NaN, and the longest wait for the first one counts.
+      - alert: RaftBackupOverdue
+        expr: |
+          (
+            min by (job, cluster) (pekko_raft_backup_fetched_age_seconds >= 0)
+            or max by (job, cluster) (pekko_raft_backup_fetched_awaited_seconds)
+          )
+          > 2 * max by (job, cluster) (pekko_raft_backup_fetched_interval_seconds)
+        for: 5m
+        labels: { severity: warning, backups: fetched }
+        annotations:
+          summary: "{{ $labels.cluster }}: no complete backup has been fetched in time"
+          description: "Check the job that runs `raft backup`: see docs/operations/backup.md"
       - alert: RaftCertificateExpiring
         expr: pekko_raft_certificate_expiry_seconds < 14 * 86400 > 0
         for: 5m
@@ -180,7 +200,12 @@ groups:
           summary: "{{ $labels.cluster }}: the projection {{ $labels.projection }} does not seem to run on any node"
           description: "`raft journal projections` says whether it is paused. If it was removed on purpose, silence this alert for a day"
       - alert: RaftGroupsUnhealthy
-        expr: pekko_raft_groups{condition!="healthy"} > 0
+        expr: |
+          pekko_raft_groups{condition!~"healthy|degraded"} > 0
+          or (
+            pekko_raft_groups{condition="degraded"} > 0
+            unless on (job, cluster, node) ALERTS{alertname="RaftDiskLow", alertstate="firing"}
+          )
         for: 2m
         labels: { severity: warning }
         annotations:

@@ -229,6 +229,27 @@ tests:
             exp_annotations:
               summary: "shop: the disk of a is low on space"
               description: "Enlarge the disk, or free some space: see docs/storage.md"
+  - name: a low disk raises one alert, and hides neither a stopped group nor the problem of another node
+    interval: 1m
+    input_series:
+      - { series: 'pekko_raft_disk_free_bytes{cluster="shop", node="a"}', values: "50x40" }
+      - { series: 'pekko_raft_disk_needed_bytes{cluster="shop", node="a"}', values: "100x40" }
+      - { series: 'pekko_raft_well{cluster="shop", group="kv", node="a"}', values: "0x40" }
+      - { series: 'pekko_raft_well{cluster="shop", group="coordination", node="a"}', values: "0x40" }
+      - { series: 'pekko_raft_groups{cluster="shop", node="a", condition="degraded"}', values: "2x40" }
+      - { series: 'pekko_raft_groups{cluster="shop", node="a", condition="stopped"}', values: "0x35 1x4" }
+      - { series: 'pekko_raft_well{cluster="shop", group="kv", node="b"}', values: "1x35 0x4" }
+      - { series: 'pekko_raft_groups{cluster="shop", node="b", condition="degraded"}', values: "0x35 1x4" }
+    promql_expr_test:
+      - expr: count by (alertname) (last_over_time(ALERTS{alertstate="firing"}[35m]))
+        eval_time: 35m
+        exp_samples: [{ labels: '{alertname="RaftDiskLow"}', value: 1 }]
+      - expr: count by (alertname, node, condition) (ALERTS{alertstate="firing", severity="warning"})
+        eval_time: 40m
+        exp_samples:
+          - { labels: '{alertname="RaftGroupsUnhealthy", node="a", condition="stopped"}', value: 1 }
+          - { labels: '{alertname="RaftGroupsUnhealthy", node="b", condition="degraded"}', value: 1 }
+          - { labels: '{alertname="RaftMemberNotWell", node="b"}', value: 1 }
   - name: a move stands still, and later several are given up
     interval: 1m
     input_series:
@@ -272,6 +293,44 @@ tests:
             exp_annotations:
               summary: "a: the last complete backup is overdue"
               description: "raft why has the reason. See docs/operations/backup.md"
+  - name: fetched backups stop and resume, and neither a restart under a new address nor a new disk hides that
+    interval: 1m
+    input_series:
+      - { series: 'pekko_raft_backup_fetched_age_seconds{cluster="shop", instance="a"}', values: "0+60x99 stale" }
+      - { series: 'pekko_raft_backup_fetched_interval_seconds{cluster="shop", instance="a"}', values: "3600x99 stale" }
+      - { series: 'pekko_raft_backup_fetched_age_seconds{cluster="shop", instance="a2"}', values: "_x102 6120+60x38 0+60x10" }
+      - { series: 'pekko_raft_backup_fetched_interval_seconds{cluster="shop", instance="a2"}', values: "_x102 3600x50" }
+      - { series: 'pekko_raft_backup_fetched_age_seconds{cluster="shop", instance="new"}', values: "_x110 NaN+0x30 0+60x10" }
+      - { series: 'pekko_raft_backup_fetched_awaited_seconds{cluster="shop", instance="new"}', values: "_x110 0+60x30 NaN+0x10" }
+    alert_rule_test:
+      - { eval_time: 119m, alertname: RaftBackupOverdue }
+      - eval_time: 130m
+        alertname: RaftBackupOverdue
+        exp_alerts: &notFetched
+          - exp_labels: { severity: warning, backups: fetched, cluster: shop }
+            exp_annotations:
+              summary: "shop: no complete backup has been fetched in time"
+              description: "Check the job that runs `raft backup`: see docs/operations/backup.md"
+      - { eval_time: 142m, alertname: RaftBackupOverdue }
+  - name: the job for backups has never succeeded
+    interval: 1m
+    input_series:
+      - { series: 'pekko_raft_backup_fetched_age_seconds{cluster="shop", instance="a"}', values: "NaN+0x130" }
+      - { series: 'pekko_raft_backup_fetched_awaited_seconds{cluster="shop", instance="a"}', values: "0+60x130" }
+      - { series: 'pekko_raft_backup_fetched_awaited_seconds{cluster="shop", instance="client"}', values: "NaN+0x130" }
+      - { series: 'pekko_raft_backup_fetched_interval_seconds{cluster="shop", instance="a"}', values: "3600x130" }
+    alert_rule_test:
+      - { eval_time: 119m, alertname: RaftBackupOverdue }
+      - { eval_time: 130m, alertname: RaftBackupOverdue, exp_alerts: *notFetched }
+  - name: members that have missed the fetched backups raise no alert
+    interval: 1m
+    input_series:
+      - { series: 'pekko_raft_backup_fetched_age_seconds{cluster="shop", instance="a"}', values: "0+60x20" }
+      - { series: 'pekko_raft_backup_fetched_age_seconds{cluster="shop", instance="b"}', values: "90000+60x20" }
+      - { series: 'pekko_raft_backup_fetched_awaited_seconds{cluster="shop", instance="c"}', values: "90000+60x20" }
+      - { series: 'pekko_raft_backup_fetched_interval_seconds{cluster="shop", instance="a"}', values: "3600x20" }
+    alert_rule_test:
+      - { eval_time: 20m, alertname: RaftBackupOverdue }
   - name: the journal has refused a write in the last five minutes because its disks are low
     interval: 1m
     input_series:

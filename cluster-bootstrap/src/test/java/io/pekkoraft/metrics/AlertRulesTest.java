@@ -46,6 +46,16 @@ class AlertRulesTest {
   }
 
   @Test
+  void the_dashboard_shows_a_meter_of_every_alert() throws IOException {
+    List<String> shown = find("(pekko_raft_\\w+)", DASHBOARD);
+    assertThat(find("(?s)expr:(.*?)labels:", ALERTS))
+        .isNotEmpty()
+        .filteredOn(rule -> !rule.contains("_has_leader")) // the panel counts the leaders instead
+        .filteredOn(rule -> !rule.contains("_certificate_")) // the meter has no tag for the cluster
+        .allMatch(rule -> shown.stream().anyMatch(rule::contains));
+  }
+
+  @Test
   void every_panel_shows_one_cluster() throws IOException {
     List<String> expressions = find("\"expr\": \"(.*)\"", DASHBOARD);
     assertThat(expressions).isNotEmpty();

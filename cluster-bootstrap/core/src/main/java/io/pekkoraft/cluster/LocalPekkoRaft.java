@@ -9,6 +9,7 @@ import io.pekkoraft.cluster.address.AddressActor;
 import io.pekkoraft.cluster.address.Introduction;
 import io.pekkoraft.cluster.backup.BackupSchedule;
 import io.pekkoraft.cluster.backup.BackupSource;
+import io.pekkoraft.cluster.backup.FetchedBackups;
 import io.pekkoraft.cluster.config.AddressSettings;
 import io.pekkoraft.cluster.config.AddressSettings.From;
 import io.pekkoraft.cluster.config.ConfigurationReader;
@@ -142,6 +143,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
       Development.prepare(configuration);
     }
     BackupSchedule.Settings backups = BackupSchedule.Settings.of(config);
+    boolean expectsFetches = FetchedBackups.interval(config).isPresent();
     ClassLoader loader = system.dynamicAccess().classLoader();
     CoreLibraries.check(configuration.self() != null, DowningSettings.isEnabled(config), loader);
     List<Function<ServiceContext, SystemService>> services =
@@ -155,6 +157,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
     DataDirectory data = open(system, configuration);
     if (data != null) {
       releaseAtTheEnd(system, data);
+      FetchedBackups.of(system).open(data.files(), expectsFetches);
     }
     openTransport(system, data);
     LocalPekkoRaft raft = new LocalPekkoRaft(system, configuration, services, address, data);

@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.pekkoraft.cluster.backup.BackupAge;
 import io.pekkoraft.cluster.backup.BackupSchedule;
+import io.pekkoraft.cluster.backup.FetchedBackups;
 import io.pekkoraft.cluster.config.ProductVersion;
 import io.pekkoraft.cluster.directory.DiskSpace;
 import io.pekkoraft.downing.Expulsion;
@@ -46,9 +47,31 @@ public final class ProcessMeters {
           .baseUnit("seconds")
           .register(registry);
     }
+    FetchedBackups.interval(system.settings().config())
+        .ifPresent(
+            interval -> fetchedBackups(FetchedBackups.of(system), interval, cluster, registry));
     if (DowningSettings.holdsLease(system.settings().config())) {
       downing(DowningStatus.of(system), cluster, registry);
     }
+  }
+
+  private static void fetchedBackups(
+      FetchedBackups backups, Duration interval, String cluster, MeterRegistry registry) {
+    Gauge.builder("pekko.raft.backup.fetched.age", backups::ageSeconds)
+        .description("Age of the last set that raft backup fetched; NaN if this node knows none")
+        .tag(RaftMetrics.CLUSTER, cluster)
+        .baseUnit("seconds")
+        .register(registry);
+    Gauge.builder("pekko.raft.backup.fetched.awaited", backups::awaitedSeconds)
+        .description("How long this member has waited for a first fetched set; NaN after that")
+        .tag(RaftMetrics.CLUSTER, cluster)
+        .baseUnit("seconds")
+        .register(registry);
+    Gauge.builder("pekko.raft.backup.fetched.interval", interval::toSeconds)
+        .description("The expected time between two runs of raft backup")
+        .tag(RaftMetrics.CLUSTER, cluster)
+        .baseUnit("seconds")
+        .register(registry);
   }
 
   static void disk(DiskSpace disk, Tags tags, MeterRegistry registry) {

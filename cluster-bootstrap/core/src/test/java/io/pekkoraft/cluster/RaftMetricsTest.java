@@ -2,11 +2,15 @@ package io.pekkoraft.cluster;
 
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.ConfigFactory;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.pekkoraft.cluster.backup.FetchedBackups;
 import io.pekkoraft.metrics.RaftMetrics;
 import io.pekkoraft.testing.Checkout;
 import java.io.IOException;
@@ -18,6 +22,8 @@ import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RaftMetricsTest {
   @TempDir Path directory;
@@ -52,12 +58,53 @@ class RaftMetricsTest {
         .toList();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"at-once", "when-used"})
+  void a_coordination_group_that_runs_already_is_measured(String start) {
+    MeterRegistry registry = new SimpleMeterRegistry();
+    try (Systems systems = new Systems(directory, "a")) {
+      ActorSystem<?> system = systems.start("a", "pekko-raft.coordination.start = " + start);
+      PekkoRaft.get(system).session();
+      RaftMember member = PekkoRaft.get(system).group("coordination").orElseThrow();
+      Systems.await("it leads", () -> member.leadership() != null);
+      RaftMetrics.bind(system, registry);
+      assertThat(registry.find("pekko.raft.alarms").tag("group", "coordination").counters())
+          .hasSize(1);
+      Systems.await("the meter says that it leads", () -> sum(registry, "leads") == 1);
+    }
+  }
+
+  @Test
+  void a_damaged_record_of_the_last_backup_counts_as_none() throws IOException {
+    String hourly = "pekko-raft.backup.fetched-every = 1 hour";
+    MeterRegistry registry = new SimpleMeterRegistry();
+    try (Systems systems = new Systems(directory, "a")) {
+      PekkoRaft.get(systems.start("a", hourly));
+      systems.kill("a");
+      Path file = systems.data("a").resolve("LAST-BACKUP");
+      Files.writeString(file, Files.readString(file).replace("awaited", "fetched"));
+      start(systems.start("a", hourly), registry);
+      assertThat(sum(registry, "backup.fetched.age")).isNaN();
+      assertThat(sum(registry, "backup.fetched.awaited")).isFinite();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"0", "-1 hour", "999 ms", "hourly"})
+  void a_wrong_interval_of_fetched_backups_is_refused(String value) {
+    String key = "pekko-raft.backup.fetched-every";
+    assertThatThrownBy(
+            () -> FetchedBackups.interval(ConfigFactory.parseString(key + " = " + value)))
+        .isInstanceOf(OperatorException.class)
+        .hasMessageContaining(key);
+  }
+
   @Test
   void what_members_do_is_measured() throws IOException {
     PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     try (Systems systems = new Systems(directory, "a", "b")) {
       String schedule =
-          "pekko-raft.backup { every = 1 hour, directory = \"%s\" }"
+          "pekko-raft.backup { every = 1 hour, fetched-every = 1 day, directory = \"%s\" }"
               .formatted(Files.createDirectory(directory.resolve("backups")));
       RaftMember counter = start(systems.start("a", schedule), registry);
       start(systems.start("b", schedule), registry);

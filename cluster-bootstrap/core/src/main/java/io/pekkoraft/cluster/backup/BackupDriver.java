@@ -161,9 +161,15 @@ public final class BackupDriver {
                     .thenCompose(
                         ended ->
                             failure == null
-                                ? CompletableFuture.completedFuture(written)
+                                ? announce(written)
                                 : CompletableFuture.<Written>failedFuture(failure)))
         .thenCompose(result -> result);
+  }
+
+  private CompletionStage<Written> announce(Written written) {
+    return order.isManual() && isComplete
+        ? run.announce(time, survey.processes().values()).thenApply(told -> written)
+        : CompletableFuture.completedFuture(written);
   }
 
   /** Takes a step until it succeeds, each time after asking the processes again. */

@@ -12,6 +12,8 @@ import io.pekkoraft.time.TimeAndChance;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -186,6 +188,11 @@ final class BackupRun {
                     }));
   }
 
+  /** Tells the processes' {@link FetchedBackups} of a complete set. The stage never fails. */
+  CompletionStage<Done> announce(Instant time, Collection<String> processes) {
+    return tell(processes, Step.FETCHED, time.getEpochSecond());
+  }
+
   /** Lets the sources drop what they keep. The stage never fails. */
   CompletionStage<Done> end() {
     keeping.cancel();
@@ -193,8 +200,13 @@ final class BackupRun {
   }
 
   private CompletionStage<Done> tellSources(Step step) {
-    var question = new RemoteQuestion.Backup(step, id, 0, "", 0, 0);
-    return Steps.forAll(sources, process -> admin.ask(process, question, BackupSource.LONGEST_HOLD))
+    return tell(sources, step, 0);
+  }
+
+  private CompletionStage<Done> tell(Collection<String> processes, Step step, long position) {
+    var question = new RemoteQuestion.Backup(step, id, 0, "", position, 0);
+    return Steps.forAll(
+            processes, process -> admin.ask(process, question, BackupSource.LONGEST_HOLD))
         .exceptionally(silent -> Done.done());
   }
 }

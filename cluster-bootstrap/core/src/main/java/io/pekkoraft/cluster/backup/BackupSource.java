@@ -14,6 +14,7 @@ import io.pekkoraft.time.Deadlines;
 import io.pekkoraft.transport.AddressBook;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -175,6 +176,14 @@ public final class BackupSource implements RemoteAdmin.Source {
         Duration within = Duration.ofSeconds(asked.position());
         index = Steps.blocking(mayBlock, () -> groups.wasDeleted(asked.group(), within) ? 1L : 0L);
       }
+      case FETCHED ->
+          index =
+              Steps.blocking(
+                  mayBlock,
+                  () -> {
+                    FetchedBackups.of(system).fetched(Instant.ofEpochSecond(asked.position()));
+                    return 0L;
+                  });
       case KEEP -> {}
       case END -> end(asked.run());
     }

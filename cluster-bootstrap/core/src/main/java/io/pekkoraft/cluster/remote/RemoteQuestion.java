@@ -54,7 +54,12 @@ public sealed interface RemoteQuestion {
        * Answer with 1 if the application has deleted the group there, and otherwise 0. A position
        * other than 0 limits that to so many seconds ago.
        */
-      DELETED
+      DELETED,
+      /**
+       * {@code raft backup} has stored a complete set. The position is its time, in seconds since
+       * 1970.
+       */
+      FETCHED
     }
   }
 

@@ -6,6 +6,7 @@ import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.callback.Completions;
 import io.pekkoraft.cluster.backup.BackupSet;
 import io.pekkoraft.cluster.backup.BackupSets;
+import io.pekkoraft.cluster.backup.FetchedBackups;
 import io.pekkoraft.cluster.directory.DiskSpace;
 import io.pekkoraft.cluster.member.LocalMember;
 import io.pekkoraft.journal.group.JournalGroup;
@@ -18,6 +19,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -115,7 +117,11 @@ final class LocalReport {
       backupSearch =
           CompletableFuture.supplyAsync(this::findLastBackup, Completions.of(system).executor());
     }
-    return Deadlines.complete(system, backupSearch.copy(), BACKUPS_WITHIN, Optional::empty);
+    return Deadlines.complete(system, backupSearch.copy(), BACKUPS_WITHIN, Optional::empty)
+        .thenApply(
+            found ->
+                Stream.concat(found.stream(), FetchedBackups.of(system).last().stream())
+                    .max(Comparator.naturalOrder()));
   }
 
   private Optional<Instant> findLastBackup() {

@@ -1,0 +1,132 @@
+package io.pekkoraft.cluster.backup;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import io.pekkoraft.cluster.OperatorException;
+import io.pekkoraft.host.OptionalSetting;
+import io.pekkoraft.persistence.file.KeyValueText;
+import io.pekkoraft.persistence.file.KeyValueText.Line;
+import io.pekkoraft.persistence.file.Storage;
+import java.io.IOException;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Remembers when {@code raft backup} last fetched a complete set. This process cannot see where the
+ * set went, so the command tells it. The time is kept in the data directory, because restarts must
+ * not hide that the backups have stopped. Safe to use from any thread.
+ */
+public final class FetchedBackups implements Extension {
+  private static final Logger LOG = LoggerFactory.getLogger(FetchedBackups.class);
+  private static final String EVERY = "pekko-raft.backup.fetched-every";
+  private static final String FILE = "LAST-BACKUP";
+  private static final KeyValueText LAYOUT = new KeyValueText("last backup");
+  private static final String FETCHED = "fetched";
+  private static final String AWAITED = "awaited";
+
+  private static final ExtensionId<FetchedBackups> ID =
+      new ExtensionId<>() {
+        @Override
+        public FetchedBackups createExtension(ActorSystem<?> system) {
+          return new FetchedBackups(system);
+        }
+      };
+
+  /** The time of the last set or, before the first one, the time since which it is awaited. */
+  private record Mark(boolean isFetched, Instant time) {}
+
+  private final ActorSystem<?> system;
+  private @Nullable Storage directory;
+  private volatile Optional<Mark> mark = Optional.empty();
+
+  private FetchedBackups(ActorSystem<?> system) {
+    this.system = system;
+  }
+
+  public static FetchedBackups of(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  /**
+   * Returns how often the operator means to fetch a set, if at all.
+   *
+   * @throws OperatorException if the setting is wrong
+   */
+  public static Optional<Duration> interval(Config config) {
+    try {
+      Duration every = OptionalSetting.or(Config::getDuration, config, EVERY);
+      if (every != null && every.toSeconds() < 1) {
+        throw OperatorException.configuration(EVERY + " must be a second or more, or off.");
+      }
+      return Optional.ofNullable(every);
+    } catch (ConfigException wrong) {
+      throw OperatorException.configuration("configuration: " + wrong.getMessage());
+    }
+  }
+
+  /**
+   * Continues from what the data directory remembers. Blocks.
+   *
+   * @param areExpected whether there is an {@link #interval}
+   */
+  public synchronized void open(Storage dataDirectory, boolean areExpected) {
+    directory = dataDirectory;
+    try {
+      mark =
+          LAYOUT.read(dataDirectory, FILE).stream()
+              .findFirst()
+              .map(line -> new Mark(line.key().equals(FETCHED), Instant.parse(line.value())));
+    } catch (IOException | IllegalArgumentException | DateTimeException damaged) {
+      LOG.warn("{} in {} is ignored: {}", FILE, dataDirectory.describe(), damaged.toString());
+    }
+    if (areExpected && mark.isEmpty()) {
+      remember(new Mark(false, BackupDriver.now(system)));
+    }
+  }
+
+  /** Also replaces a later time, which a wrong clock may have given. Blocks. */
+  void fetched(Instant time) {
+    remember(new Mark(true, time));
+  }
+
+  private synchronized void remember(Mark next) {
+    mark = Optional.of(next);
+    Line line = new Line(next.isFetched() ? FETCHED : AWAITED, next.time().toString());
+    try {
+      LAYOUT.write(Objects.requireNonNull(directory), FILE, List.of(line));
+    } catch (IOException failed) {
+      LOG.warn("A restart will lose the time of the last backup: {}", failed.toString());
+    }
+  }
+
+  /** Returns the time of the last set that this node has heard of. */
+  public Optional<Instant> last() {
+    return mark.filter(Mark::isFetched).map(Mark::time);
+  }
+
+  /** Returns the age of the last set, or NaN if this node has heard of none. */
+  public double ageSeconds() {
+    return last().map(this::secondsSince).orElse(Double.NaN);
+  }
+
+  /** Returns how long this node has waited for its first set, or NaN if it does not wait. */
+  public double awaitedSeconds() {
+    return mark.filter(known -> !known.isFetched())
+        .map(known -> secondsSince(known.time()))
+        .orElse(Double.NaN);
+  }
+
+  private double secondsSince(Instant time) {
+    return (double) Math.max(0, Duration.between(time, BackupDriver.now(system)).toSeconds());
+  }
+}

@@ -1,0 +1,136 @@
+package io.pekkoraft.journal.entities;
+
+import static io.pekkoraft.journal.entities.BackupScenes.schedule;
+import static io.pekkoraft.journal.entities.BackupScenes.setsIn;
+import static io.pekkoraft.journal.entities.SimulatedEntities.KIT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.pekkoraft.cluster.backup.BackupDriver.Tolerance;
+import io.pekkoraft.cluster.backup.BackupProgress;
+import io.pekkoraft.cluster.backup.BackupSet;
+import io.pekkoraft.journal.admin.JournalAdmin;
+import io.pekkoraft.metrics.RaftMetrics;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What the meters and the status say of sets that {@code raft backup} writes elsewhere. */
+@ExtendWith(QuietLog.class)
+class FetchedBackupsTest {
+  private static final Duration A_WHILE = Duration.ofSeconds(10);
+
+  @TempDir Path backups;
+  @TempDir Path work;
+
+  private final Map<String, MeterRegistry> registries = new HashMap<>();
+  private final ApplicationTestKit watched =
+      ApplicationTestKit.of(
+              system -> {
+                MeterRegistry registry = new SimpleMeterRegistry();
+                registries.put(
+                    system.settings().config().getString("pekko-raft.node.id"), registry);
+                RaftMetrics.bind(system, registry);
+              })
+          .config(SimulatedEntities.INCLUDE)
+          .config("pekko-raft.backup.fetched-every = 1 hour");
+
+  private double meter(String id, String name) {
+    MeterRegistry registry = Objects.requireNonNull(registries.get(id));
+    return registry.get("pekko.raft.backup.fetched." + name).gauge().value();
+  }
+
+  private static Optional<Instant> lastBackup(SimulatedEntities entities, String id) {
+    return entities
+        .await(entities.cluster().on(id, system -> JournalAdmin.get(system).storage()))
+        .lastBackup();
+  }
+
+  private static void restartAll(SimulatedEntities entities) {
+    ApplicationCluster cluster = entities.cluster();
+    cluster.names().forEach(cluster::crash);
+    cluster.elapse(A_WHILE);
+    cluster.names().forEach(cluster::start);
+    cluster.names().forEach(entities::awaitReady);
+  }
+
+  @Test
+  void the_wait_for_the_first_set_and_the_age_of_the_last_outlast_restarts() {
+    try (SimulatedEntities entities = SimulatedEntities.start(watched)) {
+      ApplicationCluster cluster = entities.cluster();
+      OfflineTools tools = new OfflineTools(cluster, work);
+      cluster.names().forEach(entities::awaitReady);
+      restartAll(entities);
+      assertThat(meter("a", "interval")).isEqualTo(3600);
+      assertThat(meter("a", "awaited")).isBetween(10.0, 20.0);
+      assertThat(meter("a", "age")).isNaN();
+      assertThat(lastBackup(entities, "a")).isEmpty();
+
+      tools.set("a", backups);
+      restartAll(entities);
+      for (String id : cluster.names()) {
+        assertThat(meter(id, "age")).isBetween(10.0, 20.0);
+        assertThat(meter(id, "awaited")).isNaN();
+      }
+
+      tools.set("b", backups);
+      assertThat(cluster.names()).allMatch(id -> meter(id, "age") < 3);
+    }
+  }
+
+  @Test
+  void the_status_has_the_last_set_without_any_setting_and_at_a_node_that_missed_it() {
+    try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
+      ApplicationCluster cluster = entities.cluster();
+      OfflineTools tools = new OfflineTools(cluster, work);
+      cluster.names().forEach(entities::awaitReady);
+      tools.set("a", backups);
+      cluster.crash("c");
+      BackupSet missed = tools.set("a", backups);
+      cluster.start("c");
+      entities.awaitReady("c");
+      // A simulated node answers the others only after this.
+      cluster.names().forEach(id -> cluster.on(id, JournalAdmin::get));
+      assertThat(lastBackup(entities, "c")).contains(missed.time());
+    }
+  }
+
+  @Test
+  void failed_and_incomplete_sets_do_not_count() {
+    try (SimulatedEntities entities = SimulatedEntities.start(watched)) {
+      ApplicationCluster cluster = entities.cluster();
+      OfflineTools tools = new OfflineTools(cluster, work);
+      cluster.names().forEach(entities::awaitReady);
+      cluster.crash("b");
+      cluster.crash("c");
+      assertThatThrownBy(() -> tools.set("a", backups))
+          .hasStackTraceContaining("no leader answers");
+      var stale = tools.beginSet("a", "a", backups, Tolerance.ALL_GROUPS, new BackupProgress());
+      assertThat(entities.await(stale).set().isComplete()).isFalse();
+      assertThat(meter("a", "age")).isNaN();
+    }
+  }
+
+  @Test
+  void a_schedule_does_not_hide_that_nothing_is_fetched() {
+    try (SimulatedEntities entities =
+        SimulatedEntities.start(watched.config(schedule(backups, "1 s")))) {
+      entities
+          .cluster()
+          .await("two sets", SimulatedEntities.LIMIT, () -> setsIn(backups).size() > 1);
+      assertThat(meter("a", "age")).isNaN();
+    }
+  }
+}
