@@ -3,6 +3,8 @@ package io.pekkoraft.journal.group;
 import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -34,9 +36,20 @@ public final class ProjectionProgress {
   private @Nullable Long idleSinceNanos;
 
   private long failures;
+  private CompletableFuture<Void> runsEnded = CompletableFuture.allOf();
 
   ProjectionProgress(TimeAndChance time) {
     this.time = time;
+  }
+
+  /** A run has begun. It may outlive its actor, because a handler cannot be interrupted. */
+  public synchronized void runsUntil(CompletionStage<?> ended) {
+    runsEnded = CompletableFuture.allOf(runsEnded, ended.toCompletableFuture());
+  }
+
+  /** Completes when all runs that have begun so far have stopped their handlers. */
+  public synchronized CompletableFuture<Void> whenRunsEnded() {
+    return runsEnded.copy();
   }
 
   public synchronized void started() {
@@ -133,7 +146,7 @@ public final class ProjectionProgress {
 
   /** Returns the age of the envelope that the projection is at; empty if that is unknown. */
   public synchronized Optional<Duration> lag() {
-    if (!isRunning || (failure().isPresent() && !isUnfinished)) {
+    if (!getsEnvelopes()) {
       return Optional.empty();
     }
     long idleNanos = isUnfinished ? 0 : time.monotonicNanos() - finishedNanos;
@@ -145,6 +158,18 @@ public final class ProjectionProgress {
     return createdMillis <= 0
         ? Optional.empty()
         : Optional.of(Duration.ofMillis(Math.max(0, handledMillis - createdMillis)));
+  }
+
+  /**
+   * Like {@link #lag}, but empty only if the projection gets no envelopes. An envelope without a
+   * creation time is at least as old as the time that was spent on it.
+   */
+  synchronized Optional<Duration> leastLag() {
+    return getsEnvelopes() ? Optional.of(lag().orElseGet(this::stalled)) : Optional.empty();
+  }
+
+  private boolean getsEnvelopes() {
+    return isRunning && (failure().isEmpty() || isUnfinished);
   }
 
   synchronized long failures() {

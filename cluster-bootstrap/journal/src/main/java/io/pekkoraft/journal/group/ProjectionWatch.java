@@ -75,7 +75,7 @@ public final class ProjectionWatch implements Extension {
         "pekko.raft.journal.projection.lag",
         "The age of the event that a projection is at, or 0 while it waits for events",
         tags,
-        () -> progress.lag().map(lag -> lag.toMillis() / 1000.0).orElse(Double.NaN));
+        () -> progress.leastLag().map(lag -> lag.toMillis() / 1000.0).orElse(Double.NaN));
     meters.seconds(
         "pekko.raft.journal.projection.stalled",
         "For how long a projection has been failing, or waiting for its handler",

@@ -1,5 +1,6 @@
 package io.pekkoraft.journal.group;
 
+import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
@@ -8,10 +9,11 @@ import org.apache.pekko.Done;
 public interface RunningProjection {
   /**
    * Stops the projection, makes a change of its stored offset, and starts it again. If the handler
-   * does not finish its envelope soon, the change is made meanwhile.
+   * does not finish its envelope within {@code patience}, the change is made meanwhile.
    *
    * @param moves whether the change leaves the envelope behind that the projection is at
    * @return the result of the change. It never completes if the actor stops first
    */
-  CompletionStage<Done> whileStopped(Supplier<CompletionStage<Done>> change, boolean moves);
+  CompletionStage<Done> whileStopped(
+      Supplier<CompletionStage<Done>> change, boolean moves, Duration patience);
 }

@@ -10,8 +10,12 @@ import io.pekkoraft.journal.group.RunningProjection;
 import io.pekkoraft.journal.protocol.ProjectionName;
 import io.pekkoraft.journal.protocol.Stamps;
 import io.pekkoraft.journal.query.JournalInventory;
+import io.pekkoraft.time.Deadlines;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.persistence.query.Offset;
@@ -25,10 +29,14 @@ import org.slf4j.LoggerFactory;
  * revision keeps any instance that was not told from overwriting it.
  *
  * <p>The node that runs the projection makes the change between two runs, so that it takes effect
- * at once and no envelope is repeated. If there is no such node, this one makes it.
+ * at once and no envelope is repeated. If there is no such node, this one makes it. A pause goes to
+ * every such node, and succeeds only when their handlers have stopped.
  */
 final class ProjectionChange {
   private static final Logger LOG = LoggerFactory.getLogger(ProjectionChange.class);
+
+  /** How long a change other than a pause waits for the handler. */
+  private static final Duration PATIENCE = Duration.ofSeconds(3);
 
   private final RequestScope scope;
   private final FieldTree request;
@@ -51,25 +59,60 @@ final class ProjectionChange {
             JournalInventory.requireUpgraded(scope.client(name.persistenceId())))
         .thenCompose(
             upgraded ->
-                running != null || request.flag("forwarded")
+                (running != null && job != OperatorJob.PAUSE) || request.flag("forwarded")
                     ? changeHere()
                     : NodeSurvey.take(scope).thenCompose(this::forward));
   }
 
   private CompletionStage<FieldTree> forward(NodeSurvey survey) {
+    Set<String> hosts = new TreeSet<>();
+    if (running != null) {
+      hosts.add(scope.system().address().toString());
+    }
     for (FieldTree report : survey.reports()) {
       if (report.trees("projections").stream().map(ProjectionList::nameIn).anyMatch(name::equals)) {
-        return scope
-            .endpoint()
-            .ask(report.text("address"), request.with("forwarded", true), scope.limit().left());
+        hosts.add(report.text("address"));
       }
     }
-    return changeHere();
+    if (hosts.isEmpty()) {
+      return changeHere();
+    }
+    return job == OperatorJob.PAUSE
+        ? scope.each(hosts, 1, this::changeAt).thenApply(all -> FieldTree.EMPTY)
+        : changeAt(hosts.iterator().next());
+  }
+
+  private CompletionStage<FieldTree> changeAt(String host) {
+    return scope.endpoint().ask(host, request.with("forwarded", true), scope.limit().left());
   }
 
   private CompletionStage<FieldTree> changeHere() {
-    return (running == null ? change() : running.whileStopped(this::change, moves()))
-        .thenApply(done -> FieldTree.EMPTY);
+    boolean pauses = job == OperatorJob.PAUSE;
+    // A handler that finishes after the change cannot store its offset, so its events are repeated.
+    Duration patience = pauses ? scope.limit().left().dividedBy(2) : PATIENCE;
+    CompletionStage<Done> changed =
+        running == null ? change() : running.whileStopped(this::change, moves(), patience);
+    CompletionStage<?> ended = pauses ? changed.thenCompose(stored -> awaitHandler()) : changed;
+    return ended.thenApply(done -> FieldTree.EMPTY);
+  }
+
+  private CompletionStage<Void> awaitHandler() {
+    String stored = "The pause of the projection " + name + " is stored, but ";
+    if (running == null) {
+      throw new JournalAdminException(
+          stored
+              + "no node that answers runs it. If it runs on another node, its handler may still be"
+              + " working. Stop that node, or pause it again when the node answers.",
+          true);
+    }
+    return Deadlines.fail(
+        scope.system(),
+        watch.progressOf(name).whenRunsEnded(),
+        scope.limit().mostOfIt(),
+        stored
+            + "its handler is still working. Pause it again to wait longer, or restart "
+            + scope.system().address()
+            + " if the handler hangs.");
   }
 
   private boolean moves() {

@@ -44,15 +44,15 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
   /** How often a paused projection looks whether it was resumed without being told. */
   private static final Duration PAUSE_CHECK = Duration.ofSeconds(5);
 
-  /** How long a change waits for the handler. */
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
-
   private record Restart() {}
 
   private record Change(
-      Supplier<CompletionStage<Done>> work, boolean moves, CompletableFuture<Done> result) {}
+      Supplier<CompletionStage<Done>> work,
+      boolean moves,
+      Duration patience,
+      CompletableFuture<Done> result) {}
 
-  private record Overdue() {}
+  private record Overdue(Change change) {}
 
   private record Changed() {}
 
@@ -92,8 +92,8 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
     this.backoff = plan.backoff().orElseGet(() -> Backoff.of(config));
     ActorRef<Object> self = context.getSelf();
     this.control =
-        (work, moves) -> {
-          Change change = new Change(work, moves, new CompletableFuture<>());
+        (work, moves, patience) -> {
+          Change change = new Change(work, moves, patience, new CompletableFuture<>());
           self.tell(change);
           return change.result();
         };
@@ -130,14 +130,14 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
       return makeChange();
     }
     isInterrupted = true;
-    timers.startSingleTimer(new Overdue(), PATIENCE);
+    timers.startSingleTimer(new Overdue(change), change.patience());
     return stopRun();
   }
 
   private Behavior<Object> makeChange() {
-    timers.cancel(new Overdue());
     Change change = changes.peek();
     if (change != null && !isChanging) {
+      timers.cancel(new Overdue(change));
       isChanging = true;
       CompletionStage<Done> made = UserCode.call(change.work(), CompletableFuture::failedFuture);
       getContext()
@@ -208,8 +208,9 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
           new WatchedHandler<>(
               handler, plan.source(), progress, getContext().getExecutionContext());
       var run = new ProjectionRun<>(getContext().getSystem(), plan, watched, saving, progress);
-      getContext()
-          .pipeToSelf(run.start(), (failure, never) -> new Ended(run, failure, watched.place()));
+      CompletionStage<Optional<Throwable>> ended = run.start();
+      progress.runsUntil(ended);
+      getContext().pipeToSelf(ended, (failure, never) -> new Ended(run, failure, watched.place()));
       running = run;
     } catch (Throwable thrown) {
       UserCode.rethrowIfFatal(thrown);
@@ -276,7 +277,9 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
   }
 
   private void restartLater(Throwable failure, String place) {
-    if (place.isEmpty() && hasPlainSource() && failure instanceof JournalQueryException ofSource) {
+    if (place.isEmpty()
+        && StockSources.includes(plan.source())
+        && failure instanceof JournalQueryException ofSource) {
       ofSource.unreadable().ifPresent(item -> progress.reached(() -> placeOf(item)));
     }
     progress.failed(failure);
@@ -291,14 +294,6 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
             delay.toMillis(),
             failure);
     timers.startSingleTimer(new Restart(), delay);
-  }
-
-  /**
-   * Pekko's providers pass a query on as it is. In other sources, a failure can overtake buffered
-   * events, and the offsets need not be those of the journal.
-   */
-  private boolean hasPlainSource() {
-    return plan.source().getClass().getName().startsWith("org.apache.pekko.projection.");
   }
 
   private static EnvelopePlace placeOf(ItemPlace item) {

@@ -31,38 +31,51 @@ public final class ScalaAdapters {
         || provider instanceof MergeableOffsetSourceProvider) {
       throw ProjectionPlan.unsupported(provider);
     }
-    class Adapted extends SourceProvider<O, E> implements BySlicesSourceProvider {
-      @Override
-      public int minSlice() {
-        return provider instanceof BySlicesSourceProvider range ? range.minSlice() : 0;
-      }
+    return new Adapted<>(provider);
+  }
 
-      @Override
-      public int maxSlice() {
-        return provider instanceof BySlicesSourceProvider range
-            ? range.maxSlice()
-            : Stamps.SLICES - 1;
-      }
+  /** Returns the provider that the application has passed. */
+  static Object original(SourceProvider<?, ?> source) {
+    return source instanceof Adapted<?, ?> adapted ? adapted.provider : source;
+  }
 
-      @Override
-      public CompletionStage<Source<E, NotUsed>> source(
-          Supplier<CompletionStage<Optional<O>>> offset) {
-        return asJava(
-                provider.source(() -> asScala(offset.get().thenApply(OptionConverters::toScala))))
-            .thenApplyAsync(Source::fromGraph, Runnable::run);
-      }
+  private static final class Adapted<O, E> extends SourceProvider<O, E>
+      implements BySlicesSourceProvider {
+    private final org.apache.pekko.projection.scaladsl.SourceProvider<O, E> provider;
 
-      @Override
-      public O extractOffset(E envelope) {
-        return provider.extractOffset(envelope);
-      }
-
-      @Override
-      public long extractCreationTime(E envelope) {
-        return provider.extractCreationTime(envelope);
-      }
+    Adapted(org.apache.pekko.projection.scaladsl.SourceProvider<O, E> provider) {
+      this.provider = provider;
     }
-    return new Adapted();
+
+    @Override
+    public int minSlice() {
+      return provider instanceof BySlicesSourceProvider range ? range.minSlice() : 0;
+    }
+
+    @Override
+    public int maxSlice() {
+      return provider instanceof BySlicesSourceProvider range
+          ? range.maxSlice()
+          : Stamps.SLICES - 1;
+    }
+
+    @Override
+    public CompletionStage<Source<E, NotUsed>> source(
+        Supplier<CompletionStage<Optional<O>>> offset) {
+      return asJava(
+              provider.source(() -> asScala(offset.get().thenApply(OptionConverters::toScala))))
+          .thenApplyAsync(Source::fromGraph, Runnable::run);
+    }
+
+    @Override
+    public O extractOffset(E envelope) {
+      return provider.extractOffset(envelope);
+    }
+
+    @Override
+    public long extractCreationTime(E envelope) {
+      return provider.extractCreationTime(envelope);
+    }
   }
 
   public static <E> Handler<E> handler(org.apache.pekko.projection.scaladsl.Handler<E> handler) {

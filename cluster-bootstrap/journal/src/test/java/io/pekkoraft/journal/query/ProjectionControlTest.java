@@ -3,13 +3,16 @@ package io.pekkoraft.journal.query;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.pekkoraft.journal.RaftProjection;
 import io.pekkoraft.journal.RaftReadJournal;
 import io.pekkoraft.journal.admin.FailingEvent;
 import io.pekkoraft.journal.admin.JournalAdmin;
 import io.pekkoraft.journal.admin.ProjectionStatus;
+import io.pekkoraft.journal.projection.ScalaAdapters;
 import io.pekkoraft.journal.protocol.ProjectionName;
 import io.pekkoraft.journal.protocol.SerializedValue;
+import io.pekkoraft.metrics.RaftMetrics;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;
@@ -20,7 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -34,6 +36,7 @@ import org.apache.pekko.projection.javadsl.SourceProvider;
 import org.apache.pekko.stream.OverflowStrategy;
 import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +45,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The projection runs on b, which stores nothing, and a is asked. */
 @ExtendWith(QuietLog.class)
 class ProjectionControlTest {
+  private static final String NAME = "p|q";
+  private static final String KEY = "k";
   private static final String WORDS =
       """
       pekko-raft.journal.events {
@@ -55,7 +60,8 @@ class ProjectionControlTest {
   private final ApplicationCluster cluster = world.cluster;
   private final List<String> handled = new ArrayList<>();
   private final CompletableFuture<Done> slow = new CompletableFuture<>();
-  private UnaryOperator<SourceProvider<Offset, EventEnvelope<String>>> wrapper = source -> source;
+  private Function<ActorSystem<?>, SourceProvider<Offset, EventEnvelope<String>>> source =
+      ProjectionControlTest::byTag;
 
   @AfterEach
   void close() {
@@ -73,24 +79,63 @@ class ProjectionControlTest {
   /** It stores its offset only when it stops, and waits a day after a failure. */
   private RaftProjection<Offset, EventEnvelope<String>> projection(ActorSystem<?> system) {
     Supplier<Handler<EventEnvelope<String>>> handlers = () -> Handler.fromFunction(this::handle);
-    return RaftProjection.atLeastOnce(
-            ProjectionId.of("p|q", "k"),
-            wrapper.apply(
-                EventSourcedProvider.eventsByTag(system, RaftReadJournal.IDENTIFIER, "t")),
-            handlers)
+    return RaftProjection.atLeastOnce(ProjectionId.of(NAME, KEY), source.apply(system), handlers)
         .withSaveOffset(1000, Duration.ofDays(1))
         .withRestartBackoff(Duration.ofDays(1), Duration.ofDays(1), 0);
   }
 
+  private void store(String... events) {
+    world.store("Cart|1", "t", events);
+  }
+
+  private void storeUnreadableThird(String first) {
+    SerializedValue unreadable = new SerializedValue(999, "", new byte[1]);
+    world.store(
+        "Cart|1",
+        "t",
+        "",
+        null,
+        List.of(world.serialize(first), world.serialize("2"), unreadable, world.serialize("4")));
+  }
+
+  private void finishSlowEvent() {
+    cluster.on("b", system -> slow.complete(Done.done()));
+  }
+
   private void spawn() {
+    spawnAt("b");
+  }
+
+  private void spawnAt(String node) {
+    cluster.on(node, JournalAdmin::get);
     cluster.on(
-        "b", system -> system.systemActorOf(projection(system).behavior(), "p", Props.empty()));
+        node, system -> system.systemActorOf(projection(system).behavior(), "p", Props.empty()));
     cluster.elapse(Duration.ofSeconds(3));
   }
 
   private void control(Function<JournalAdmin, CompletionStage<Done>> change) {
     world.admin("a", change);
     cluster.elapse(Duration.ofSeconds(3));
+  }
+
+  private void pause() {
+    control(admin -> admin.pause(NAME, KEY));
+  }
+
+  private CompletionStage<Done> beginPause() {
+    return cluster.on("a", system -> JournalAdmin.get(system).pause(NAME, KEY));
+  }
+
+  private void resume() {
+    control(admin -> admin.resume(NAME, KEY));
+  }
+
+  private void reset(Offset offset) {
+    control(admin -> admin.reset(NAME, KEY, offset));
+  }
+
+  private String refusalOfSkip(String offset) {
+    return world.refusal("a", admin -> admin.skip(NAME, KEY, offset));
   }
 
   private ProjectionStatus status() {
@@ -101,12 +146,12 @@ class ProjectionControlTest {
     ProjectionStatus stuck = status();
     assertThat(stuck.failingEvent()).as("%s after %s", stuck, handled).isPresent();
     String offset = stuck.failingEvent().orElseThrow().offset();
-    control(admin -> admin.skip("p|q", "k", offset));
+    control(admin -> admin.skip(NAME, KEY, offset));
   }
 
   @Test
   void a_failing_event_is_shown_and_only_that_one_is_skipped() {
-    world.store("Cart|1", "t", "1", "bad", "bad", "4");
+    store("1", "bad", "bad", "4");
     spawn();
     ProjectionStatus stuck = status();
     FailingEvent event = stuck.failingEvent().orElseThrow();
@@ -115,29 +160,28 @@ class ProjectionControlTest {
     assertThat(stuck.lag().orElseThrow()).isGreaterThan(Duration.ofSeconds(3));
 
     skip();
-    assertThat(world.refusal("a", admin -> admin.skip("p|q", "k", event.offset())))
-        .contains("is not stuck at");
-    control(admin -> admin.pause("p|q", "k"));
+    assertThat(refusalOfSkip(event.offset())).contains("is not stuck at");
+    pause();
     skip();
     assertThat(handled).containsExactly("1");
-    control(admin -> admin.resume("p|q", "k"));
+    resume();
     assertThat(handled).containsExactly("1", "4");
     assertThat(status().isStuck()).isFalse();
     assertThat(status().lag()).hasValue(Duration.ZERO);
   }
 
-  @Test
-  void an_event_that_no_serializer_reads_can_be_skipped() {
-    world.store(
-        "Cart|1",
-        "t",
-        "",
-        null,
-        List.of(
-            world.serialize("1"),
-            world.serialize("2"),
-            new SerializedValue(999, "", new byte[1]),
-            world.serialize("4")));
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Tag("pekko-internals")
+  void an_event_that_no_serializer_reads_can_be_skipped(boolean usesScalaApi) {
+    if (usesScalaApi) {
+      source =
+          system ->
+              ScalaAdapters.source(
+                  org.apache.pekko.projection.eventsourced.scaladsl.EventSourcedProvider
+                      .<String>eventsByTag(system, RaftReadJournal.IDENTIFIER, "t"));
+    }
+    storeUnreadableThird("1");
     spawn();
     assertThat(status().failingEvent().orElseThrow().number()).isEqualTo(3);
     skip();
@@ -146,10 +190,10 @@ class ProjectionControlTest {
 
   @Test
   void a_pause_outlasts_a_restart_and_repeats_no_event() {
-    world.store("Cart|1", "t", "1");
+    store("1");
     spawn();
-    control(admin -> admin.pause("p|q", "k"));
-    world.store("Cart|1", "t", "2");
+    pause();
+    store("2");
     cluster.crash("b");
     assertThat(status().node()).isEmpty();
     cluster.start("b");
@@ -161,18 +205,83 @@ class ProjectionControlTest {
     cluster.elapse(Duration.ofSeconds(6));
     assertThat(handled).containsExactly("1");
 
-    control(admin -> admin.resume("p|q", "k"));
+    resume();
     assertThat(handled).containsExactly("1", "2");
   }
 
   @Test
-  void a_projection_that_was_not_told_of_its_resumption_notices_it() {
-    world.store("Cart|1", "t", "1");
+  void a_pause_waits_for_a_slow_handler_and_repeats_no_event() {
+    store("1", "slow", "3");
     spawn();
-    control(admin -> admin.pause("p|q", "k"));
-    world.store("Cart|1", "t", "2");
+    CompletionStage<Done> paused = beginPause();
+    cluster.elapse(Duration.ofSeconds(10));
+    assertThat(paused).isNotDone();
+
+    finishSlowEvent();
+    cluster.await("the pause", QueryCluster.LIMIT, paused);
+    assertThat(handled).containsExactly("1", "slow");
+    resume();
+    assertThat(handled).containsExactly("1", "slow", "3");
+  }
+
+  @Test
+  void a_pause_is_stored_but_fails_for_as_long_as_the_handler_works() {
+    store("slow", "2");
+    spawn();
+    for (int attempt = 0; attempt < 2; attempt++) {
+      assertThat(world.failureOf(beginPause())).hasMessageContaining("handler is still working");
+      assertThat(status().isPaused()).isTrue();
+    }
+    finishSlowEvent();
+    pause();
+    assertThat(handled).containsExactly("slow");
+  }
+
+  @Test
+  void a_pause_is_stored_but_fails_if_the_node_of_the_projection_does_not_answer() {
+    spawn();
+    reset(Offset.noOffset());
+    cluster.isolate("b");
+    assertThat(world.failureOf(beginPause())).hasMessageContaining("no node that answers");
+    assertThat(status().isPaused()).isTrue();
+  }
+
+  @Test
+  void a_pause_stops_the_instances_on_all_nodes() {
+    spawnAt("a");
+    spawnAt("b");
+    pause();
+    store("1");
+    cluster.elapse(Duration.ofSeconds(3));
+    assertThat(handled).isEmpty();
+  }
+
+  @Test
+  void without_creation_times_the_meter_of_the_lag_is_a_number_until_the_projection_stops() {
+    SimpleMeterRegistry registry = new SimpleMeterRegistry();
+    cluster.machine("b").run(() -> RaftMetrics.bind(cluster.system("b"), registry));
+    source = ProjectionControlTest::bufferedWithoutTimes;
+    store("slow");
+    spawn();
+    var lag = registry.get("pekko.raft.journal.projection.lag").gauge();
+    assertThat(lag.value()).isBetween(2.0, 3.0);
+    assertThat(status().lag()).isEmpty();
+
+    finishSlowEvent();
+    cluster.elapse(Duration.ofMillis(100));
+    assertThat(lag.value()).isZero();
+    pause();
+    assertThat(lag.value()).isNaN();
+  }
+
+  @Test
+  void a_projection_that_was_not_told_of_its_resumption_notices_it() {
+    store("1");
+    spawn();
+    pause();
+    store("2");
     cluster.pause("b");
-    world.ask("a", system -> JournalAdmin.get(system).resume("p|q", "k"));
+    world.ask("a", system -> JournalAdmin.get(system).resume(NAME, KEY));
     cluster.resume("b");
     world.awaitSize(handled, 2);
     assertThat(handled).containsExactly("1", "2");
@@ -180,20 +289,19 @@ class ProjectionControlTest {
 
   @Test
   void a_reset_takes_effect_once_although_its_request_is_repeated_and_the_handler_hangs() {
-    world.store("Cart|1", "t", "1");
+    store("1");
     Offset first = world.admin("a", admin -> admin.endOfTag("t"));
-    world.store("Cart|1", "t", "slow");
+    store("slow");
     spawn();
-    control(admin -> admin.reset("p|q", "k", first));
-    String id = new ProjectionName("p|q", "k").persistenceId();
+    reset(first);
+    String id = new ProjectionName(NAME, KEY).persistenceId();
     assertThat(world.admin("a", admin -> admin.state(id)).orElseThrow().number()).isOne();
-    cluster.on("b", system -> slow.complete(Done.done()));
+    finishSlowEvent();
     world.awaitSize(handled, 3);
-    control(admin -> admin.reset("p|q", "k", Offset.noOffset()));
+    reset(Offset.noOffset());
 
     assertThat(handled).containsExactly("1", "slow", "slow", "1", "slow");
-    assertThat(
-            world.refusal("a", admin -> admin.reset("p|q", "k", Offset.sequence(Long.MAX_VALUE))))
+    assertThat(world.refusal("a", admin -> admin.reset(NAME, KEY, Offset.sequence(Long.MAX_VALUE))))
         .contains("no offset of this journal");
     assertThat(world.refusal("a", admin -> admin.pause("p", "k"))).contains("Check its name");
   }
@@ -224,18 +332,9 @@ class ProjectionControlTest {
 
   @Test
   void an_unreadable_event_does_not_overtake_those_that_wait_for_a_slow_handler() {
-    world.store(
-        "Cart|1",
-        "t",
-        "",
-        null,
-        List.of(
-            world.serialize("slow"),
-            world.serialize("2"),
-            new SerializedValue(999, "", new byte[1]),
-            world.serialize("4")));
+    storeUnreadableThird("slow");
     spawn();
-    cluster.on("b", system -> slow.complete(Done.done()));
+    finishSlowEvent();
     cluster.elapse(Duration.ofSeconds(3));
     skip();
     assertThat(handled).containsExactly("slow", "2", "4");
@@ -243,48 +342,38 @@ class ProjectionControlTest {
 
   @Test
   void a_skip_does_not_undo_a_reset_that_waits_for_the_handler() {
-    world.store("Cart|1", "t", "1", "slow");
+    store("1", "slow");
     spawn();
     cluster.elapse(Duration.ofSeconds(30));
     String offset = status().failingEvent().orElseThrow().offset();
-    control(admin -> admin.reset("p|q", "k", Offset.noOffset()));
+    reset(Offset.noOffset());
 
-    assertThat(world.refusal("a", admin -> admin.skip("p|q", "k", offset)))
-        .contains("another offset");
-    cluster.on("b", system -> slow.complete(Done.done()));
+    assertThat(refusalOfSkip(offset)).contains("another offset");
+    finishSlowEvent();
     world.awaitSize(handled, 4);
     assertThat(handled).containsExactly("1", "slow", "1", "slow");
   }
 
   @Test
   void a_skip_does_not_jump_from_an_offset_that_the_application_has_cleared() {
-    world.store("Cart|1", "t", "1", "bad", "3");
+    store("1", "bad", "3");
     spawn();
     String offset = status().failingEvent().orElseThrow().offset();
-    control(admin -> admin.pause("p|q", "k"));
+    pause();
     world.ask("b", system -> projection(system).clearOffset(system));
 
-    assertThat(world.refusal("a", admin -> admin.skip("p|q", "k", offset)))
-        .contains("another offset");
-    control(admin -> admin.resume("p|q", "k"));
+    assertThat(refusalOfSkip(offset)).contains("another offset");
+    resume();
     skip();
     assertThat(handled).containsExactly("1", "1", "3");
   }
 
   @Test
   void no_skip_is_offered_where_an_unreadable_event_may_have_overtaken_others() {
-    wrapper = ProjectionControlTest::buffered;
-    world.store(
-        "Cart|1",
-        "t",
-        "",
-        null,
-        List.of(
-            world.serialize("slow"),
-            world.serialize("2"),
-            new SerializedValue(999, "", new byte[1])));
+    source = ProjectionControlTest::bufferedWithoutTimes;
+    storeUnreadableThird("slow");
     spawn();
-    cluster.on("b", system -> slow.complete(Done.done()));
+    finishSlowEvent();
     cluster.elapse(Duration.ofSeconds(31));
 
     assertThat(handled).doesNotContain("2");
@@ -293,25 +382,31 @@ class ProjectionControlTest {
     assertThat(status().failingEvent()).isEmpty();
   }
 
-  private static <E> SourceProvider<Offset, E> buffered(SourceProvider<Offset, E> provider) {
+  private static SourceProvider<Offset, EventEnvelope<String>> byTag(ActorSystem<?> system) {
+    return EventSourcedProvider.eventsByTag(system, RaftReadJournal.IDENTIFIER, "t");
+  }
+
+  private static SourceProvider<Offset, EventEnvelope<String>> bufferedWithoutTimes(
+      ActorSystem<?> system) {
+    var provider = byTag(system);
     return new SourceProvider<>() {
       @Override
-      public CompletionStage<Source<E, NotUsed>> source(
+      public CompletionStage<Source<EventEnvelope<String>, NotUsed>> source(
           Supplier<CompletionStage<Optional<Offset>>> offset) {
         return provider
             .source(offset)
             .thenApplyAsync(
-                source -> source.buffer(16, OverflowStrategy.backpressure()), Runnable::run);
+                events -> events.buffer(16, OverflowStrategy.backpressure()), Runnable::run);
       }
 
       @Override
-      public Offset extractOffset(E envelope) {
+      public Offset extractOffset(EventEnvelope<String> envelope) {
         return provider.extractOffset(envelope);
       }
 
       @Override
-      public long extractCreationTime(E envelope) {
-        return provider.extractCreationTime(envelope);
+      public long extractCreationTime(EventEnvelope<String> envelope) {
+        return 0;
       }
     };
   }
