@@ -141,9 +141,14 @@ class JournalToolsTest {
     assertThat(raft(0, "erase", ID, "--yes"))
         .contains("erased from the stores and logs of a", "Earlier backups");
     assertThat(DataFileSearch.find(systems.data("a"), POISON)).isEmpty();
+    raft(0, "erase", ID, "--yes");
+    assertThat(raft(1, "erase", "Dairy|ann", "--yes"))
+        .contains("not erased: the journal has no trace of Dairy|ann")
+        .doesNotContain("erased from");
     raft(0, "reset", "totals", "all", "--yes");
     raft(0, "resume", "totals", "all");
     assertThat(raft(0, "projections")).contains("running", "none");
+    assertThat(raft(0, "snapshots", "--help")).containsPattern("Default:\\s+10\\.");
     assertThat(raft(0, "erase", "--help")).startsWith("usage: raft journal erase");
   }
 

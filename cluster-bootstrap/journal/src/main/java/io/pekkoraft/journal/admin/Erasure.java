@@ -11,7 +11,10 @@ public final class Erasure extends JournalValue {
     super(tree);
   }
 
-  /** Returns whether the data has left the stores and the logs of all members. */
+  /**
+   * Returns whether the data has left the stores and the logs of all members. This says nothing
+   * about a misspelled id, so also check {@link #unknownIds}.
+   */
   public boolean isComplete() {
     return tree.flag("complete");
   }
@@ -26,7 +29,10 @@ public final class Erasure extends JournalValue {
     return tree.texts("remains");
   }
 
-  /** Returns the ids of which the journal has no trace. They may be misspelled. */
+  /**
+   * Returns the ids of which the journal has no trace. They may be misspelled. An id that was
+   * erased before is not among them.
+   */
   public List<String> unknownIds() {
     return tree.texts("unknownIds");
   }

@@ -171,8 +171,11 @@ public final class JournalAdmin {
   }
 
   /**
-   * Pauses a projection until it is resumed, even if it restarts or moves. An instance on a node
-   * that does not answer stops when it next tries to store its offset.
+   * Pauses a projection until it is resumed, even if it restarts or moves. The stage succeeds when
+   * its handler has stopped.
+   *
+   * <p>If the handler is still working at the timeout, or no node that answers runs the projection,
+   * the pause is stored but the stage fails. The call can be repeated.
    */
   public CompletionStage<Done> pause(String name, String key) {
     return control(OperatorJob.PAUSE.request(), name, key);
@@ -220,7 +223,8 @@ public final class JournalAdmin {
    *
    * @param wait replaces the timeout. Each member rewrites the whole store of each partition that
    *     is concerned, so allow enough time, and pass many ids at once
-   * @return a result once the data is deleted. Check {@link Erasure#isComplete}
+   * @return a result once the data is deleted. Check {@link Erasure#isComplete} and {@link
+   *     Erasure#unknownIds}
    */
   public CompletionStage<Erasure> erase(List<String> persistenceIds, Duration wait) {
     return withTimeout(wait)

@@ -73,6 +73,8 @@ record BoundQuery(
       return StateTable.stateOf(store, ofId);
     } else if (query instanceof PageQuery.SnapshotOf ofId) {
       return EntitySnapshotTable.snapshotOf(store, maxKeys, ofId);
+    } else if (query instanceof PageQuery.SnapshotTraces ofId) {
+      return EntitySnapshotTable.tracesOf(store, ofId.persistenceId());
     } else if (query instanceof PageQuery.PartOf part) {
       return UploadTable.partOf(store, part);
     } else if (query instanceof PageQuery.IdsIn ids) {

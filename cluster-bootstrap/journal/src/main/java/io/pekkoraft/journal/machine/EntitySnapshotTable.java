@@ -26,14 +26,15 @@ final class EntitySnapshotTable {
     this.uploads = uploads;
   }
 
-  OperationResult addPart(long bootId, JournalOperation.AddPart add) {
+  OperationResult addPart(long bootId, JournalOperation.AddPart add, boolean storesId) {
     if (add.count() <= lastCount(add.persistenceId(), bootId)) {
       return OperationResult.DONE;
     }
     byte[] key = StoreKeys.upload(bootId, add.count());
     UploadTable.Upload upload = uploads.find(key);
     if (upload.parts() == add.part()) {
-      upload = uploads.add(key, upload, add.bytes(), false);
+      String id = storesId ? add.persistenceId() : UploadTable.NO_ID;
+      upload = uploads.add(key, id, upload, add.bytes(), false);
     }
     return continueWith(upload.parts());
   }
@@ -48,7 +49,7 @@ final class EntitySnapshotTable {
     if (upload.parts() != save.part()) {
       return continueWith(upload.parts());
     }
-    upload = uploads.add(uploadKey, upload, save.bytes(), true);
+    upload = uploads.add(uploadKey, id, upload, save.bytes(), true);
     byte[] key = StoreKeys.numbered(StoreKeys.snapshots(id), save.sequenceNr());
     byte[] replaced = store.get(key);
     if (replaced != null) {
@@ -125,6 +126,17 @@ final class EntitySnapshotTable {
           }
           return page.atEnd;
         });
+    return page.encode(0);
+  }
+
+  static byte[] tracesOf(StoreView store, String id) {
+    List<SnapshotHeader> newest = new ArrayList<>();
+    newestFirst(store, id, SnapshotCriteria.ALL, header -> !newest.add(header));
+    boolean hasData = !newest.isEmpty() || UploadTable.hasAnyOf(store, id);
+    PageBuilder page = new PageBuilder(1, 0);
+    if (hasData || store.get(StoreKeys.lastSnapshotRequest(id)) != null) {
+      page.add().putFlag(hasData);
+    }
     return page.encode(0);
   }
 

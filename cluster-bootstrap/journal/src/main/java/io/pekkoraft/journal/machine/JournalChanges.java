@@ -7,6 +7,7 @@ import io.pekkoraft.journal.protocol.MigrationOperation;
 import io.pekkoraft.journal.protocol.OffsetGap;
 import io.pekkoraft.journal.protocol.OperationResult;
 import io.pekkoraft.journal.protocol.PartitionCondition;
+import io.pekkoraft.journal.protocol.SnapshotCriteria;
 import io.pekkoraft.journal.store.OrderedStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -185,14 +186,16 @@ final class JournalChanges {
             && WriteFences.isDeposed(head, batch, change.count(), migration.generation()))) {
       return WriteFences.fenced(head);
     } else if (change instanceof JournalOperation.AddPart add) {
-      return snapshots.addPart(batch.bootId(), add);
+      return snapshots.addPart(batch.bootId(), add, isVersion2);
     } else if (change instanceof JournalOperation.SaveSnapshot save) {
       return snapshots.save(batch.bootId(), save);
     }
+    var deletion = (JournalOperation.DeleteSnapshots) change;
+    if (isVersion2 && deletion.criteria().equals(SnapshotCriteria.ALL)) {
+      uploads.removeAllOf(deletion.persistenceId());
+    }
     return snapshots.delete(
-        batch.bootId(),
-        (JournalOperation.DeleteSnapshots) change,
-        isVersion2 ? DeletionBudget.unlimited() : budget);
+        batch.bootId(), deletion, isVersion2 ? DeletionBudget.unlimited() : budget);
   }
 
   /** Removes as many keys of deleted events as one command may. */

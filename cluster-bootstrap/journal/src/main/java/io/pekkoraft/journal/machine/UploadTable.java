@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * The parts of snapshots, and the uploads that are not complete yet. The parts of one upload form a
@@ -24,15 +25,20 @@ final class UploadTable {
   /** Range deletions slow later reads down, so they are used only for large blobs. */
   private static final int SINGLE_DELETIONS = 16;
 
+  /** Stands for the id of an upload of version 1, which stores none. */
+  static final String NO_ID = "";
+
   /** An upload that has received {@code parts} parts, the last one at {@code micros}. */
-  record Upload(long blob, int parts, long micros) {
+  record Upload(long blob, int parts, long micros, String id) {
     static Upload decode(byte[] value) {
       FieldInput in = new FieldInput(value);
-      return new Upload(in.getLong(), in.getVarint(), in.getLong());
+      return new Upload(
+          in.getLong(), in.getVarint(), in.getLong(), in.isAtEnd() ? NO_ID : in.getText());
     }
 
     byte[] encode() {
-      return new FieldOutput(17).putLong(blob).putVarint(parts).putLong(micros).toBytes();
+      FieldOutput out = new FieldOutput(17).putLong(blob).putVarint(parts).putLong(micros);
+      return (id.equals(NO_ID) ? out : out.putText(id)).toBytes();
     }
   }
 
@@ -47,14 +53,14 @@ final class UploadTable {
   /** Returns the upload with this key, which has no parts if it is unknown. */
   Upload find(byte[] key) {
     byte[] value = store.get(key);
-    return value == null ? new Upload(0, 0, 0) : Upload.decode(value);
+    return value == null ? new Upload(0, 0, 0, NO_ID) : Upload.decode(value);
   }
 
   /** Stores the next part of an upload. After the last one, the caller owns the blob. */
-  Upload add(byte[] key, Upload upload, byte[] part, boolean isLast) {
+  Upload add(byte[] key, String id, Upload upload, byte[] part, boolean isLast) {
     long blob = upload.parts == 0 ? ++counters.blobs : upload.blob;
     store.put(StoreKeys.part(blob, upload.parts), part);
-    Upload next = new Upload(blob, upload.parts + 1, counters.micros);
+    Upload next = new Upload(blob, upload.parts + 1, counters.micros, id);
     if (!isLast) {
       store.put(key, next.encode());
       if (counters.sweepMicros == 0) {
@@ -76,6 +82,35 @@ final class UploadTable {
     }
   }
 
+  /** Removes the uploads that may belong to an id. A sender that is still alive begins again. */
+  void removeAllOf(String id) {
+    matching(store, owner -> owner.equals(id) || owner.equals(NO_ID)).forEach(this::remove);
+  }
+
+  static boolean hasAnyOf(StoreView store, String id) {
+    return !matching(store, id::equals).isEmpty();
+  }
+
+  private static List<Map.Entry<byte[], Upload>> matching(StoreView store, Predicate<String> ids) {
+    List<Map.Entry<byte[], Upload>> found = new ArrayList<>();
+    store.scan(
+        StoreKeys.UPLOADS,
+        StoreKeys.AFTER_UPLOADS,
+        (key, value) -> {
+          Upload upload = Upload.decode(value);
+          if (ids.test(upload.id)) {
+            found.add(Map.entry(key, upload));
+          }
+          return true;
+        });
+    return found;
+  }
+
+  private void remove(Map.Entry<byte[], Upload> upload) {
+    deleteBlob(upload.getValue().blob, upload.getValue().parts);
+    store.delete(upload.getKey());
+  }
+
   void removeAbandoned() {
     if (counters.sweepMicros == 0 || counters.micros < counters.sweepMicros) {
       return;
@@ -90,8 +125,7 @@ final class UploadTable {
     for (Map.Entry<byte[], Upload> entry : uploads) {
       Upload upload = entry.getValue();
       if (counters.micros - upload.micros >= EXPIRY_MICROS) {
-        deleteBlob(upload.blob, upload.parts);
-        store.delete(entry.getKey());
+        remove(entry);
         removed++;
       }
     }

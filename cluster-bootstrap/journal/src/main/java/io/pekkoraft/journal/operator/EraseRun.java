@@ -8,14 +8,13 @@ import io.pekkoraft.journal.admin.JournalAdminException;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.client.JournalClients;
 import io.pekkoraft.journal.protocol.EntityState;
+import io.pekkoraft.journal.protocol.FieldInput;
 import io.pekkoraft.journal.protocol.PageQuery;
 import io.pekkoraft.journal.protocol.Partitioning;
 import io.pekkoraft.journal.protocol.ProjectionName;
 import io.pekkoraft.journal.protocol.SnapshotCriteria;
-import io.pekkoraft.journal.protocol.SnapshotHeader;
 import io.pekkoraft.journal.query.JournalInventory;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -100,15 +99,13 @@ final class EraseRun {
         .thenCompose(
             events ->
                 client
-                    .read(
-                        new PageQuery.SnapshotOf(id, SnapshotCriteria.ALL),
-                        in -> Map.entry(SnapshotHeader.read(in), in.getBytes()))
+                    .read(new PageQuery.SnapshotTraces(id), FieldInput::getFlag)
                     .thenCombine(
                         client.getState(id),
                         (snapshots, state) -> {
-                          boolean hasSnapshot = !snapshots.items().isEmpty();
+                          boolean hasSnapshot = snapshots.items().contains(true);
                           return new Traces(
-                              events.last() > 0 || hasSnapshot,
+                              events.last() > 0 || !snapshots.items().isEmpty(),
                               state.isPresent(),
                               !events.items().isEmpty()
                                   || hasSnapshot
@@ -243,8 +240,6 @@ final class EraseRun {
                 "The id itself, with its last sequence number or revision, and the tag of a durable"
                     + " state.",
                 "Tags of events, in RocksDB's index of its files.",
-                "Parts of a snapshot of more than 256 KiB whose saving was interrupted in the last"
-                    + " 20 minutes. If there may be one, erase the id again after that time.",
                 "Earlier backups and exports, and the disks of removed nodes. Erase the id again"
                     + " after a restore.",
                 "What projections have copied into read models.",

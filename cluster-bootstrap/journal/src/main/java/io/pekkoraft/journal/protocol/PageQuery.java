@@ -38,6 +38,7 @@ public sealed interface PageQuery {
               new IdsIn(Table.valueOf(in.getText()), in.getText(), in.getText(), in.getVarint());
           case 15 -> new SizesIn(Table.valueOf(in.getText()), in.getText(), in.getLong());
           case 16 -> new LastEvent(StampSelection.read(in), in.getLong());
+          case 17 -> new SnapshotTraces(in.getText());
           default -> throw new IllegalArgumentException("the query " + kind + " is unknown");
         };
     in.expectEnd();
@@ -233,6 +234,21 @@ public sealed interface PageQuery {
     public void write(FieldOutput out) {
       selection.write(out.putByte(16));
       out.putLong(upTo);
+    }
+  }
+
+  /**
+   * Asks for a flag that says whether an id has a snapshot, or parts of an unfinished one. The page
+   * is empty if it has neither, and never saved or deleted a snapshot.
+   */
+  record SnapshotTraces(String persistenceId) implements PageQuery {
+    public SnapshotTraces {
+      JournalLimits.checkId(persistenceId);
+    }
+
+    @Override
+    public void write(FieldOutput out) {
+      out.putByte(17).putText(persistenceId);
     }
   }
 }

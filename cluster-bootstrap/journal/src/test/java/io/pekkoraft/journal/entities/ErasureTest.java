@@ -142,6 +142,26 @@ class ErasureTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"Diary|1", "Diary|without events"})
+  void an_interrupted_snapshot_is_erased_and_a_repetition_tells_its_id_from_a_misspelt_one(
+      String id) throws IOException {
+    try (SimulatedEntities entities = SimulatedEntities.start(KIT.processes(1))) {
+      ApplicationCluster cluster = entities.cluster();
+      entities.await(entities.diary("a", "1").append("first"));
+      entities.await(
+          cluster.on("a", system -> InterruptedSnapshot.leave(entities.member("a"), id, SECRET)));
+      assertThat(nodesWithSecret(cluster)).containsExactly("a");
+
+      for (int attempt = 0; attempt < 2; attempt++) {
+        Erasure erasure = entities.await(erase(cluster, "a", id, "Dairy|1"));
+        assertThat(erasure.unfinished()).isEmpty();
+        assertThat(erasure.unknownIds()).containsExactly("Dairy|1");
+        assertThat(nodesWithSecret(cluster)).isEmpty();
+      }
+    }
+  }
+
   @Test
   void an_entity_that_writes_meanwhile_is_named() {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
@@ -262,7 +282,6 @@ class ErasureTest {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT.processes(1))) {
       entities.await(entities.diary("a", "1").append(SECRET));
       assertThat(entities.await(erase(entities.cluster(), "a", "Diary|1")).remains())
-          .anyMatch(text -> text.contains("whose saving was interrupted"))
           .anyMatch(text -> text.contains("Tags of events"));
     }
   }

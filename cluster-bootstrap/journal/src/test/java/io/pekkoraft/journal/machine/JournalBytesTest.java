@@ -128,6 +128,18 @@ class JournalBytesTest {
   }
 
   @Test
+  void an_upload_of_version_2_has_its_id_and_leaves_a_trace() throws IOException {
+    journal.machine.useVersion(2);
+    PageQuery traces = new PageQuery.SnapshotTraces("a|b");
+    check(traces, "11" + ID, "00 L0 01 L0");
+    journal.apply(10, new JournalOperation.AddPart("a|b", 5, 0, bytes("bb")));
+    assertThat(journal.image()).containsSequence(bytes(entry("75 La L5", "L1 01 L3e8 " + ID)));
+    check(traces, "11" + ID, "01 01 L0 01 L0");
+    journal.apply(10, new JournalOperation.DeleteSnapshots("a|b", 6, SnapshotCriteria.ALL));
+    check(traces, "11" + ID, "01 00 L0 01 L0");
+  }
+
+  @Test
   void the_queries_of_a_stored_snapshot_have_these_bytes_and_answers() throws IOException {
     journal.machine.restore(new ByteArrayInputStream(bytes(IMAGE)));
     PageQuery.Window window = new PageQuery.Window(1, 0xfffff, 200);

@@ -102,6 +102,27 @@ class SecondVersionTest {
   }
 
   @Test
+  void deleting_all_snapshots_removes_the_uploads_of_that_id_and_those_of_version_1()
+      throws IOException {
+    byte[] part = {'p'};
+    journal.machine.useVersion(1);
+    journal.apply(A, new AddPart("old", 1, 0, part));
+    journal.apply(A, new DeleteSnapshots(ID, 2, SnapshotCriteria.ALL));
+    journal.machine.useVersion(2);
+    journal.applyAll(A, new AddPart(ID, 3, 0, part), new AddPart("other", 4, 0, part));
+    journal.apply(B, new DeleteSnapshots(ID, 1, SnapshotCriteria.exactly(1)));
+    restart();
+    assertThat(journal.keyKinds()).contains("pppruuu");
+
+    journal.apply(B, new DeleteSnapshots(ID, 2, SnapshotCriteria.ALL));
+    assertThat(journal.keyKinds()).containsOnlyOnce("p").containsOnlyOnce("u");
+    assertThat(code(A, new SaveSnapshot("other", 4, 1, 0, 1, part))).isEqualTo(Code.DONE);
+    assertThat(journal.apply(A, new SaveSnapshot("old", 1, 1, 0, 1, part)))
+        .as("the sender begins again")
+        .isEqualTo(new OperationResult(Code.CONTINUE, 0));
+  }
+
+  @Test
   void a_deletion_beyond_the_budget_takes_effect_at_once_and_its_keys_go_later()
       throws IOException {
     journal.apply(A, write(ID, 0, 40));

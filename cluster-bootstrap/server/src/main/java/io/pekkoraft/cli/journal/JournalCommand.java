@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -45,6 +46,28 @@ public final class JournalCommand extends Subcommand {
   protected int run(Console console) {
     Objects.requireNonNull(spec).commandLine().usage(console.err());
     return WRONG_USE;
+  }
+
+  static final class Confirmation {
+    @Option(names = "--yes", description = "Do not ask.")
+    boolean yes;
+  }
+
+  static final class PageSize {
+    @Option(
+        names = "--limit",
+        paramLabel = "N",
+        description = "The most to show, up to 1000. Default: ${DEFAULT-VALUE}.")
+    int limit;
+
+    PageSize(int usual) {
+      limit = usual;
+    }
+  }
+
+  abstract static class OfEntity extends JournalSubcommand {
+    @Parameters(paramLabel = "ID", description = "The persistence id, such as 'Cart|42'.")
+    String id = "";
   }
 
   abstract static class OfProjection extends JournalSubcommand {
@@ -96,63 +119,42 @@ public final class JournalCommand extends Subcommand {
     @Option(names = "--after", paramLabel = "ID", description = "The last id of the previous page.")
     String after = "";
 
-    @Option(
-        names = "--limit",
-        paramLabel = "N",
-        description = "The most to show, up to 1000. Default: 100.")
-    int limit = 100;
+    @Mixin PageSize page = new PageSize(100);
 
     @Override
     int runIn(JournalSession session) {
-      return session.ids(prefix, after, limit);
+      return session.ids(prefix, after, page.limit);
     }
   }
 
   @Command(name = "events", description = "Show the events of an entity, the oldest first.")
-  static final class Events extends JournalSubcommand {
-    @Parameters(paramLabel = "ID", description = "The persistence id, such as 'Cart|42'.")
-    String id = "";
-
+  static final class Events extends OfEntity {
     @Option(names = "--from", paramLabel = "N", description = "The first sequence number.")
     long from = 1;
 
-    @Option(
-        names = "--limit",
-        paramLabel = "N",
-        description = "The most to show, up to 1000. Default: 100.")
-    int limit = 100;
+    @Mixin PageSize page = new PageSize(100);
 
     @Override
     int runIn(JournalSession session) {
-      return session.events(id, from, limit);
+      return session.events(id, from, page.limit);
     }
   }
 
   @Command(name = "snapshots", description = "Show the snapshots of an entity, the newest first.")
-  static final class Snapshots extends JournalSubcommand {
-    @Parameters(paramLabel = "ID", description = "The persistence id, such as 'Cart|42'.")
-    String id = "";
-
+  static final class Snapshots extends OfEntity {
     @Option(names = "--from", paramLabel = "N", description = "The highest sequence number.")
     long from = Long.MAX_VALUE;
 
-    @Option(
-        names = "--limit",
-        paramLabel = "N",
-        description = "The most to show, up to 1000. Default: 10.")
-    int limit = 10;
+    @Mixin PageSize page = new PageSize(10);
 
     @Override
     int runIn(JournalSession session) {
-      return session.snapshots(id, from, limit);
+      return session.snapshots(id, from, page.limit);
     }
   }
 
   @Command(name = "state", description = "Show the durable state of an entity.")
-  static final class State extends JournalSubcommand {
-    @Parameters(paramLabel = "ID", description = "The persistence id, such as 'Cart|42'.")
-    String id = "";
-
+  static final class State extends OfEntity {
     @Override
     int runIn(JournalSession session) {
       return session.state(id);
@@ -198,7 +200,10 @@ public final class JournalCommand extends Subcommand {
     }
   }
 
-  @Command(name = "pause", description = "Pause a projection, also across restarts.")
+  @Command(
+      name = "pause",
+      description =
+          "Pause a projection, also across restarts, and wait until its handler has stopped.")
   static final class Pause extends OfProjection {
     @Override
     int runIn(JournalSession session) {
@@ -218,12 +223,11 @@ public final class JournalCommand extends Subcommand {
       name = "skip",
       description = "Let a projection continue after the event at which it is stuck.")
   static final class Skip extends OfProjection {
-    @Option(names = "--yes", description = "Do not ask.")
-    boolean yes;
+    @Mixin Confirmation confirmation = new Confirmation();
 
     @Override
     int runIn(JournalSession session) throws IOException {
-      return session.skip(name, key, yes);
+      return session.skip(name, key, confirmation.yes);
     }
   }
 
@@ -237,12 +241,11 @@ public final class JournalCommand extends Subcommand {
         description = "The offset of the last event to leave out.")
     long offset;
 
-    @Option(names = "--yes", description = "Do not ask.")
-    boolean yes;
+    @Mixin Confirmation confirmation = new Confirmation();
 
     @Override
     int runIn(JournalSession session) throws IOException {
-      return session.reset(name, key, offset, yes);
+      return session.reset(name, key, offset, confirmation.yes);
     }
   }
 
@@ -250,14 +253,14 @@ public final class JournalCommand extends Subcommand {
       name = "erase",
       description = {
         "Delete entities, and remove their bytes from the disks of all members.",
-        "Stop the entities first. The exit code is 1 while a member may still have the data."
+        "Stop the entities first. The exit code is 1 while a member may still have the data,",
+        "or if the journal has no trace of an id."
       })
   static final class Erase extends JournalSubcommand {
     @Parameters(paramLabel = "ID", arity = "1..*", description = "Up to 1000 persistence ids.")
     List<String> ids = new ArrayList<>();
 
-    @Option(names = "--yes", description = "Do not ask.")
-    boolean yes;
+    @Mixin Confirmation confirmation = new Confirmation();
 
     @Override
     Duration usualWait() {
@@ -266,7 +269,7 @@ public final class JournalCommand extends Subcommand {
 
     @Override
     int runIn(JournalSession session) throws IOException {
-      return session.erase(ids, yes);
+      return session.erase(ids, confirmation.yes);
     }
   }
 }

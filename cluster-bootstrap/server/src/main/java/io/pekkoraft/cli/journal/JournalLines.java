@@ -139,17 +139,21 @@ final class JournalLines {
         + ")";
   }
 
-  static List<String> erasure(Erasure erasure) {
+  static List<String> erasure(List<String> ids, Erasure erasure) {
     List<String> lines = new ArrayList<>();
-    lines.add(
-        erasure.isComplete()
-            ? "erased from the stores and logs of " + String.join(", ", erasure.cleanedNodes())
-            : "deleted, but not erased everywhere. Fix the following, and run this command again:");
+    List<String> unknown = erasure.unknownIds();
+    unknown.forEach(
+        id -> lines.add("not erased: the journal has no trace of " + id + ". Check its spelling"));
+    if (!unknown.containsAll(ids)) {
+      lines.add(
+          (unknown.isEmpty() ? "" : "the other ids are ")
+              + (erasure.isComplete()
+                  ? "erased from the stores and logs of "
+                      + String.join(", ", erasure.cleanedNodes())
+                  : "deleted, but not erased everywhere. Fix the following, and run this command"
+                        + " again:"));
+    }
     erasure.unfinished().forEach(text -> lines.add("  " + text));
-    erasure
-        .unknownIds()
-        .forEach(
-            id -> lines.add("warning: the journal has no trace of " + id + ". Check its spelling"));
     lines.add("what remains:");
     erasure.remains().forEach(text -> lines.add("  " + text));
     return lines;

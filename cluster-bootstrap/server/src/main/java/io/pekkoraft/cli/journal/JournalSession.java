@@ -151,8 +151,8 @@ final class JournalSession {
   int erase(List<String> ids, boolean yes) throws IOException {
     confirm("delete for good all events, snapshots and states of " + String.join(", ", ids), yes);
     Erasure erasure = console.during(() -> "erasing", () -> await(admin.erase(ids, timeout)));
-    print(erasure.fields(), JournalLines.erasure(erasure));
-    return exitCode(erasure.isComplete());
+    print(erasure.fields(), JournalLines.erasure(ids, erasure));
+    return exitCode(erasure.isComplete() && erasure.unknownIds().isEmpty());
   }
 
   private void confirm(String plan, boolean yes) throws IOException {
