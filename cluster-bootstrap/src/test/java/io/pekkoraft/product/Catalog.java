@@ -75,13 +75,17 @@ final class Catalog {
       List.of(
           new GroupRestartOperation(), new MemberDeletionOperation(), new GroupDeletionOperation());
 
-  /** The fifth and last round of those runs. */
+  /** The fifth round of those runs. */
   static final List<Operation> FINAL_OPERATIONS =
       List.of(
           new InterruptedDeletionOperation(),
           new SmallLogBudgetOperation(),
           new RecoveryOperation(),
           new LostDiskOperation());
+
+  /** Each of these may add a round at the end of a run that has the journal. */
+  static final List<Operation> JOURNAL_OPERATIONS =
+      List.of(new ErasureOperation(), new ProjectionControlOperation());
 
   static final List<Fault> FAULTS =
       Stream.of(NetworkFaults.ALL, ProcessFaults.ALL, DiskFaults.ALL)
@@ -106,7 +110,8 @@ final class Catalog {
   private Catalog() {}
 
   static Stream<Operation> allOperations() {
-    return Stream.of(OPERATIONS, GROUP_OPERATIONS, FINAL_OPERATIONS).flatMap(List::stream);
+    return Stream.of(OPERATIONS, GROUP_OPERATIONS, FINAL_OPERATIONS, JOURNAL_OPERATIONS)
+        .flatMap(List::stream);
   }
 
   static void requireKnown(String name) {

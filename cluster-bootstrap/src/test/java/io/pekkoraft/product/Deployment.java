@@ -149,6 +149,7 @@ final class Deployment {
     ActorSystem<Void> system = node.machine.start(Behaviors.empty(), configs.of(node));
     node.machine.run(() -> node.newestProcess = new AppProcess(run, node, system));
     run.oldRelease.started(node);
+    run.operator.started(node);
   }
 
   /** To be called when the founders have started new groups. */

@@ -19,6 +19,7 @@ final class Draw {
   /** The share of the runs that go on with two more rounds. */
   private static final double GROUP_ROUNDS_SHARE = 0.3;
 
+  private static final double JOURNAL_ROUND_SHARE = 0.2;
   private static final double FAULT_SHARE = 0.6;
 
   private final long seed;
@@ -58,6 +59,9 @@ final class Draw {
     for (int round = 0; round < rounds.size(); round++) {
       Stream<Operation> fitting = rounds.get(round).stream().filter(one -> one.fits(deployment));
       addOneOf("round " + round, fitting, Operation::name, Operation::weight);
+    }
+    if (deployment.has(Mix.Feature.JOURNAL)) {
+      Catalog.JOURNAL_OPERATIONS.forEach(one -> addByChance(one.name(), JOURNAL_ROUND_SHARE));
     }
     return new Mix(seed, names);
   }

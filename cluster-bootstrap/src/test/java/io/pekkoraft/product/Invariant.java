@@ -35,6 +35,8 @@ enum Invariant {
   LATEST_STATES("a query delivers the latest revision of each state"),
   PROJECTION_SKIPS_NOTHING("a projection skips no event"),
   PROJECTION_RESUMES("a projection continues after its stored offset"),
+  PAUSE_HOLDS("no handler works during a confirmed pause"),
+  ERASED_STAYS_ERASED("no member has the data of a complete erasure"),
   LOG_IS_KEPT("an absent member fetches only what it missed"),
   ONE_GROUP("there is one group"),
   NEVER_BACK("no client goes back to a replaced group"),

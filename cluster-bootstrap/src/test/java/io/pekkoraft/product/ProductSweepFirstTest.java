@@ -15,6 +15,9 @@ class ProductSweepFirstTest {
   @Timeout(value = 30, unit = TimeUnit.MINUTES) // it needs about three minutes of a core
   void these_seeds_keep_all_promises() throws Exception {
     FixedSweep.FIRST.run(
-        Situation.ENTITY_REFUSED, Situation.NODE_DOWNED, Situation.IDLE_CLIENT_SERVED);
+        Situation.ENTITY_REFUSED,
+        Situation.NODE_DOWNED,
+        Situation.IDLE_CLIENT_SERVED,
+        Situation.ERASURE_COMPLETE);
   }
 }

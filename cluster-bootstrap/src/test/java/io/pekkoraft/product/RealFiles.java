@@ -2,8 +2,10 @@ package io.pekkoraft.product;
 
 import io.pekkoraft.cluster.backup.BackupSet;
 import io.pekkoraft.cluster.backup.BackupSets;
+import io.pekkoraft.journal.entities.DataFileSearch;
 import io.pekkoraft.testkit.fullstack.Disk;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,6 +35,17 @@ final class RealFiles implements AutoCloseable {
     node.machine.disk().settle();
     node.machine.disk().copy().writeTo(copy);
     return copy.resolve("data");
+  }
+
+  /** Returns the durable files of a node that contain a text. The node may be running. */
+  List<String> containing(Node node, String text) {
+    Path copy = newPath();
+    try {
+      node.machine.disk().copy().writeTo(copy);
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+    return DataFileSearch.find(copy, text);
   }
 
   /** A path for a data directory that a tool is to write. */

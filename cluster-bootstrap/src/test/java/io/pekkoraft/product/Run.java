@@ -34,7 +34,11 @@ final class Run {
   final Deployment deployment;
   final OldRelease oldRelease;
   final Service service;
+  final JournalOperator operator = new JournalOperator(this);
   final List<Workload> workloads = new ArrayList<>();
+
+  /** What operations want to have checked at the end of each later round. */
+  final List<Runnable> checksAtRest = new ArrayList<>();
 
   /** The typed commands that leave a state which cannot be written. */
   final Set<Long> spoilingCommands = new HashSet<>();
@@ -129,6 +133,7 @@ final class Run {
     idleClients.check();
     EvenLeaders.check(this);
     idle.check();
+    checksAtRest.forEach(Runnable::run);
     world.check(); // after the last round, no time passes that would report a violation
   }
 

@@ -6,7 +6,8 @@
  * <p>A run starts the processes of its mix, and then plays three rounds. Each round has one {@code
  * Operation}, a few {@code Fault}s, and a check that the {@code Service} returns. {@code Workload}s
  * use the product all the time, and check each answer against an {@code Invariant}. Some runs go on
- * with two more rounds, which stop, restart and delete groups.
+ * with two more rounds, which stop, restart and delete groups, and with rounds that administer the
+ * journal.
  *
  * <p>To add a workload, an operation or a fault, write it and list it in {@code Catalog}. To add an
  * invariant, name it in {@code Invariant} and call {@code Run.require} where the facts are known. A

@@ -151,7 +151,7 @@ final class JournalLines {
                   ? "erased from the stores and logs of "
                       + String.join(", ", erasure.cleanedNodes())
                   : "deleted, but not erased everywhere. Fix the following, and run this command"
-                        + " again:"));
+                      + " again:"));
     }
     erasure.unfinished().forEach(text -> lines.add("  " + text));
     lines.add("what remains:");

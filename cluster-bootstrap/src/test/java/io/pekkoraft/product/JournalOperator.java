@@ -1,0 +1,119 @@
+package io.pekkoraft.product;
+
+import io.pekkoraft.journal.admin.JournalAdmin;
+import io.pekkoraft.journal.client.JournalClient;
+import io.pekkoraft.journal.group.JournalGroup;
+import io.pekkoraft.journal.plugin.Payloads;
+import io.pekkoraft.journal.protocol.EntityEvent;
+import io.pekkoraft.journal.protocol.EntitySnapshot;
+import io.pekkoraft.journal.protocol.SerializedValue;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.jspecify.annotations.Nullable;
+
+/** Makes requests of {@link JournalAdmin} at random nodes, and repeats those that fail. */
+final class JournalOperator {
+  static final Duration TIMEOUT = Duration.ofSeconds(15);
+  private static final int ATTEMPTS = 4;
+
+  private final Run run;
+  private boolean hasBegun;
+
+  JournalOperator(Run run) {
+    this.run = run;
+  }
+
+  /** In a simulation, a node answers only after its own first use of {@link JournalAdmin}. */
+  void begin() {
+    hasBegun = true;
+    run.deployment.present().forEach(this::started);
+  }
+
+  void started(Node node) {
+    if (hasBegun) {
+      node.machine.run(() -> JournalAdmin.get(node.process().system));
+    }
+  }
+
+  <T> T ask(String what, Function<JournalAdmin, CompletionStage<T>> request) {
+    return ask(what, false, TIMEOUT, request);
+  }
+
+  /** Returns the first result. If {@code withFaults} is set, faults meet the first attempt. */
+  <T> T ask(
+      String what,
+      boolean withFaults,
+      Duration timeout,
+      Function<JournalAdmin, CompletionStage<T>> request) {
+    for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+      AppProcess process = run.any(run.deployment.present()).process();
+      run.story.tell("the operator asks " + process.node + " for " + what);
+      CompletableFuture<T> answer = new CompletableFuture<>();
+      boolean isStormy = withFaults && attempt == 0;
+      process.after(
+          isStormy ? run.random.nextInt(600) : 0,
+          () ->
+              process.request(
+                  what,
+                  timeout,
+                  request
+                      .apply(JournalAdmin.get(process.system).withTimeout(timeout))
+                      .handle((result, failure) -> end(answer, result, failure)),
+                  ended -> {}));
+      if (isStormy) {
+        Storm.blow(run);
+        run.service.await();
+      }
+      run.await(2 * timeout.toMillis(), () -> answer.isDone() || !process.isAlive());
+      // If the process has died, other nodes may still be carrying out its change.
+      if (run.await(TIMEOUT.toMillis() + 2_000, answer::isDone)
+          && !answer.isCompletedExceptionally()) {
+        return answer.join();
+      }
+    }
+    throw new AssertionError("all attempts at " + what + " have failed");
+  }
+
+  private <T> boolean end(CompletableFuture<T> answer, T result, @Nullable Throwable failure) {
+    if (failure == null) {
+      return answer.complete(result);
+    }
+    run.story.tell("the request fails: " + failure.getMessage());
+    return answer.completeExceptionally(failure);
+  }
+
+  /**
+   * Stores the events of a new id, with the id as their tag, and the first as its snapshot and
+   * state.
+   */
+  void store(String id, List<?> events) {
+    AppProcess process = run.any(run.deployment.full()).process();
+    Payloads payloads = new Payloads((ExtendedActorSystem) process.system.classicSystem());
+    List<EntityEvent> all = new ArrayList<>();
+    for (Object event : events) {
+      all.add(
+          new EntityEvent(
+              all.size() + 1L,
+              "writer",
+              "",
+              payloads.serialize(event).join(),
+              null,
+              List.of(id),
+              1));
+    }
+    SerializedValue first = all.get(0).payload();
+    JournalClient client = JournalGroup.of(process.system).clients().of(id);
+    process.ask(
+        () ->
+            client
+                .open(id)
+                .thenCompose(highest -> client.write(id, 0, all))
+                .thenCompose(done -> client.saveSnapshot(id, new EntitySnapshot(1, 1, first, null)))
+                .thenCompose(done -> client.upsertState(id, 1, first, "")));
+  }
+}
