@@ -60,7 +60,7 @@ final class JournalLines {
             + storage
                 .lastBackup()
                 .map(Instant::toString)
-                .orElse("none was found in pekko-raft.backup.directory"));
+                .orElse("none is known"));
     return lines;
   }
 
