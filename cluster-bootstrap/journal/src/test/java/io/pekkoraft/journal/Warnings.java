@@ -15,17 +15,22 @@ public final class Warnings {
    * @param type the name of the class that logs, below the package of the journal
    */
   public static List<String> of(String type, Runnable action) {
-    return of((Logger) LoggerFactory.getLogger("io.pekkoraft.journal." + type), action);
+    return of((Logger) LoggerFactory.getLogger("io.pekkoraft.journal." + type), Level.WARN, action);
   }
 
   public static List<String> of(Class<?> type, Runnable action) {
-    return of((Logger) LoggerFactory.getLogger(type), action);
+    return of((Logger) LoggerFactory.getLogger(type), Level.WARN, action);
   }
 
-  private static List<String> of(Logger logger, Runnable action) {
+  /** Also collects the lines of the level INFO. */
+  public static List<String> withInfo(Class<?> type, Runnable action) {
+    return of((Logger) LoggerFactory.getLogger(type), Level.INFO, action);
+  }
+
+  private static List<String> of(Logger logger, Level level, Runnable action) {
     ListAppender<ILoggingEvent> said = new ListAppender<>();
     said.start();
-    logger.setLevel(Level.WARN);
+    logger.setLevel(level);
     logger.setAdditive(false);
     logger.addAppender(said);
     try {

@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import io.pekkoraft.cluster.OperatorException;
+import io.pekkoraft.downing.actor.DowningSettings;
 import io.pekkoraft.journal.JournalMigration;
 import io.pekkoraft.journal.RaftJournal;
 import java.io.PrintWriter;
@@ -44,6 +45,11 @@ import picocli.CommandLine.Parameters;
 public final class MigrateJournal implements Callable<Integer> {
   private static final Duration READY = Duration.ofMinutes(10);
   private static final long PRINT_EVERY_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final String WITHOUT_LEASE =
+      """
+      pekko-raft.downing.mode = grant-only
+      pekko.cluster.downing-provider-class = ""
+      """;
 
   enum Action {
     IMPORT,
@@ -191,11 +197,19 @@ public final class MigrateJournal implements Callable<Integer> {
     return changed;
   }
 
-  /** The process joins a Pekko Cluster only if the members find each other through it. */
+  /**
+   * The process joins a Pekko Cluster only if the members find each other through it. Outside a
+   * Cluster it can get no node lease, so it must not wait for one.
+   */
   private static Config withoutJoining(Config config) {
-    return config.getString("pekko-raft.addresses.from").equals("cluster")
-        ? config
-        : ConfigFactory.parseString("pekko.cluster.seed-nodes = []").withFallback(config);
+    if (config.getString("pekko-raft.addresses.from").equals("cluster")) {
+      return config;
+    }
+    Config outside =
+        ConfigFactory.parseString("pekko.cluster.seed-nodes = []").withFallback(config);
+    return DowningSettings.holdsLease(config)
+        ? ConfigFactory.parseString(WITHOUT_LEASE).withFallback(outside)
+        : outside;
   }
 
   private void act(ActorSystem<?> system) throws ReflectiveOperationException {
@@ -217,6 +231,7 @@ public final class MigrateJournal implements Callable<Integer> {
       out.println("The journal is unlocked.");
       return;
     }
+    out.println("The replicated journal is ready. Connecting to the other plugins.");
     JournalMigration.Report report =
         action == Action.IMPORT ? migration.importAll() : migration.exportAll();
     out.printf(

@@ -8,12 +8,20 @@ import static io.pekkoraft.journal.entities.MigrationTest.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import io.pekkoraft.cli.MigrateJournal;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.cluster.Systems;
+import io.pekkoraft.downing.actor.Downing;
 import io.pekkoraft.journal.JournalMigration;
+import io.pekkoraft.journal.Warnings;
 import io.pekkoraft.journal.group.JournalGroup;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Path;
+import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -38,6 +46,57 @@ class MigrationMistakesTest {
   @AfterEach
   void stop() {
     systems.close();
+  }
+
+  @Test
+  void a_wrong_database_is_reported_with_the_reason_of_its_driver() throws Exception {
+    String wrong =
+        """
+        pekko-persistence-jdbc.shared-databases.slick.db {
+          url = "jdbc:h2:mem:typo;IFEXISTS=TRUE"
+          connectionTimeout = 20 s
+        }
+        """;
+    ActorSystem<?> system = ready(systems.start("a", PATIENT + database.config() + wrong));
+    assertThatThrownBy(jdbc(system)::importAll)
+        .isInstanceOf(OperatorException.class)
+        .hasMessageContainingAll("could not connect", "jdbc-journal", "mem:typo\" not found");
+  }
+
+  @Test
+  void a_plugin_without_a_database_is_named_with_the_way_to_leave_it_out() throws Exception {
+    String unused = "jdbc-durable-state-store.use-shared-db = null";
+    ActorSystem<?> system = ready(systems.start("a", PATIENT + database.config() + unused));
+    assertThatThrownBy(jdbc(system)::importAll)
+        .isInstanceOf(OperatorException.class)
+        .hasMessageContainingAll("jdbc-durable-state-store", "write none");
+  }
+
+  @Test
+  void the_command_says_what_it_waits_for_and_does_not_wait_for_a_cluster() throws Exception {
+    database.addEvents(3, "'Diary|1'", "n", "'.'");
+    String node =
+        """
+        include classpath("pekko-raft-cluster.conf")
+        pekko.actor.provider = cluster
+        pekko.remote.artery.canonical { hostname = "127.0.0.1", port = %d }
+        pekko-raft.node { id = a, data-dir = "%s" }
+        """
+            .formatted(systems.port("a"), systems.data("a"));
+    Config config =
+        ConfigFactory.load(
+            ConfigFactory.parseString(PATIENT + database.config() + node + systems.members("a")));
+    String command = "import --system shop --journal jdbc-journal --snapshots none --states none";
+    StringWriter out = new StringWriter();
+
+    List<String> logged =
+        Warnings.withInfo(
+            Downing.class,
+            () -> MigrateJournal.run(() -> config, new PrintWriter(out), command.split(" ")));
+
+    assertThat(logged).noneMatch(line -> line.contains("has not joined a Cluster"));
+    assertThat(out.toString())
+        .containsSubsequence("Waiting for the members", "Connecting to", "compared 3 events");
   }
 
   @Test

@@ -1,6 +1,9 @@
 package io.pekkoraft.journal.migration;
 
 import com.typesafe.config.Config;
+import com.zaxxer.hikari.HikariConfig;
+import com.zaxxer.hikari.HikariDataSource;
+import com.zaxxer.hikari.pool.HikariPool.PoolInitializationException;
 import io.pekkoraft.journal.protocol.SerializedValue;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -20,6 +23,7 @@ import org.apache.pekko.persistence.jdbc.db.SlickDatabase;
 import org.apache.pekko.persistence.jdbc.db.SlickExtension;
 import org.apache.pekko.persistence.jdbc.db.SlickExtensionImpl;
 import org.jspecify.annotations.Nullable;
+import slick.jdbc.hikaricp.HikariCPJdbcDataSource;
 
 /**
  * Runs SQL with the connections and the names that a plug-in of pekko-persistence-jdbc is
@@ -49,8 +53,27 @@ final class JdbcTables implements AutoCloseable {
   }
 
   /** Fails if the database or the main table is missing. */
-  void check() {
+  void check(String pluginId) {
+    if (database.database().source() instanceof HikariCPJdbcDataSource pool) {
+      connectOnce(pluginId, pool.hconf());
+    }
     query("SELECT 1 FROM <" + mainTable + "> WHERE 1 = 0", 1, row -> {});
+  }
+
+  /** The plug-in's own pool would try for minutes in silence, and then report a timeout. */
+  private static void connectOnce(String pluginId, HikariConfig pool) {
+    HikariConfig once = new HikariConfig();
+    pool.copyStateTo(once);
+    once.setInitializationFailTimeout(1);
+    once.setMinimumIdle(0);
+    once.setRegisterMbeans(false);
+    try {
+      new HikariDataSource(once).close();
+    } catch (PoolInitializationException failed) {
+      throw Blocking.failure(
+          "connect with the URL, user and password of " + pluginId,
+          Objects.requireNonNullElse(failed.getCause(), failed));
+    }
   }
 
   /** Reads through a cursor, which has {@code fetched} rows in the heap at a time. */

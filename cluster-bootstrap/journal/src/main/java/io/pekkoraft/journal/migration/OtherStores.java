@@ -1,6 +1,7 @@
 package io.pekkoraft.journal.migration;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.cluster.config.Library;
@@ -71,7 +72,7 @@ final class OtherStores implements AutoCloseable {
     String own = RaftJournal.JOURNAL_PLUGIN_ID;
     requireAdapters(isImport ? id : own, isImport ? own : id);
     if (isJdbc(plugin, "dao", "journal.dao.DefaultJournalDao")) {
-      return new JdbcEvents(tables(plugin, "event_journal"));
+      return new JdbcEvents(tables(id, "event_journal"));
     }
     Persistence persistence = Persistence.get(system);
     ActorRef journal =
@@ -98,7 +99,7 @@ final class OtherStores implements AutoCloseable {
   private OtherStore openSnapshots(String id) {
     Config plugin = section(id);
     if (isJdbc(plugin, "dao", "snapshot.dao.DefaultSnapshotDao")) {
-      return new JdbcSnapshots(tables(plugin, "snapshot"));
+      return new JdbcSnapshots(tables(id, "snapshot"));
     }
     boolean followsEvents = plan.ids() == null && !plan.journal().equals(JournalMigration.NONE);
     Iterable<String> ids =
@@ -112,7 +113,7 @@ final class OtherStores implements AutoCloseable {
   OtherStore states(String id) {
     Config plugin = section(id);
     if (isJdbc(plugin, "class", "state.JdbcDurableStateStoreProvider")) {
-      return new JdbcStates(tables(plugin, "durable_state"));
+      return new JdbcStates(tables(id, "durable_state"));
     }
     DurableStateUpdateStore<Object> store =
         DurableStateStoreRegistry.get(system)
@@ -146,11 +147,21 @@ final class OtherStores implements AutoCloseable {
     return plugin.hasPath(key) && plugin.getString(key).equals(JDBC + name);
   }
 
-  private JdbcTables tables(Config plugin, String table) {
+  private JdbcTables tables(String id, String table) {
     JDBC_PLUGIN.require("an import or export", system.dynamicAccess().classLoader());
-    JdbcTables tables = new JdbcTables(plan.system(), plugin, table);
+    JdbcTables tables;
+    try {
+      tables = new JdbcTables(plan.system(), section(id), table);
+    } catch (ConfigException | IllegalArgumentException wrong) {
+      throw OperatorException.configuration(
+          "the database settings of "
+              + id
+              + " are wrong or incomplete. If the application does not use this plugin, write none"
+              + " in its place. "
+              + wrong.getMessage());
+    }
     databases.add(tables);
-    tables.check();
+    tables.check(id);
     return tables;
   }
 
