@@ -4,6 +4,7 @@ import io.pekkoraft.journal.JournalQueryException;
 import io.pekkoraft.journal.JournalQueryException.Reason;
 import io.pekkoraft.journal.client.JournalRequestException;
 import io.pekkoraft.journal.protocol.ItemPlace;
+import io.pekkoraft.journal.protocol.Stamps;
 import org.apache.pekko.persistence.query.Offset;
 
 /** Translates the failures of the journal's client into those that users of queries see. */
@@ -41,7 +42,7 @@ final class QueryFailures {
         ("the offset is %d, but the journal ends at %d. The offset comes from another journal,"
                 + " or from events that were lost in a restore. Check the read model, and"
                 + " then reset its offset")
-            .formatted(query.reached(), lastStamp),
+            .formatted(Stamps.offsetOf(query.reached()), Stamps.offsetOf(lastStamp)),
         null);
   }
 

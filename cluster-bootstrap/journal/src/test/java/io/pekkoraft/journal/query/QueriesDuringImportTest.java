@@ -44,6 +44,14 @@ class QueriesDuringImportTest {
   }
 
   @Test
+  void an_offset_of_the_former_journal_is_named_as_the_projection_has_stored_it() {
+    Running<EventEnvelope> query =
+        world.run("a", world.journal("a").eventsByTag(TAG, Offset.sequence(24)));
+    assertThat(world.failureOf(query.ended()))
+        .hasMessageContaining("the offset is 24, but the journal ends at 0.");
+  }
+
+  @Test
   void a_live_query_that_was_open_before_gets_all_imported_events() {
     Running<EventEnvelope> live = world.run("a", world.journal("a").eventsByTag(TAG, noOffset()));
     world.cluster.elapse(Duration.ofSeconds(1));
