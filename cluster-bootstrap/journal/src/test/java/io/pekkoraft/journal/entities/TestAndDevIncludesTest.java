@@ -9,9 +9,12 @@ import io.pekkoraft.cluster.FreePorts;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.downing.actor.RaftDowningProvider;
 import io.pekkoraft.journal.RaftJournal;
+import io.pekkoraft.testing.Checkout;
 import io.pekkoraft.testing.Program;
 import io.pekkoraft.testing.RunningProgram;
 import io.pekkoraft.testing.Waiting;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -196,6 +199,38 @@ class TestAndDevIncludesTest {
     PekkoRaft raft = PekkoRaft.get(second.system());
     Waiting.await("readiness")
         .until(() -> raft.health().toCompletableFuture().join(), RaftHealth::ready);
+  }
+
+  @Test
+  @Tag("slow")
+  void several_nodes_share_the_journal_with_the_settings_that_the_manual_shows()
+      throws IOException {
+    String page = Files.readString(Checkout.file("docs/develop.md"));
+    String shown = page.substring(page.indexOf("## Run several nodes")).split("```", 3)[1];
+    String application =
+        production()
+            + """
+            pekko-raft.lane.port = %d
+            pekko-raft.backup { every = 1 hour, directory = ${NO_SUCH_DIRECTORY} }
+            """
+                .formatted(FreePorts.take())
+            + shown;
+    for (String id : List.of("a", "b", "c")) {
+      String own =
+          "pekko-raft.node { id = %s, data-dir = \"%s\" }".formatted(id, directory.resolve(id));
+      Cluster node = Cluster.get(start(application + own).system());
+      node.join(kits.get(0).system().address());
+    }
+    for (ActorTestKit kit : kits) {
+      PekkoRaft raft = PekkoRaft.get(kit.system());
+      Waiting.await("readiness")
+          .until(() -> raft.health().toCompletableFuture().join(), RaftHealth::ready);
+    }
+
+    ActorTestKit first = kits.get(0);
+    ActorTestKit last = kits.get(2);
+    assertThat(add(first, first.spawn(new Cart("ann")), "tea")).containsExactly("tea");
+    assertThat(add(last, last.spawn(new Cart("ann")), "milk")).containsExactly("tea", "milk");
   }
 
   @Test
