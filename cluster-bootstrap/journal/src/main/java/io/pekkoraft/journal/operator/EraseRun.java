@@ -7,6 +7,8 @@ import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.journal.admin.JournalAdminException;
 import io.pekkoraft.journal.client.JournalClient;
 import io.pekkoraft.journal.client.JournalClients;
+import io.pekkoraft.journal.client.JournalRequestException;
+import io.pekkoraft.journal.plugin.ScalaFutures;
 import io.pekkoraft.journal.protocol.EntityState;
 import io.pekkoraft.journal.protocol.FieldInput;
 import io.pekkoraft.journal.protocol.PageQuery;
@@ -41,7 +43,8 @@ final class EraseRun {
   private static final int AT_ONCE = 32;
 
   /** What the journal has of an id. A deleted history or state leaves its number. */
-  private record Traces(boolean hasHistory, boolean hasRevision, boolean hasData) {}
+  private record Traces(
+      boolean hadEvents, boolean hadSnapshots, boolean hasRevision, boolean hasData) {}
 
   private final RequestScope scope;
   private final List<String> ids;
@@ -105,7 +108,8 @@ final class EraseRun {
                         (snapshots, state) -> {
                           boolean hasSnapshot = snapshots.items().contains(true);
                           return new Traces(
-                              events.last() > 0 || !snapshots.items().isEmpty(),
+                              events.last() > 0,
+                              !snapshots.items().isEmpty(),
                               state.isPresent(),
                               !events.items().isEmpty()
                                   || hasSnapshot
@@ -129,23 +133,38 @@ final class EraseRun {
                         true)));
   }
 
-  /**
-   * The events go first, because without their snapshot they could replay to a state that never
-   * was.
-   */
   private CompletionStage<Done> delete(JournalClient client, String id, Traces traces) {
     CompletionStage<?> deleted = completedFuture(Done.done());
-    if (traces.hasHistory()) {
+    if (traces.hadEvents()) {
+      deleted = deleteAsOwner(client, id);
+    } else if (traces.hadSnapshots()) {
+      // If its events are in another journal, no recovery would ever take the id back.
       deleted =
           client
-              .open(id)
-              .thenCompose(highest -> client.deleteTo(id, highest))
-              .thenCompose(done -> client.deleteSnapshots(id, SnapshotCriteria.ALL));
+              .deleteSnapshots(id, SnapshotCriteria.ALL)
+              .exceptionallyCompose(
+                  failure -> isFenced(failure) ? deleteAsOwner(client, id) : failedFuture(failure));
     } else if (!traces.hasRevision()) {
       unknown.add(id);
     }
     return (traces.hasRevision() ? deleted.thenCompose(done -> client.deleteState(id, 0)) : deleted)
         .thenApply(done -> Done.done());
+  }
+
+  /**
+   * The events go first, because without their snapshot they could replay to a state that never
+   * was.
+   */
+  private static CompletionStage<Void> deleteAsOwner(JournalClient client, String id) {
+    return client
+        .open(id)
+        .thenCompose(highest -> client.deleteTo(id, highest))
+        .thenCompose(done -> client.deleteSnapshots(id, SnapshotCriteria.ALL));
+  }
+
+  private static boolean isFenced(Throwable failure) {
+    return ScalaFutures.cause(failure) instanceof JournalRequestException refused
+        && refused.reason() == JournalRequestException.Reason.FENCED;
   }
 
   private CompletionStage<?> removeBytes() {

@@ -11,6 +11,7 @@ import io.pekkoraft.journal.admin.Erasure;
 import io.pekkoraft.journal.admin.JournalAdmin;
 import io.pekkoraft.log.NodeId;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
@@ -88,6 +89,10 @@ class ErasureOnRocksDbTest {
       Erasure erasure = await(JournalAdmin.get(a).erase(List.of("Diary|1"), LIMIT));
       assertThat(erasure.unfinished()).singleElement().asString().contains("a.kept-1");
       assertThat(DataFileSearch.find(systems.data("a"), EVENT)).isEmpty();
+
+      Files.move(systems.data("a").resolveSibling("a.kept-1"), directory.resolve("taken away"));
+      assertThat(await(JournalAdmin.get(a).erase(List.of("Diary|1"), LIMIT)).unfinished())
+          .isEmpty();
     }
   }
 

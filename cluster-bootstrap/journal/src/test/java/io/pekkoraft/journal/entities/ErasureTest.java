@@ -2,12 +2,17 @@ package io.pekkoraft.journal.entities;
 
 import static io.pekkoraft.journal.entities.SimulatedEntities.KIT;
 import static io.pekkoraft.journal.entities.SimulatedEntities.LIMIT;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.journal.FirstVersion;
 import io.pekkoraft.journal.admin.Erasure;
 import io.pekkoraft.journal.admin.JournalAdmin;
 import io.pekkoraft.journal.admin.NodeStorage;
+import io.pekkoraft.journal.client.JournalClient;
+import io.pekkoraft.journal.group.JournalGroup;
+import io.pekkoraft.journal.protocol.EntitySnapshot;
+import io.pekkoraft.journal.protocol.SerializedValue;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.io.IOException;
@@ -160,6 +165,29 @@ class ErasureTest {
         assertThat(nodesWithSecret(cluster)).isEmpty();
       }
     }
+  }
+
+  @Test
+  void ids_whose_events_are_in_another_journal_can_save_snapshots_after_an_erasure()
+      throws IOException {
+    try (SimulatedEntities entities = SimulatedEntities.start(KIT.processes(1))) {
+      saveSecretSnapshot(entities, "Diary|1");
+      assertThat(entities.await(erase(entities.cluster(), "a", "Diary|1", "Diary|2")).unknownIds())
+          .containsExactly("Diary|2");
+      assertThat(nodesWithSecret(entities.cluster())).isEmpty();
+
+      saveSecretSnapshot(entities, "Diary|2");
+      saveSecretSnapshot(entities, "Diary|1");
+    }
+  }
+
+  private static void saveSecretSnapshot(SimulatedEntities entities, String id) {
+    ApplicationCluster cluster = entities.cluster();
+    JournalClient client = cluster.on("a", system -> JournalGroup.of(system).clients().of(id));
+    var snapshot =
+        new EntitySnapshot(1, 1, new SerializedValue(4, "", SECRET.getBytes(UTF_8)), null);
+    entities.await(
+        cluster.on("a", system -> client.saveSnapshot(id, snapshot).thenApply(saved -> true)));
   }
 
   @Test
