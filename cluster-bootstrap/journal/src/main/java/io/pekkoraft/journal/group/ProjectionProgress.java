@@ -48,7 +48,7 @@ public final class ProjectionProgress {
   }
 
   /** Completes when all runs that have begun so far have stopped their handlers. */
-  public synchronized CompletableFuture<Void> whenRunsEnded() {
+  synchronized CompletableFuture<Void> whenRunsEnded() {
     return runsEnded.copy();
   }
 

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
@@ -50,6 +51,12 @@ public final class ProjectionWatch implements Extension {
     projections.put(projection, added);
     registries.forEach(meters -> register(projection, added, meters));
     return added;
+  }
+
+  /** Unlike {@link #progressOf}, this adds no meters for a projection that never ran here. */
+  public synchronized CompletableFuture<Void> whenRunsEnded(ProjectionName projection) {
+    ProjectionProgress known = projections.get(projection);
+    return known == null ? CompletableFuture.allOf() : known.whenRunsEnded();
   }
 
   public synchronized void add(ProjectionName name, RunningProjection projection) {

@@ -12,7 +12,7 @@ public interface RunningProjection {
    * does not finish its envelope within {@code patience}, the change is made meanwhile.
    *
    * @param moves whether the change leaves the envelope behind that the projection is at
-   * @return the result of the change. It never completes if the actor stops first
+   * @return the result of the change. It never completes if the actor has stopped already
    */
   CompletionStage<Done> whileStopped(
       Supplier<CompletionStage<Done>> change, boolean moves, Duration patience);

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The node that runs the projection makes the change between two runs, so that it takes effect
  * at once and no envelope is repeated. If there is no such node, this one makes it. A pause goes to
- * every such node, and succeeds only when their handlers have stopped.
+ * every such node, and succeeds only when no node that answers has a working handler.
  */
 final class ProjectionChange {
   private static final Logger LOG = LoggerFactory.getLogger(ProjectionChange.class);
@@ -55,6 +55,9 @@ final class ProjectionChange {
   }
 
   CompletionStage<FieldTree> run() {
+    if (request.flag("waits")) {
+      return awaitHandler().thenApply(ended -> FieldTree.EMPTY);
+    }
     return RequestScope.beforeChange(
             JournalInventory.requireUpgraded(scope.client(name.persistenceId())))
         .thenCompose(
@@ -78,7 +81,7 @@ final class ProjectionChange {
       return changeHere();
     }
     return job == OperatorJob.PAUSE
-        ? scope.each(hosts, 1, this::changeAt).thenApply(all -> FieldTree.EMPTY)
+        ? scope.each(hosts, 1, this::changeAt).thenCompose(all -> awaitHandlers(survey, hosts))
         : changeAt(hosts.iterator().next());
   }
 
@@ -92,24 +95,40 @@ final class ProjectionChange {
     Duration patience = pauses ? scope.limit().left().dividedBy(2) : PATIENCE;
     CompletionStage<Done> changed =
         running == null ? change() : running.whileStopped(this::change, moves(), patience);
-    CompletionStage<?> ended = pauses ? changed.thenCompose(stored -> awaitHandler()) : changed;
-    return ended.thenApply(done -> FieldTree.EMPTY);
+    return changed.thenApply(
+        done -> {
+          if (pauses && running == null) {
+            throw new JournalAdminException(
+                storedBut()
+                    + "no node that answers runs it. If it runs nowhere, nothing more is needed."
+                    + " Otherwise its handler may still be working: stop its node, or pause it"
+                    + " again when the node answers.",
+                true);
+          }
+          return FieldTree.EMPTY;
+        });
+  }
+
+  /** A handler can outlive its actor, on a node that the projection has left. */
+  private CompletionStage<FieldTree> awaitHandlers(NodeSurvey survey, Set<String> hosts) {
+    Set<String> nodes = new TreeSet<>(hosts);
+    survey.reports().forEach(report -> nodes.add(report.text("address")));
+    FieldTree wait = request.with("waits", true);
+    return scope
+        .each(nodes, nodes.size(), node -> scope.endpoint().ask(node, wait, scope.limit().left()))
+        .thenApply(all -> FieldTree.EMPTY);
+  }
+
+  private String storedBut() {
+    return "The pause of the projection " + name + " is stored, but ";
   }
 
   private CompletionStage<Void> awaitHandler() {
-    String stored = "The pause of the projection " + name + " is stored, but ";
-    if (running == null) {
-      throw new JournalAdminException(
-          stored
-              + "no node that answers runs it. If it runs on another node, its handler may still be"
-              + " working. Stop that node, or pause it again when the node answers.",
-          true);
-    }
     return Deadlines.fail(
         scope.system(),
-        watch.progressOf(name).whenRunsEnded(),
+        watch.whenRunsEnded(name),
         scope.limit().mostOfIt(),
-        stored
+        storedBut()
             + "its handler is still working. Pause it again to wait longer, or restart "
             + scope.system().address()
             + " if the handler hangs.");

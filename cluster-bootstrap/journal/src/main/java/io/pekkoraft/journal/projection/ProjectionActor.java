@@ -161,7 +161,10 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
   }
 
   private Behavior<Object> goOn() {
-    return changes.isEmpty() && running == null ? start() : makeChange();
+    if (!changes.isEmpty() || running != null) {
+      return makeChange();
+    }
+    return isStopping ? Behaviors.stopped() : start();
   }
 
   /** A paused projection creates no handler. */
@@ -254,7 +257,7 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
                   getContext()
                       .getLog()
                       .warn("The projection {} failed while it stopped", plan.id().id(), failure));
-      return Behaviors.stopped();
+      return goOn(); // a successor on another node has to find the changes that have waited
     }
     if (isInterrupted) {
       return goOn(); // a failure that matters occurs again
@@ -306,13 +309,16 @@ public final class ProjectionActor<O, E> extends AbstractBehavior<Object> {
 
   private Behavior<Object> onStop() {
     isStopping = true;
-    return running == null ? Behaviors.stopped() : stopRun();
+    return running == null ? goOn() : stopRun();
   }
 
   private Behavior<Object> onEnd() {
     progress.forget();
     progress.halted();
     ProjectionWatch.of(getContext().getSystem()).remove(plan.name(), control);
+    String why = "The projection " + plan.name() + " has stopped meanwhile. Try again.";
+    changes.forEach(
+        change -> change.result().completeExceptionally(new IllegalStateException(why)));
     return stopRun();
   }
 

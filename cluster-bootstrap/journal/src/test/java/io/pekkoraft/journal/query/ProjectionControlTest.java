@@ -25,9 +25,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.PoisonPill;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.projection.ProjectionBehavior;
 import org.apache.pekko.projection.ProjectionId;
 import org.apache.pekko.projection.eventsourced.EventEnvelope;
 import org.apache.pekko.projection.eventsourced.javadsl.EventSourcedProvider;
@@ -106,11 +109,19 @@ class ProjectionControlTest {
     spawnAt("b");
   }
 
-  private void spawnAt(String node) {
+  private ActorRef<Object> spawnAt(String node) {
     cluster.on(node, JournalAdmin::get);
-    cluster.on(
-        node, system -> system.systemActorOf(projection(system).behavior(), "p", Props.empty()));
+    ActorRef<ProjectionBehavior.Command> actor =
+        cluster.on(
+            node,
+            system -> system.systemActorOf(projection(system).behavior(), "p", Props.empty()));
     cluster.elapse(Duration.ofSeconds(3));
+    return actor.unsafeUpcast();
+  }
+
+  private void tell(ActorRef<Object> actor, Object message) {
+    cluster.machine("b").run(() -> actor.tell(message));
+    cluster.elapse(Duration.ofSeconds(1));
   }
 
   private void control(Function<JournalAdmin, CompletionStage<Done>> change) {
@@ -244,6 +255,57 @@ class ProjectionControlTest {
     cluster.isolate("b");
     assertThat(world.failureOf(beginPause())).hasMessageContaining("no node that answers");
     assertThat(status().isPaused()).isTrue();
+  }
+
+  @Test
+  void a_projection_that_is_told_to_stop_first_stores_a_waiting_pause() {
+    store("slow", "2");
+    ActorRef<Object> actor = spawnAt("b");
+    CompletionStage<Done> paused = beginPause();
+    cluster.elapse(Duration.ofSeconds(1));
+    tell(actor, ProjectionBehavior.stopMessage());
+    finishSlowEvent();
+    cluster.await("the pause", QueryCluster.LIMIT, paused);
+    assertThat(status().node()).isEmpty();
+
+    spawnAt("a");
+    assertThat(handled).containsExactly("slow");
+  }
+
+  @Test
+  void a_waiting_pause_fails_at_once_if_the_actor_is_killed() {
+    store("slow");
+    ActorRef<Object> actor = spawnAt("b");
+    CompletionStage<Done> paused = beginPause();
+    cluster.elapse(Duration.ofSeconds(1));
+    tell(actor, PoisonPill.getInstance());
+    assertThat(paused).isDone();
+    assertThat(world.failureOf(paused)).hasMessageContaining("has stopped meanwhile");
+  }
+
+  @Test
+  void a_pause_waits_for_a_handler_on_the_node_that_the_projection_has_left() {
+    store("slow");
+    tell(spawnAt("b"), PoisonPill.getInstance());
+    source = system -> EventSourcedProvider.eventsByTag(system, RaftReadJournal.IDENTIFIER, "idle");
+    spawnAt("a");
+    CompletionStage<Done> paused = beginPause();
+    cluster.elapse(Duration.ofSeconds(10));
+    assertThat(paused).isNotDone();
+
+    finishSlowEvent();
+    cluster.await("the pause", QueryCluster.LIMIT, paused);
+  }
+
+  @Test
+  void a_projection_that_runs_nowhere_can_be_reset_and_resumed() {
+    store("1");
+    tell(spawnAt("b"), ProjectionBehavior.stopMessage());
+    assertThat(world.failureOf(beginPause())).hasMessageContaining("If it runs nowhere");
+    reset(Offset.noOffset());
+    resume();
+    spawnAt("a");
+    assertThat(handled).containsExactly("1", "1");
   }
 
   @Test
