@@ -95,6 +95,11 @@ final class JournalLines {
   }
 
   static List<String> projections(List<ProjectionStatus> all) {
+    if (all.isEmpty()) {
+      return List.of(
+          "There is no RaftProjection. For a projection that keeps its offset in a database,"
+              + " compare that offset with the result of raft journal end.");
+    }
     List<String> lines =
         table(
             List.of("name", "key", "state", "node", "lag", "offset"),

@@ -1,0 +1,16 @@
+package io.pekkoraft.cli.journal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class JournalLinesTest {
+  @Test
+  void an_empty_list_of_projections_says_how_to_watch_those_with_a_database() {
+    assertThat(JournalLines.projections(List.of()))
+        .singleElement()
+        .asString()
+        .contains("raft journal end");
+  }
+}
