@@ -94,9 +94,13 @@ public final class FetchedBackups implements Extension {
     }
   }
 
-  /** Also replaces a later time, which a wrong clock may have given. Blocks. */
+  /**
+   * Clocks can be wrong. So this also replaces a later time, and it keeps no time in the future,
+   * which would hold back the alert. Blocks.
+   */
   void fetched(Instant time) {
-    remember(new Mark(true, time));
+    Instant now = BackupDriver.now(system);
+    remember(new Mark(true, time.isAfter(now) ? now : time));
   }
 
   private synchronized void remember(Mark next) {

@@ -108,6 +108,35 @@ class FetchedBackupsTest {
   }
 
   @Test
+  void a_set_from_a_machine_whose_clock_is_ahead_grows_old() {
+    try (SimulatedEntities entities = SimulatedEntities.start(watched)) {
+      ApplicationCluster cluster = entities.cluster();
+      cluster.names().forEach(entities::awaitReady);
+      cluster.machine("a").setTimeOfDayError(Duration.ofDays(30));
+      new OfflineTools(cluster, work).set("a", backups);
+      cluster.elapse(A_WHILE);
+      assertThat(cluster.names())
+          .allSatisfy(id -> assertThat(meter(id, "age")).isBetween(10.0, 20.0));
+    }
+  }
+
+  @Test
+  void a_node_with_a_full_disk_counts_a_set() {
+    try (SimulatedEntities entities = SimulatedEntities.start(watched)) {
+      ApplicationCluster cluster = entities.cluster();
+      cluster.names().forEach(entities::awaitReady);
+      cluster.crash("c");
+      cluster.elapse(A_WHILE); // The others take over all groups.
+      cluster.start("c");
+      entities.awaitReady("c");
+      cluster.machine("c").disk().setUsable(0);
+      new OfflineTools(cluster, work).set("a", backups);
+      assertThat(cluster.machine("c").disk().refusedWrites()).isPositive();
+      assertThat(meter("c", "age")).isLessThan(10);
+    }
+  }
+
+  @Test
   void failed_and_incomplete_sets_do_not_count() {
     try (SimulatedEntities entities = SimulatedEntities.start(watched)) {
       ApplicationCluster cluster = entities.cluster();
