@@ -182,6 +182,19 @@ class AllGroupsToolTest {
   }
 
   @Test
+  void remove_names_the_groups_that_no_process_has_started_since_a_restart() {
+    PekkoRaft before = start("a", systems.members("a"));
+    for (String group : List.of("counter", "tenant")) {
+      before.start(group, new Counter()).whenReady(PATIENCE).toCompletableFuture().join();
+    }
+    assertThat(before.addLearner("d").toCompletableFuture().join().isDone()).isTrue();
+    systems.kill("a");
+    start("a", systems.members("a")).start("counter", new Counter());
+
+    assertDone("no process that answers runs [tenant], so d stays", "remove", "d");
+  }
+
+  @Test
   void another_application_at_a_listed_address_keeps_its_members() {
     RaftMember own = start("a", systems.members("a", "b")).start(counterOn("counter", "a"));
     PekkoRaft other = start("b", systems.members("b"));

@@ -13,6 +13,7 @@ public final class ApplicationGroups {
   private final ProcessGroups asked;
   private final Map<String, Group> elsewhere;
   private final List<String> silent;
+  private final List<String> idle;
 
   /** A process that takes part in the journal's placement, or else the asked one. */
   private final ProcessGroups placing;
@@ -20,10 +21,12 @@ public final class ApplicationGroups {
   /**
    * @param elsewhere the groups that run only in other processes than the asked one
    */
-  ApplicationGroups(ProcessGroups asked, Map<String, Group> elsewhere, List<String> silent) {
+  ApplicationGroups(
+      ProcessGroups asked, Map<String, Group> elsewhere, List<String> silent, List<String> idle) {
     this.asked = asked;
     this.elsewhere = elsewhere;
     this.silent = silent;
+    this.idle = idle;
     this.placing = asked.placementGroup().isPresent() ? asked : placingElsewhere().orElse(asked);
   }
 
@@ -44,6 +47,11 @@ public final class ApplicationGroups {
   /** Returns the addresses at which no process has said what it runs. */
   public List<String> silent() {
     return silent;
+  }
+
+  /** Returns the groups that a process has on its disk, but that none runs. */
+  public List<String> idle() {
+    return idle;
   }
 
   public boolean hasPlacement() {

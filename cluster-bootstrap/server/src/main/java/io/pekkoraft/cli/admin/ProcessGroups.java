@@ -132,7 +132,12 @@ public final class ProcessGroups {
     names.all().forEach(holders::remove);
     Map<String, Group> elsewhere = new TreeMap<>();
     holders.forEach((name, nodes) -> elsewhere.put(name, new Group(nodes, grace)));
-    return new ApplicationGroups(this, elsewhere, survey.silent());
+    List<String> idle =
+        survey.groups().stream()
+            .filter(name -> !names.all().contains(name) && !elsewhere.containsKey(name))
+            .filter(name -> survey.holders(name).isEmpty())
+            .toList();
+    return new ApplicationGroups(this, elsewhere, survey.silent(), idle);
   }
 
   /**

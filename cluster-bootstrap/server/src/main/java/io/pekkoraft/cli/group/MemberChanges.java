@@ -51,6 +51,12 @@ public final class MemberChanges {
           "no process answers at [%s], so groups that run only there are left out"
               .formatted(GroupNames.brief(application.silent())));
     }
+    if (!application.idle().isEmpty()) {
+      console.note(
+          ("no process that answers runs [%s], so %s stays there if it is a member. Start these"
+                  + " groups and repeat the command before you delete its data")
+              .formatted(GroupNames.brief(application.idle()), id));
+    }
     return forOutput(application.toLeave(id), application.asked());
   }
 
