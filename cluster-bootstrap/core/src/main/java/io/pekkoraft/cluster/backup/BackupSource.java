@@ -132,6 +132,7 @@ public final class BackupSource implements RemoteAdmin.Source {
   private static Replica replica(RaftStatus status, String obstacle) {
     boolean hasState =
         status.appliedIndex() > 0
+            && !status.removed()
             && status.stopped() == null
             && status.role() != RaftStatus.Role.FAILED
             && !status.configuration().isWitness(status.node());
@@ -162,7 +163,7 @@ public final class BackupSource implements RemoteAdmin.Source {
     CompletionStage<Long> index = CompletableFuture.completedFuture(0L);
     switch (asked.step()) {
       case HOLD -> index = member(asked).holdWrites(hold, LONGEST_HOLD);
-      case BEGIN -> index = orZero(begin(asked).begun());
+      case BEGIN -> index = whenBegun(asked);
       case CONFIRM -> index = confirm(member(asked), asked.group(), hold);
       case RELEASE -> member(asked).releaseWrites(hold);
       case READ -> {
@@ -212,6 +213,28 @@ public final class BackupSource implements RemoteAdmin.Source {
                             why.isEmpty()
                                 ? CompletableFuture.completedFuture(index)
                                 : Steps.failed(why)));
+  }
+
+  /**
+   * Gives 0 if the member is busy, and the driver then waits for it. A follower that lacks the
+   * entry refuses instead, because it may never get that entry.
+   */
+  private CompletionStage<Long> whenBegun(RemoteQuestion.Backup asked) throws IOException {
+    HostedMember member = member(asked);
+    return orZero(begin(asked).begun())
+        .thenCompose(
+            index ->
+                index != 0
+                    ? CompletableFuture.completedFuture(index)
+                    : member
+                        .status()
+                        .thenCompose(status -> unlessBehind(status, asked.position())));
+  }
+
+  private static CompletionStage<Long> unlessBehind(RaftStatus status, long index) {
+    return status.role() == RaftStatus.Role.LEADER || status.appliedIndex() >= index
+        ? CompletableFuture.completedFuture(0L)
+        : Steps.failed("its member is behind the leader");
   }
 
   private Export begin(RemoteQuestion.Backup asked) throws IOException {

@@ -18,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.client.ClientScheduler;
 import io.pekkoraft.cluster.BackedUpGroups;
+import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.backup.BackupAge;
 import io.pekkoraft.cluster.backup.BackupDriver.Tolerance;
 import io.pekkoraft.cluster.backup.BackupProgress;
@@ -57,6 +58,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A set holds the journal's partitions in the state of one moment. */
 @ExtendWith(QuietLog.class)
@@ -365,6 +367,35 @@ class BackupCutTest {
       assertThat(written.join().set().groups().values())
           .filteredOn(BackupSet.Entry::isPartition)
           .allMatch(entry -> entry.source().equals(NodeId.of("c")));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void a_set_does_not_wait_for_an_earlier_source_that_is_removed_or_cut_off(boolean isRemoved) {
+    try (SimulatedEntities entities = SimulatedEntities.start(FOUR)) {
+      ApplicationCluster cluster = entities.cluster();
+      OfflineTools tools = new OfflineTools(cluster, work);
+      entities.awaitReady("a");
+      GROUPS.forEach(group -> lead(entities, group, "c"));
+      tools.set("b", backups);
+      GROUPS.forEach(group -> lead(entities, group, "a"));
+      if (isRemoved) {
+        var removal = cluster.on("a", system -> PekkoRaft.get(system).removeMember("c"));
+        assertThat(entities.await(removal).isDone()).isTrue();
+      } else {
+        cluster.cut("a", "c");
+      }
+      cluster.elapse(Duration.ofSeconds(3));
+      String group = GROUPS.get(0);
+      entities.await(cluster.on("a", system -> member(system, group).propose(emptyBatch(), LIMIT)));
+
+      var written = tools.beginSet("b", "b", backups, Tolerance.NONE, new BackupProgress());
+
+      BackupSet set = cluster.await("a set", Duration.ofSeconds(isRemoved ? 1 : 30), written).set();
+      assertThat(set.isComplete()).isTrue();
+      assertThat(Objects.requireNonNull(set.groups().get(group)).source())
+          .isNotEqualTo(NodeId.of("c"));
     }
   }
 
