@@ -26,7 +26,9 @@ spec:
   minReadySeconds: 10 # a rollout stops the next pod only after this one has stayed ready for so long
   selector: { matchLabels: { app: carts } }
   template:
-    metadata: { labels: { app: carts } }
+    metadata:
+      labels: { app: carts }
+      annotations: { prometheus.io/scrape: "true", prometheus.io/port: "8080", prometheus.io/path: /metrics }
     spec:
       terminationGracePeriodSeconds: 60
       securityContext:

@@ -43,7 +43,7 @@ public final class Main {
     Config http = system.settings().config().getConfig("carts.http");
     return Http.get(system)
         .newServerAt(http.getString("host"), http.getInt("port"))
-        .bind(new Routes(system).all())
+        .bind(new Routes(system).all().orElse(new Metrics(system).route()))
         .thenAccept(
             binding -> {
               binding.addToCoordinatedShutdown(Duration.ofSeconds(5), system);
