@@ -1,5 +1,6 @@
 package io.pekkoraft.cli;
 
+import io.pekkoraft.testing.Waiting;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -33,6 +34,15 @@ final class CartsClient {
         request(node, path)
             .header("Content-Type", "application/x-www-form-urlencoded")
             .PUT(HttpRequest.BodyPublishers.ofString("quantity=" + quantity)));
+  }
+
+  String putUntilConfirmed(int node, String path, int quantity) {
+    return Waiting.await(path)
+        .until(() -> put(node, path, quantity), answer -> answer.startsWith("200"));
+  }
+
+  void awaitAnswer(int node, String path, String answer) {
+    Waiting.await(path + " is " + answer).until(() -> get(node, path), answer::equals);
   }
 
   private HttpRequest.Builder request(int node, String path) {

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.bootstrap.local.RaftTool;
-import io.pekkoraft.cluster.FreePorts;
 import io.pekkoraft.testing.Program;
 import io.pekkoraft.testing.RunningProgram;
 import io.pekkoraft.testing.Waiting;
@@ -51,18 +50,13 @@ class CartsDisastersIT {
   /** More than the reserve of 256 MiB, and less than the 1 GiB at which this volume is low. */
   private static final long LITTLE_ROOM = 400L << 20;
 
-  private final Path project = Path.of(System.getProperty("raft.applications"), "carts");
-  private final int port = FreePorts.takeInARow(3);
-  private final int httpPort = FreePorts.takeInARow(3);
-  private final int managementPort = FreePorts.takeInARow(3);
-  private final CartsClient management = new CartsClient(managementPort);
-  private final CartsClient client = new CartsClient(httpPort);
   private final Random random = new Random(1);
-  private final List<RunningProgram> nodes = new ArrayList<>();
   private final List<Path> mounts = new ArrayList<>();
   private final List<Thread> writers = new ArrayList<>();
   private final AtomicInteger confirmed = new AtomicInteger();
   private volatile boolean isWriting;
+  private final CartsMachines machines = new CartsMachines();
+  private final CartsClient client = machines.client();
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path directory;
@@ -74,7 +68,7 @@ class CartsDisastersIT {
 
   @AfterEach
   void end() throws InterruptedException {
-    killAll();
+    machines.killAll();
     endLoad();
     mounts.forEach(mount -> Program.of("umount", mount).output());
   }
@@ -87,9 +81,9 @@ class CartsDisastersIT {
       beginLoad();
       awaitWrites(50);
       long begun = newestSet();
-      Waiting.until("a backup under load", () -> newestSet() > begun + 1, this::logs);
+      Waiting.until("a backup under load", () -> newestSet() > begun + 1, machines::logs);
       Waiting.letPass(Duration.ofMillis(random.nextInt(2_000)));
-      killAll();
+      machines.killAll();
       endLoad();
 
       ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -116,7 +110,7 @@ class CartsDisastersIT {
       long filler = Files.getFileStore(mount).getUsableSpace() - LITTLE_ROOM;
       Program.of("fallocate", "-l", filler, mount.resolve("filler")).output();
     }
-    Waiting.until("a refusal", () -> logs().contains("takes no new data"), this::logs);
+    Waiting.until("a refusal", () -> machines.logs().contains("takes no new data"), machines::logs);
     endLoad();
     assertThat(client.put(0, "/carts/new/tea", 1)).startsWith("503");
     assertThat(client.get(1, "/carts/unused")).isEqualTo("200 {\"items\":{}}");
@@ -129,7 +123,7 @@ class CartsDisastersIT {
     awaitWrites(50);
     endLoad();
     requireTotalsOfCarts();
-    assertThat(nodes).allMatch(RunningProgram::isAlive);
+    assertThat(machines.processes()).allMatch(RunningProgram::isAlive);
   }
 
   private Path backups() {
@@ -151,49 +145,18 @@ class CartsDisastersIT {
   }
 
   private void startAll(int life) {
-    String classPath = project.resolve("target/*") + ":" + project.resolve("target/dependency/*");
-    List<String> options =
-        List.of(
-            "-Xmx256m",
-            "-XX:TieredStopAtLevel=1",
-            "-XX:+UseSerialGC",
-            "-Dconfig.resource=local.conf",
-            "-Dpekko-raft.journal.partitions=4",
-            "-Dpekko-raft.spread-leaders.enabled=on",
-            "-Dpekko-raft.backup.every=2s",
-            "-Dpekko-raft.backup.directory=" + backups(),
-            "-Dpekko-raft.node.join=" + (life > 0));
-    for (int n = 0; n < NODES.size(); n++) {
-      nodes.add(
-          Program.java(classPath, "carts.Main", options)
-              .variable("NODE_ID", NODES.get(n))
-              .variable("DATA_DIR", data(NODES.get(n), life))
-              .variable("PORT", port + n)
-              .variable("HTTP_PORT", httpPort + n)
-              .variable("MANAGEMENT_PORT", managementPort + n)
-              .variable("MANAGEMENT_PORT_A", managementPort)
-              .variable("MANAGEMENT_PORT_B", managementPort + 1)
-              .variable("MANAGEMENT_PORT_C", managementPort + 2)
-              .variable("PORT_A", port)
-              .variable("PORT_B", port + 1)
-              .variable("PORT_C", port + 2)
-              .start());
+    for (String id : NODES) {
+      machines.start(
+          id,
+          data(id, life),
+          List.of(
+              "-Dconfig.resource=local.conf",
+              "-Dpekko-raft.spread-leaders.enabled=on",
+              "-Dpekko-raft.backup.every=2s",
+              "-Dpekko-raft.backup.directory=" + backups(),
+              "-Dpekko-raft.node.join=" + (life > 0)));
     }
-    nodes.forEach(node -> node.awaitOutput("Serving carts"));
-    Waiting.until(
-        "all nodes are ready",
-        () -> Stream.of(0, 1, 2).allMatch(n -> management.get(n, "/ready").startsWith("200")),
-        this::logs);
-  }
-
-  private void killAll() {
-    nodes.forEach(RunningProgram::kill);
-    nodes.forEach(RunningProgram::close);
-    nodes.clear();
-  }
-
-  private String logs() {
-    return String.join("\n", nodes.stream().map(RunningProgram::output).toList());
+    machines.awaitReady();
   }
 
   private void beginLoad() {
@@ -218,7 +181,7 @@ class CartsDisastersIT {
 
   private void awaitWrites(int more) {
     int wanted = confirmed.get() + more;
-    Waiting.until("further writes", () -> confirmed.get() >= wanted, this::logs);
+    Waiting.until("further writes", () -> confirmed.get() >= wanted, machines::logs);
   }
 
   private void endLoad() throws InterruptedException {
@@ -238,7 +201,7 @@ class CartsDisastersIT {
       Waiting.until(
           "the total of " + product,
           () -> total(product) == inCarts(product),
-          () -> total(product) + " instead of " + inCarts(product) + "\n" + logs());
+          () -> total(product) + " instead of " + inCarts(product) + "\n" + machines.logs());
       assertThat(total(product)).isPositive();
     }
   }

@@ -36,15 +36,15 @@ final class CartsPods implements AutoCloseable {
   private final Map<Integer, RunningProgram> running = new HashMap<>();
   private final List<RunningProgram> all = new ArrayList<>();
   private final CartsClient management = clientOf(managementPort);
-  private final Path project;
+  private final List<String> libraries = new ArrayList<>();
+  private final List<String> settings = new ArrayList<>();
   private final Path volumes;
   private final String manifest;
   private final HeadlessService service;
 
-  CartsPods(Path project, Path volumes) throws IOException {
-    this.project = project;
+  CartsPods(Path volumes) throws IOException {
     this.volumes = volumes;
-    manifest = Files.readString(project.resolve("kubernetes.yaml"));
+    manifest = Files.readString(CartsSample.file("kubernetes.yaml"));
     service = new HeadlessService("carts." + NAMESPACE + ".svc.cluster.local", addresses.values());
   }
 
@@ -64,8 +64,15 @@ final class CartsPods implements AutoCloseable {
     return volumes.resolve("data-carts-" + pod);
   }
 
-  private String classPath() {
-    return project.resolve("target/*") + ":" + project.resolve("target/dependency/*");
+  /** Returns the host and port of a pod's remoting. */
+  String remoting(int pod) {
+    return address(pod) + ":" + port;
+  }
+
+  /** Gives further jars and JVM options to the pods that start from now on. */
+  void addToImage(List<String> jars, List<String> options) {
+    libraries.addAll(jars);
+    settings.addAll(options);
   }
 
   private MatchResult command() {
@@ -73,11 +80,11 @@ final class CartsPods implements AutoCloseable {
   }
 
   void start(int pod) {
-    start(pod, command().group(2), List.of());
+    start(pod, "java " + command().group(2));
   }
 
-  /** Starts a pod with another main class than the application's. */
-  void start(int pod, String main, List<String> arguments) {
+  /** Starts a pod with another command, whose JVM gets the application's options. */
+  void start(int pod, String command) {
     addresses.put(pod, "127.0.1." + (10 + all.size()));
     Map<String, String> fields =
         Map.of(
@@ -94,6 +101,7 @@ final class CartsPods implements AutoCloseable {
         .forEach(it -> variables.put(it.group(1), fields.get(it.group(2))));
     List<String> options =
         new ArrayList<>(List.of(command().group(1).replace("\"", "").split(", ", -1)));
+    options.addAll(settings);
     options.addAll(service.javaOptions());
     options.addAll(
         List.of(
@@ -104,13 +112,19 @@ final class CartsPods implements AutoCloseable {
             "-Dpekko.management.http.port=" + managementPort,
             "-Dcarts.http.port=" + httpPort));
     RunningProgram process =
-        Program.java(classPath(), main, options)
-            .with(arguments)
+        CartsSample.shell("exec " + command)
+            .variable("CLASSPATH", CartsSample.classPath(libraries))
+            .variable("JDK_JAVA_OPTIONS", '"' + String.join("\" \"", options) + '"')
             .variables(variables)
             .logTo(volumes.resolve("carts-%d-at-%s.log".formatted(pod, address(pod))))
             .start();
     running.put(pod, process);
     all.add(process);
+  }
+
+  void startReady(List<Integer> pods) {
+    pods.forEach(this::start);
+    pods.forEach(pod -> awaitProbe(pod, "/ready"));
   }
 
   RunningProgram process(int pod) {
@@ -144,16 +158,50 @@ final class CartsPods implements AutoCloseable {
         () -> probe(pod, path) + "\n" + process(pod).output());
   }
 
-  /** Runs the image's script {@code raft}, in the first pod if that runs. It has to succeed. */
-  String raft(Object... arguments) {
-    return Program.of("sh", project.resolve("raft"))
-        .with(arguments)
-        .variable(
-            "PATH", Path.of(System.getProperty("java.home"), "bin") + ":" + System.getenv("PATH"))
-        .variable("CLASSPATH", classPath())
-        .variable("POD_IP", addresses.getOrDefault(0, ""))
+  /** Asks for the metrics where the pod's annotations say. */
+  String scrape(int pod) {
+    assertThat(manifest).contains("prometheus.io/port: \"8080\"", "- { ports: [{ port: 8080 }] }");
+    return client().get(pod, inManifest("prometheus.io/path: (\\S+)"));
+  }
+
+  private String inManifest(String pattern) {
+    return Pattern.compile(pattern).matcher(manifest).results().findFirst().orElseThrow().group(1);
+  }
+
+  /** Does what {@code kubectl exec} does. */
+  Program exec(int pod, String command) {
+    return CartsSample.typed(command).variable("POD_IP", address(pod)).variable("PORT", port);
+  }
+
+  /** Runs a command in a pod. It has to succeed. */
+  String type(int pod, String command) {
+    return exec(pod, command).output();
+  }
+
+  /** Runs a pod that mounts the backups and the first member's volume. It has to succeed. */
+  void runJob(String command) throws IOException {
+    Files.createDirectories(volumes.resolve("backups"));
+    CartsSample.shell(
+            command
+                .replace("/backups", "backups")
+                .replace("/data/raft", data(0).getFileName().toString()))
+        .in(volumes)
         .variable("PORT", port)
         .output();
+  }
+
+  /** Runs the script of the CronJob, with a {@code getent} that knows the running pods. */
+  void runBackupJob() throws IOException {
+    StringBuilder getent = new StringBuilder("getent() { case \"$*\" in\n");
+    addresses.forEach(
+        (pod, address) ->
+            getent.append("'hosts carts-%d.carts') echo \"%s  $2\" ;;\n".formatted(pod, address)));
+    runJob(getent + "*) return 2 ;; esac; }\n" + inManifest("(?s)- \\|(.*?)resources:"));
+  }
+
+  void assertThreeVoters() {
+    assertThat(CartsSample.voters(type(0, "raft members")))
+        .containsExactly("carts-0 carts-1 carts-2", "carts-0 carts-1 carts-2");
   }
 
   /** Returns the logs of all pods, including those that have ended. */

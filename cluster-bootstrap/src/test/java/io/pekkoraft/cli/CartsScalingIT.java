@@ -3,10 +3,8 @@ package io.pekkoraft.cli;
 import static java.time.ZoneOffset.UTC;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.pekkoraft.cluster.directory.DirectoryTree;
 import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalTime;
@@ -38,7 +36,6 @@ class CartsScalingIT {
   private static final List<Integer> FURTHER = List.of(3, 4, 5);
   private static final Pattern DROPPED = Pattern.compile("Dropping \\[(\\d+)] buffered messages");
 
-  private final Path project = Path.of(System.getProperty("raft.applications"), "carts");
   private final List<Writer> writers = IntStream.range(0, 6).mapToObj(Writer::new).toList();
   private final Queue<String> failures = new ConcurrentLinkedQueue<>();
 
@@ -54,7 +51,7 @@ class CartsScalingIT {
 
   @BeforeEach
   void createService() throws IOException {
-    pods = new CartsPods(project, directory);
+    pods = new CartsPods(directory);
     client = pods.client();
   }
 
@@ -74,74 +71,39 @@ class CartsScalingIT {
     }
     Waiting.until("a Cluster of unready pods", () -> pods.logs().contains("to [Up]"), pods::logs);
     MEMBERS.forEach(pod -> assertThat(pods.probe(pod, "/ready")).startsWith("500"));
-    pods.raft("init", "--yes");
+    MEMBERS.forEach(pod -> assertThat(pods.scrape(pod)).startsWith("200"));
+    pods.type(
+        0, Procedure.of("operations/kubernetes.md", "Start an application").command("raft init"));
     MEMBERS.forEach(pod -> pods.awaitProbe(pod, "/ready"));
-    awaitAnswer("/carts/any", "200 {\"items\":{}}");
+    client.awaitAnswer(0, "/carts/any", "200 {\"items\":{}}");
     writers.forEach(writer -> writer.thread.start());
     awaitWritesToAllCarts();
 
-    startReady(FURTHER);
+    pods.startReady(FURTHER);
     FURTHER.forEach(pod -> pods.process(pod).awaitOutput("Cart: Acquiring lease"));
     serveBy(List.of(0, 1, 2, 3, 4, 5));
-    assertThreeVoters();
+    pods.assertThreeVoters();
 
     serveBy(MEMBERS);
     pods.stop(FURTHER);
     for (int pod : List.of(2, 1, 0)) {
       serveBy(MEMBERS.stream().filter(other -> other != pod).toList());
       pods.stop(List.of(pod));
-      startReady(List.of(pod));
+      pods.startReady(List.of(pod));
     }
     serveBy(MEMBERS);
     endWrites();
 
-    assertThreeVoters();
+    pods.assertThreeVoters();
     FURTHER.forEach(pod -> assertThat(pods.data(pod)).doesNotExist());
     assertAllWritesAreStored();
     assertOnlyShardingHasDroppedRequests();
-  }
-
-  @Test
-  void the_pods_form_as_for_an_import_and_survive_a_restore_and_a_lost_volume() throws Exception {
-    List<String> serve = List.of("serve", "--system", "carts");
-    MEMBERS.forEach(pod -> pods.start(pod, MigrateJournal.class.getName(), serve));
-    MEMBERS.forEach(pod -> pods.process(pod).awaitOutput("This member is running"));
-    pods.raft("init", "--yes");
-    pods.stop(MEMBERS);
-    startReady(MEMBERS);
-    Waiting.await("a write").until(() -> client.put(0, "/carts/ann/tea", 2), tea(2)::equals);
-
-    Path backups = Files.createDirectory(directory.resolve("backups"));
-    pods.raft("backup", backups, "--keep", 24);
-    MEMBERS.forEach(pods::kill);
-    pods.raft("restore", backups, "--into", pods.data(0), "--id", "carts-0", "--replace");
-    DirectoryTree.deleteLocal(pods.data(1));
-    DirectoryTree.deleteLocal(pods.data(2));
-    startReady(MEMBERS);
-
-    pods.kill(0);
-    DirectoryTree.deleteLocal(pods.data(0));
-    startReady(List.of(0));
-    assertThreeVoters();
-
-    pods.kill(1);
-    awaitAnswer("/carts/ann", tea(2));
-    awaitAnswer("/products/tea", "200 {\"inCarts\":2}");
-  }
-
-  private void startReady(List<Integer> starting) {
-    starting.forEach(pods::start);
-    starting.forEach(pod -> pods.awaitProbe(pod, "/ready"));
   }
 
   /** When this returns, no request to another pod is under way. */
   private void serveBy(List<Integer> endpoints) {
     inService = endpoints;
     awaitWritesToAllCarts();
-  }
-
-  private void awaitAnswer(String path, String answer) {
-    Waiting.await(path).until(() -> get(path), answer::equals);
   }
 
   private void endWrites() throws InterruptedException {
@@ -156,19 +118,6 @@ class CartsScalingIT {
     for (Writer writer : writers) {
       int wanted = before.get(writer.number) + 3 * CARTS_OF_A_WRITER;
       Waiting.until("further writes", () -> writer.confirmed >= wanted, () -> failures);
-    }
-  }
-
-  private void assertThreeVoters() {
-    for (String group : List.of("journal", "coordination")) {
-      assertThat(
-              pods.raft("members", "--group", group)
-                  .lines()
-                  .filter(line -> line.startsWith("carts-")))
-          .as(group)
-          .allMatch(line -> line.matches("\\S+ +(leads|votes) .*"))
-          .map(line -> line.substring(0, line.indexOf(' ')))
-          .containsExactlyInAnyOrder("carts-0", "carts-1", "carts-2");
     }
   }
 
@@ -194,7 +143,7 @@ class CartsScalingIT {
         total += write;
       }
     }
-    awaitAnswer("/products/tea", "200 {\"inCarts\":" + total + "}");
+    client.awaitAnswer(0, "/products/tea", "200 {\"inCarts\":" + total + "}");
   }
 
   /** Its write number N sets the quantity in one of its carts to N, and is repeated if it fails. */

@@ -1,0 +1,92 @@
+package io.pekkoraft.cli;
+
+import static java.util.stream.Collectors.joining;
+
+import io.pekkoraft.cluster.FreePorts;
+import io.pekkoraft.testing.RunningProgram;
+import io.pekkoraft.testing.Waiting;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/**
+ * Runs the nodes a to d of the carts, with the variables of {@code local.conf} and four partitions.
+ */
+final class CartsMachines {
+  private static final List<String> IDS = List.of("a", "b", "c", "d");
+
+  private final int port = FreePorts.takeInARow(IDS.size());
+  private final int httpPort = FreePorts.takeInARow(IDS.size());
+  private final int managementPort = FreePorts.takeInARow(IDS.size());
+  private final CartsClient management = new CartsClient(managementPort);
+  private final Map<String, RunningProgram> running = new TreeMap<>();
+
+  CartsClient client() {
+    return new CartsClient(httpPort);
+  }
+
+  /** Returns the port of a node's remoting. */
+  int port(String id) {
+    return port + IDS.indexOf(id);
+  }
+
+  void start(String id, Path data, List<String> options) {
+    List<String> all = new ArrayList<>(options);
+    all.add("-Dpekko-raft.journal.partitions=4");
+    running.put(
+        id,
+        CartsSample.node(List.of(), all)
+            .variable("NODE_ID", id)
+            .variable("DATA_DIR", data)
+            .variable("PORT", port(id))
+            .variable("HTTP_PORT", httpPort + IDS.indexOf(id))
+            .variable("MANAGEMENT_PORT", managementPort + IDS.indexOf(id))
+            .variable("MANAGEMENT_PORT_A", managementPort)
+            .variable("MANAGEMENT_PORT_B", managementPort + 1)
+            .variable("MANAGEMENT_PORT_C", managementPort + 2)
+            .variable("PORT_A", port("a"))
+            .variable("PORT_B", port("b"))
+            .variable("PORT_C", port("c"))
+            .start());
+  }
+
+  void awaitStarted() {
+    processes().forEach(node -> node.awaitOutput("Serving carts"));
+  }
+
+  void awaitReady() {
+    awaitStarted();
+    Waiting.until(
+        Waiting.await("all nodes are ready").pollInterval(Duration.ofMillis(500)),
+        () -> numbers().stream().allMatch(n -> management.get(n, "/ready").startsWith("200")),
+        this::logs);
+  }
+
+  /** Returns the numbers by which the client knows the running nodes. */
+  List<Integer> numbers() {
+    return running.keySet().stream().map(IDS::indexOf).toList();
+  }
+
+  Collection<RunningProgram> processes() {
+    return running.values();
+  }
+
+  void kill(String id) {
+    Objects.requireNonNull(running.remove(id)).close();
+  }
+
+  void killAll() {
+    processes().forEach(RunningProgram::kill);
+    processes().forEach(RunningProgram::close);
+    running.clear();
+  }
+
+  String logs() {
+    return processes().stream().map(RunningProgram::output).collect(joining("\n"));
+  }
+}

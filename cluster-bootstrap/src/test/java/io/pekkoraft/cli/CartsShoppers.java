@@ -1,0 +1,52 @@
+package io.pekkoraft.cli;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Fills carts in all partitions, one product after another, and knows what they must contain. */
+final class CartsShoppers {
+  private static final int CARTS = 16;
+
+  private final Map<String, Integer> items = new TreeMap<>();
+
+  /**
+   * Puts a further product into each cart, and checks that the cart has exactly the earlier ones
+   * too.
+   */
+  void fill(CartsClient client, int node) {
+    int quantity = items.size() + 1;
+    String product = "product-" + quantity;
+    items.put(product, quantity);
+    String contents =
+        items.entrySet().stream()
+            .map(item -> "\"" + item.getKey() + "\":" + item.getValue())
+            .collect(joining(",", "200 {\"items\":{", "}}"));
+    for (int cart = 0; cart < CARTS; cart++) {
+      assertThat(client.putUntilConfirmed(node, path(cart, product), quantity)).isEqualTo(contents);
+    }
+  }
+
+  /** Does the same, and waits until the read model has counted each write once. */
+  void fillAndCount(CartsClient client, int node) {
+    fill(client, node);
+    items.forEach(
+        (product, quantity) ->
+            client.awaitAnswer(
+                node, "/products/" + product, "200 {\"inCarts\":" + CARTS * quantity + "}"));
+  }
+
+  /** Puts a product into each cart that a restore has to take out again. */
+  void fillAfterBackup(CartsClient client, int node) {
+    for (int cart = 0; cart < CARTS; cart++) {
+      client.putUntilConfirmed(node, path(cart, "lost"), 1);
+    }
+  }
+
+  /** Names that differ only in their last character would be in one partition. */
+  private static String path(int cart, String product) {
+    return "/carts/" + cart + "-cart/" + product;
+  }
+}
