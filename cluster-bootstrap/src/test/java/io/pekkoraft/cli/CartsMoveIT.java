@@ -68,6 +68,7 @@ class CartsMoveIT {
     skipFailingEvent();
     assertMetricsOfAlerts();
     eraseCart();
+    replayProjection();
     killAndShop(0);
     client.awaitAnswer(1, "/carts/42", "200 {\"items\":{}}");
 
@@ -168,6 +169,15 @@ class CartsMoveIT {
   private void eraseCart() throws IOException {
     assertThat(journal("erase '").output())
         .contains("erased from the stores and logs of carts-0, carts-1, carts-2");
+  }
+
+  /** The page shows the arguments of these commands once, with {@code skip}. */
+  private void replayProjection() throws IOException {
+    String skip = Procedure.of(JOURNAL).command("raft journal skip");
+    pods.exec(0, skip.replace("skip", "pause")).output();
+    pods.exec(0, skip.replace("skip", "reset")).output();
+    assertThat(journal("projections").output()).contains("paused", "none");
+    pods.exec(0, skip.replace("skip", "resume")).output();
   }
 
   /** A restore and a recovery differ only in the command of their pod. */

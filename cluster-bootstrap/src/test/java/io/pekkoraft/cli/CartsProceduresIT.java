@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CartsProceduresIT {
   private static final String MEMBERS = "operations/members.md";
   private static final String BACKUP = "operations/backup.md";
+  private static final String LOST_MAJORITY = "operations/lost-majority.md";
   private static final Pattern ADDRESS = Pattern.compile("host = carts-(.), port = 2551");
 
   /** The timeouts keep a slow node from being taken for a dead one on a busy machine. */
@@ -67,7 +68,7 @@ class CartsProceduresIT {
     removeD();
     killAndShop("c");
 
-    rebuildFromA(Procedure.of("operations/lost-majority.md", "Recover the group"));
+    rebuildFromA(Procedure.of(LOST_MAJORITY, "Recover the group"));
     killAndShop("a");
     restart("a");
 
@@ -82,11 +83,18 @@ class CartsProceduresIT {
   }
 
   @Test
-  void placed_partitions_are_backed_up_and_restored() throws IOException {
+  void placed_partitions_are_backed_up_repaired_and_restored() throws IOException {
     settings += "pekko-raft.journal.replicas = 3\n";
     form();
     Files.createDirectory(directory.resolve("backups"));
-    type("a", Procedure.of(BACKUP, "Back up an application").block("sh"));
+    String backUp = Procedure.of(BACKUP, "Back up an application").block("sh");
+    type("a", backUp);
+
+    repairOnePartition();
+    killAndShop("b");
+    restart("b");
+
+    type("a", backUp);
     shoppers.fillAfterBackup(client, 0);
 
     rebuildFromA(Procedure.of(BACKUP, "Restore an application"));
@@ -129,6 +137,13 @@ class CartsProceduresIT {
     start("d", steps.get(0).block("hocon"));
     type("a", steps.get(1).block("sh"));
     machines.kill("c");
+  }
+
+  private void repairOnePartition() throws IOException {
+    machines.kill("a");
+    type("a", Procedure.of(LOST_MAJORITY, "Repair one partition").command("raft restore"));
+    restart("a");
+    awaitVoters("a b c");
   }
 
   /** A restore and a recovery differ only in the command of their second step. */
