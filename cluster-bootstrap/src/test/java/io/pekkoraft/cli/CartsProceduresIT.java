@@ -142,6 +142,7 @@ class CartsProceduresIT {
   private void repairOnePartition() throws IOException {
     machines.kill("a");
     type("a", Procedure.of(LOST_MAJORITY, "Repair one partition").command("raft restore"));
+    assertThat(directory.resolve("a.kept-1")).isDirectory();
     restart("a");
     awaitVoters("a b c");
   }

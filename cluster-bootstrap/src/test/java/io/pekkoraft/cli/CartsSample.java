@@ -46,7 +46,10 @@ final class CartsSample {
     return shell("set -e; echo yes | {\n" + commands + "\n}");
   }
 
-  /** Returns, for each group in the output of {@code raft members}, the voters that answer. */
+  /**
+   * Returns, for each group in the output of {@code raft members}, the ids of the voters that
+   * answer, and the whole rows of all other members.
+   */
   static List<String> voters(String tables) {
     return Stream.of(tables.split("\n\n", -1)).map(CartsSample::votersOfGroup).toList();
   }
@@ -54,8 +57,8 @@ final class CartsSample {
   private static String votersOfGroup(String table) {
     return table
         .lines()
-        .filter(line -> line.matches("\\S+ +(leads|votes) +(has all|lacks) .*"))
-        .map(line -> line.substring(0, line.indexOf(' ')))
+        .filter(line -> line.matches("\\S+ +(leads|votes|witness|learns|leaves) .*"))
+        .map(line -> line.replaceFirst(" +(leads|votes) +(has all|lacks) .*", ""))
         .sorted()
         .collect(joining(" "));
   }

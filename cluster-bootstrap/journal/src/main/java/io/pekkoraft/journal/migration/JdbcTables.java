@@ -54,25 +54,29 @@ final class JdbcTables implements AutoCloseable {
 
   /** Fails if the database or the main table is missing. */
   void check(String pluginId) {
-    if (database.database().source() instanceof HikariCPJdbcDataSource pool) {
-      connectOnce(pluginId, pool.hconf());
+    Object source = database.database().source();
+    if (source.getClass().getName().equals("slick.jdbc.hikaricp.HikariCPJdbcDataSource")) {
+      Hikari.connectOnce(pluginId, source);
     }
     query("SELECT 1 FROM <" + mainTable + "> WHERE 1 = 0", 1, row -> {});
   }
 
-  /** The plug-in's own pool would try for minutes in silence, and then report a timeout. */
-  private static void connectOnce(String pluginId, HikariConfig pool) {
-    HikariConfig once = new HikariConfig();
-    pool.copyStateTo(once);
-    once.setInitializationFailTimeout(1);
-    once.setMinimumIdle(0);
-    once.setRegisterMbeans(false);
-    try {
-      new HikariDataSource(once).close();
-    } catch (PoolInitializationException failed) {
-      throw Blocking.failure(
-          "connect with the URL, user and password of " + pluginId,
-          Objects.requireNonNullElse(failed.getCause(), failed));
+  /** Is loaded only with that pool, because an application may exclude its libraries. */
+  private static final class Hikari {
+    /** The plug-in's own pool would try for minutes in silence, and then report a timeout. */
+    static void connectOnce(String pluginId, Object source) {
+      HikariConfig once = new HikariConfig();
+      ((HikariCPJdbcDataSource) source).hconf().copyStateTo(once);
+      once.setInitializationFailTimeout(1);
+      once.setMinimumIdle(0);
+      once.setRegisterMbeans(false);
+      try {
+        new HikariDataSource(once).close();
+      } catch (PoolInitializationException failed) {
+        throw Blocking.failure(
+            "connect with the URL, user and password of " + pluginId,
+            Objects.requireNonNullElse(failed.getCause(), failed));
+      }
     }
   }
 

@@ -56,11 +56,7 @@ final class JournalLines {
         .forEach(node -> lines.add(node + " does not answer, or runs a release before 0.4.0"));
     lines.add("");
     lines.add(
-        "last backup: "
-            + storage
-                .lastBackup()
-                .map(Instant::toString)
-                .orElse("none is known"));
+        "last backup: " + storage.lastBackup().map(Instant::toString).orElse("none is known"));
     return lines;
   }
 
