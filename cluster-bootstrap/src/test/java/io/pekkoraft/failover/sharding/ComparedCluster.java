@@ -220,6 +220,17 @@ final class ComparedCluster implements AutoCloseable {
     await("the disks are slow", () -> withDelayedFlush.containsAll(nodes));
   }
 
+  /**
+   * With slow disks, persistent entities get requests faster than they can store them. Their
+   * growing queues would multiply the scatter of the journal's election, which both sides have.
+   */
+  void endSlowDisksWhenNodesWork() {
+    long since = System.nanoTime();
+    List<String> plain = ENTITIES.stream().filter(id -> id.startsWith(Plain.PREFIX)).toList();
+    await("the plain entities answer", () -> trace.answers(cluster.running(), plain, since));
+    cluster.running().forEach(id -> cluster.process(id).tell("slow 0"));
+  }
+
   /** Keeps the node's shards of plain entities busy with the application's entity factory. */
   void startSlowEntities(int seconds, String node) {
     struck.add(node);

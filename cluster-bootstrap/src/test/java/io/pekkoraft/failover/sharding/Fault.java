@@ -127,6 +127,7 @@ record Fault(String name, Script script, Map<Loss, Difference> differences) {
                 c -> {
                   c.slowDisks(400, IDS);
                   c.freeze(5, c.leader());
+                  c.endSlowDisksWhenNodesWork();
                 })
             .withoutLeader(),
         new Fault(
