@@ -62,6 +62,26 @@ final class OldRelease {
     (isFirst ? List.of(run.any(left)) : left).forEach(run.deployment::restart);
   }
 
+  /**
+   * The last old member can lose its data, and return after its group has changed to version 2
+   * without it. It does not vote until the operator upgrades it, as its status says.
+   */
+  void upgradeThoseLeftBehind() {
+    for (Node node : run.deployment.present()) {
+      if (isUpgrading && oldMembers().contains(node) && asksForUpgrade(node.process())) {
+        run.deployment.restart(node);
+      }
+    }
+  }
+
+  private boolean asksForUpgrade(AppProcess process) {
+    return run.mix.partitions().stream()
+        .filter(process::hosts)
+        .map(process::status)
+        .filter(status -> !status.configuration().isVoter(status.node()))
+        .anyMatch(status -> status.reason().contains("with a newer one"));
+  }
+
   private List<Node> oldMembers() {
     return old.stream().filter(node -> node.kind != Node.Kind.CLIENT).toList();
   }

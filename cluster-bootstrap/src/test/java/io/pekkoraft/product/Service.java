@@ -31,6 +31,9 @@ final class Service {
       if (missing.isEmpty() && wrong.isEmpty()) {
         break;
       }
+      if (run.now() - checkBegan > LIMIT_NANOS / 2) {
+        run.oldRelease.upgradeThoseLeftBehind();
+      }
       if (run.now() - checkBegan
           > LIMIT_NANOS + (missing.equals(PlacementWorkload.UNSETTLED) ? MOVES_NANOS : 0)) {
         run.fail(
