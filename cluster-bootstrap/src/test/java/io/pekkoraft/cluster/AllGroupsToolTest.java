@@ -3,10 +3,12 @@ package io.pekkoraft.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.bootstrap.local.RaftTool;
 import io.pekkoraft.cli.admin.JsonFields;
 import io.pekkoraft.journal.JournalPlacement;
 import io.pekkoraft.journal.RaftJournal;
+import io.pekkoraft.server.health.Surveyor;
 import io.pekkoraft.testing.Waiting;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
@@ -87,6 +89,28 @@ class AllGroupsToolTest {
     assertThat(raft("remove", "d").text()).contains("d is no member of any of the groups");
     systems.kill("d");
     awaitHealth("2 of 2 groups are healthy");
+  }
+
+  @Test
+  void the_tool_and_the_page_find_a_member_that_has_moved() {
+    RaftGroup first = start("a", systems.members("a")).start("counter", new Counter());
+    start("b", JOINS + systems.members("a", "b")).start("counter", new Counter());
+    Systems.awaitVoter(first, "b"); // Now the log has its address.
+    systems.kill("a");
+    systems.kill("b");
+    systems.move("b");
+    RaftGroup a = start("a", systems.members("a", "b")).start("counter", new Counter());
+    RaftGroup b = start("b", systems.members("a", "b")).start("counter", new Counter());
+    a.whenReady(PATIENCE).toCompletableFuture().join();
+    b.whenReady(PATIENCE).toCompletableFuture().join();
+
+    assertDone("127.0.0.1:" + systems.port("b"), "members");
+    assertDone("b leads", "transfer", "b");
+    awaitHealth("Healthy");
+    Surveyor page = new Surveyor(Objects.requireNonNull(running.get("a")));
+    Systems.await(
+        "the page hears both members",
+        () -> page.survey(a).toCompletableFuture().join().answers().size() == 2);
   }
 
   @Test

@@ -307,7 +307,7 @@ public final class LocalMember extends MemberRequests {
             .thenApply(
                 why ->
                     new Explanation(
-                        with(remarks, explained(why.status())),
+                        with(remarks, explained(PresentAddresses.in(why.status(), here.book()))),
                         why.members(),
                         why.requests(),
                         why.queues(),

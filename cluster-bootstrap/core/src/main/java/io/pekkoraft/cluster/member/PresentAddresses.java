@@ -1,8 +1,10 @@
 package io.pekkoraft.cluster.member;
 
+import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.transport.AddressBook;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
@@ -15,6 +17,38 @@ final class PresentAddresses {
 
   static Configuration of(Configuration remembered, AddressBook book, Consumer<String> log) {
     return remembered.withAddresses(member -> address(member, book, log));
+  }
+
+  /** The log keeps the address with which a member has joined, even after it has moved. */
+  static RaftStatus in(RaftStatus status, AddressBook book) {
+    Configuration present =
+        status
+            .configuration()
+            .withAddresses(
+                member ->
+                    member.hasJoined()
+                        ? Objects.requireNonNullElse(book.address(member.id()), member.address())
+                        : member.address());
+    return new RaftStatus(
+        status.group(),
+        status.node(),
+        status.role(),
+        status.term(),
+        status.leader(),
+        status.commitIndex(),
+        status.appliedIndex(),
+        status.durableIndex(),
+        status.lastIndex(),
+        status.firstIndex(),
+        status.snapshotIndex(),
+        present,
+        status.reason(),
+        status.stopped(),
+        status.progress(),
+        status.autopilot(),
+        status.removed(),
+        status.age(),
+        status.version());
   }
 
   private static String address(Member member, AddressBook book, Consumer<String> log) {

@@ -118,7 +118,9 @@ final class ArteryAdmin implements Admin {
     if (isSilent) { // It was still asked, so a long command notices when it is back.
       throw RequestFailedException.noAnswer(false, "");
     }
-    return NodeStatus.of(await(answer));
+    // A status has the addresses of the log. Only an explanation says where the members are now.
+    CompletionStage<Explanation> why = member.why(group, timeout);
+    return NodeStatus.of(await(answer), await(why).status().configuration());
   }
 
   /** Returns the names of all groups that have a member in this member's process. */

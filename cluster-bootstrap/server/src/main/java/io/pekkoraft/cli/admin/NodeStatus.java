@@ -1,6 +1,7 @@
 package io.pekkoraft.cli.admin;
 
 import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,7 +71,8 @@ public record NodeStatus(
         peers);
   }
 
-  static NodeStatus of(RaftStatus status) {
+  /** Takes the peers from {@code located}, which has the members with their present addresses. */
+  static NodeStatus of(RaftStatus status, Configuration located) {
     NodeId leader = status.leader();
     boolean formed = status.group().incarnation() != 0;
     return new NodeStatus(
@@ -87,7 +89,7 @@ public record NodeStatus(
         status.reason(),
         status.stopped() != null,
         status.removed(),
-        status.configuration().members().stream()
+        located.members().stream()
             .map(member -> new Peer(member.id().value(), member.address(), ""))
             .toList());
   }

@@ -67,14 +67,18 @@ public final class MembersCommand extends GroupCommand {
       Optional<Node> node = survey.node(entry.id());
       Long applied = node.flatMap(Node::status).map(NodeStatus::appliedIndex).orElse(null);
       String http = overHttp ? node.map(known -> known.admin().address()).orElse("") : "";
-      rows.add(new Row(entry.id(), entry.part(), entry.address(), http, entry.progress(), applied));
+      String address =
+          node.filter(known -> !overHttp && !entry.address().isEmpty())
+              .map(known -> known.admin().address())
+              .orElse(entry.address());
+      rows.add(new Row(entry.id(), entry.part(), address, http, entry.progress(), applied));
       lines.add(
           line(
               entry.id(),
               entry.part().name().toLowerCase(Locale.ROOT),
               entry.progress() == null ? "?" : entry.progress().inWords(),
               node.isEmpty() ? "?" : Objects.toString(applied, "no answer"),
-              entry.address().substring(entry.address().indexOf('@') + 1),
+              address.substring(address.indexOf('@') + 1),
               node.isEmpty() ? "?" : http));
     }
     if (members.changing()) {
