@@ -224,10 +224,8 @@ final class ComparedCluster implements AutoCloseable {
    * With slow disks, persistent entities get requests faster than they can store them. Their
    * growing queues would multiply the scatter of the journal's election, which both sides have.
    */
-  void endSlowDisksWhenNodesWork() {
-    long since = System.nanoTime();
-    List<String> plain = ENTITIES.stream().filter(id -> id.startsWith(Plain.PREFIX)).toList();
-    await("the plain entities answer", () -> trace.answers(cluster.running(), plain, since));
+  void endSlowDisksAfterAnswersSince(long nanos) {
+    await("all entities answer", () -> trace.answers(cluster.running(), ENTITIES, nanos));
     cluster.running().forEach(id -> cluster.process(id).tell("slow 0"));
   }
 

@@ -126,8 +126,9 @@ record Fault(String name, Script script, Map<Loss, Difference> differences) {
                 "All disks are slow, and the leader freezes for 5 s",
                 c -> {
                   c.slowDisks(400, IDS);
+                  long frozenAt = System.nanoTime();
                   c.freeze(5, c.leader());
-                  c.endSlowDisksWhenNodesWork();
+                  c.endSlowDisksAfterAnswersSince(frozenAt);
                 })
             .withoutLeader(),
         new Fault(
