@@ -46,7 +46,7 @@ public record Node(
   }
 
   Node with(AdminReply<NodeStatus> answer) {
-    String known = id.isEmpty() ? answer.value().map(NodeStatus::node).orElse("") : id;
+    String known = id.isEmpty() || !named ? answer.value().map(NodeStatus::node).orElse(id) : id;
     return new Node(known, admin, named, answer.value(), answer.failure().orElse(silent()));
   }
 

@@ -16,6 +16,15 @@ class SurveyTest {
   }
 
   @Test
+  void a_member_that_has_got_the_address_of_another_is_not_taken_for_that_one() {
+    Node c = node("c", "\"term\":1");
+    Node asked = new Node("b", c.admin(), false);
+
+    assertThat(asked.with(new AdminReply<>(asked, c.status(), Optional.empty())).id())
+        .isEqualTo("c");
+  }
+
+  @Test
   void a_member_says_why_nobody_leads_and_not_one_that_was_removed() {
     Survey survey =
         new Survey(
