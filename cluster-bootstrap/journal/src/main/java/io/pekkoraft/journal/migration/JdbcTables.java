@@ -56,7 +56,7 @@ final class JdbcTables implements AutoCloseable {
   void check(String pluginId) {
     Object source = database.database().source();
     if (source.getClass().getName().equals("slick.jdbc.hikaricp.HikariCPJdbcDataSource")) {
-      Hikari.connectOnce(pluginId, source);
+      Hikari.connectOnce(pluginId, ((HikariCPJdbcDataSource) source).hconf());
     }
     query("SELECT 1 FROM <" + mainTable + "> WHERE 1 = 0", 1, row -> {});
   }
@@ -64,9 +64,9 @@ final class JdbcTables implements AutoCloseable {
   /** Is loaded only with that pool, because an application may exclude its libraries. */
   private static final class Hikari {
     /** The plug-in's own pool would try for minutes in silence, and then report a timeout. */
-    static void connectOnce(String pluginId, Object source) {
+    static void connectOnce(String pluginId, HikariConfig pool) {
       HikariConfig once = new HikariConfig();
-      ((HikariCPJdbcDataSource) source).hconf().copyStateTo(once);
+      pool.copyStateTo(once);
       once.setInitializationFailTimeout(1);
       once.setMinimumIdle(0);
       once.setRegisterMbeans(false);
