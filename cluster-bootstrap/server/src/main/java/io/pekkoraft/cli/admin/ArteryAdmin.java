@@ -68,6 +68,11 @@ final class ArteryAdmin implements Admin {
     }
 
     @Override
+    public CompletionStage<Explanation> why() {
+      return member.why(group, timeout);
+    }
+
+    @Override
     public CompletionStage<MembershipOutcome> changeMembers(
         Configuration expected, Configuration wanted, Duration within) {
       return member.changeMembers(group, expected, wanted, within);

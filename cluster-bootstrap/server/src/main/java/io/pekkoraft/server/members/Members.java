@@ -1,5 +1,6 @@
 package io.pekkoraft.server.members;
 
+import io.pekkoraft.api.Explanation;
 import io.pekkoraft.api.MemberProgress;
 import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.RaftGroup;
@@ -57,6 +58,8 @@ public final class Members {
   public interface Group {
     CompletionStage<RaftStatus> status();
 
+    CompletionStage<Explanation> why();
+
     CompletionStage<MembershipOutcome> changeMembers(
         Configuration expected, Configuration wanted, Duration timeout);
 
@@ -68,6 +71,11 @@ public final class Members {
         @Override
         public CompletionStage<RaftStatus> status() {
           return group.status();
+        }
+
+        @Override
+        public CompletionStage<Explanation> why() {
+          return group.why();
         }
 
         @Override
@@ -247,24 +255,26 @@ public final class Members {
 
   /** Who they are, which part each has, and how far each is if the member that is asked leads. */
   public CompletionStage<MembersResponse> show() {
+    // A status has the addresses of the log. Only an explanation says where the members are now.
     return group
         .status()
-        .thenApply(
-            status ->
+        .thenCombine(
+            group.why(),
+            (status, why) ->
                 MemberChange.isFormed(status)
-                    ? MembersResponse.done(null, members(status))
+                    ? MembersResponse.done(null, members(status, why.status().configuration()))
                     : MemberChange.notFormed(status));
   }
 
-  private Map<String, @Nullable Object> members(RaftStatus status) {
+  private Map<String, @Nullable Object> members(RaftStatus status, Configuration located) {
     Map<String, @Nullable Object> answer = new LinkedHashMap<>();
     NodeId leader = status.leader();
     answer.put("node", status.node().value());
     answer.put("leader", leader == null ? null : where.describe(leader));
     answer.put("term", status.term());
     answer.put("commitIndex", status.commitIndex());
-    answer.put("changing", status.configuration().isJoint());
-    answer.put(MEMBERS, list(status.configuration(), leader, status.progress()));
+    answer.put("changing", located.isJoint());
+    answer.put(MEMBERS, list(located, leader, status.progress()));
     answer.put("reason", status.reason());
     answer.put("autopilot", status.autopilot());
     return answer;

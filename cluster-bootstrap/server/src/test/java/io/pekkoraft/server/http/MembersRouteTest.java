@@ -14,6 +14,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
@@ -85,6 +86,12 @@ class MembersRouteTest {
         "\"id\":\"c\",\"incarnation\":\"3\",\"leads\":false,\"reachedBy\":\"a"
             + " connection\",\"votes\":false",
         "\"changing\":false");
+  }
+
+  @Test
+  void a_member_that_has_moved_is_shown_at_its_new_address() {
+    node.moved = Map.of(B.id(), "pekko://s@new:2");
+    assertAnswer("GET /members", "", 200, "pekko://s@new:2");
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.pekkoraft.server.http;
 
 import io.pekkoraft.api.CommandContext;
+import io.pekkoraft.api.Explanation;
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.api.MemberProgress;
 import io.pekkoraft.api.MembershipOutcome;
@@ -47,6 +48,8 @@ final class OneNode implements ServedNode, RaftGroup {
   boolean formed = true;
   volatile boolean silent;
   volatile @Nullable ReadConsistency asked;
+  volatile Map<NodeId, String> moved = Map.of();
+  volatile NodeId id = NodeId.of("a");
   volatile @Nullable NodeId leader = NodeId.of("b");
   volatile String leaderHttp = "127.0.0.1:8082";
   volatile RaftStatus.Role role = RaftStatus.Role.FOLLOWER;
@@ -233,11 +236,21 @@ final class OneNode implements ServedNode, RaftGroup {
   }
 
   @Override
+  public CompletionStage<Explanation> why() {
+    return status(members.withAddresses(one -> moved.getOrDefault(one.id(), one.address())))
+        .thenApply(Explanation::new);
+  }
+
+  @Override
   public CompletionStage<RaftStatus> status() {
+    return status(members);
+  }
+
+  private CompletionStage<RaftStatus> status(Configuration shown) {
     return CompletableFuture.completedFuture(
         new RaftStatus(
             new GroupIdentity("demo", "kv", 1),
-            NodeId.of("a"),
+            id,
             role,
             3,
             leader,
@@ -247,7 +260,7 @@ final class OneNode implements ServedNode, RaftGroup {
             index,
             1,
             0,
-            members,
+            shown,
             "a \"quoted\" reason",
             stopped,
             progress,
@@ -264,7 +277,7 @@ final class OneNode implements ServedNode, RaftGroup {
 
   @Override
   public Identity identity() {
-    return new Identity("demo", "kv", NodeId.of("a"), 1);
+    return new Identity("demo", "kv", id, 1);
   }
 
   @Override

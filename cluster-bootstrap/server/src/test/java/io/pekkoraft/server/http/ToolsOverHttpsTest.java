@@ -126,7 +126,8 @@ class ToolsOverHttpsTest {
   @Test
   void the_leader_is_asked_over_https_too() {
     OneNode follower = new OneNode();
-    follower.leaderHttp = "127.0.0.1:" + serve("node");
+    node.id = NodeId.of("b");
+    follower.leaderHttp = "127.0.0.1:" + serve(node, protection("node"));
     node.members = node.members.withLearner(new Member(NodeId.of("new"), 1, "pekko://s@h:2"));
     String url = "https://127.0.0.1:" + serve(follower, protection("node"));
     assertThat(raft(0, "members", "--node", url)).containsPattern("new +learns");
