@@ -78,6 +78,7 @@ public final class Downing {
       GateCheck.require(system);
       GateCheck.announceInclude(system);
       ChosenMailbox.resolveSameAsParent(system.classicSystem());
+      ShutdownBarrier.register(system, hosted != null);
       ActorRef<Object> unused =
           startAgent(
               system,

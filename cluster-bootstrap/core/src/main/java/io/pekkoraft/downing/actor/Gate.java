@@ -79,6 +79,16 @@ final class Gate implements Extension {
     return !hasAgent || isOpen.getAsBoolean();
   }
 
+  /** Whether a sharded entity runs on this node. Any thread may ask. */
+  boolean hasEntities() {
+    return actors.stream()
+        .map(actor -> actor.path().toStringWithoutAddress())
+        .anyMatch(
+            path ->
+                path.startsWith("/system/sharding/")
+                    && !path.endsWith("Coordinator/singleton/coordinator"));
+  }
+
   // --- mailboxes
 
   void add(ActorRef actor) {

@@ -248,10 +248,14 @@ final class GatedSystems implements AutoCloseable {
   }
 
   void leave(int... nodes) {
+    beginShutdown(nodes);
+    IntStream.of(nodes).forEach(this::untilEnded);
+  }
+
+  void beginShutdown(int... nodes) {
     for (int node : nodes) {
       var unused = CoordinatedShutdown.get(get(node)).runAll(CoordinatedShutdown.unknownReason());
     }
-    IntStream.of(nodes).forEach(this::untilEnded);
   }
 
   /** Ends the nodes without a handover. */

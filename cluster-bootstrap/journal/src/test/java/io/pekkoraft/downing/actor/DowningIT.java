@@ -24,6 +24,9 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.ClusterEvent;
+import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
+import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
+import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.apache.pekko.cluster.typed.ClusterSingleton;
 import org.apache.pekko.cluster.typed.ClusterSingletonSettings;
 import org.apache.pekko.cluster.typed.SingletonActor;
@@ -38,6 +41,9 @@ import scala.Option;
 /** Downing with Pekko's own Cluster, Sharding and singleton. No test may see an actor run twice. */
 @Tag("downing")
 class DowningIT {
+  private static final String SHARDING_PHASE =
+      "pekko.coordinated-shutdown.phases.cluster-sharding-shutdown-region";
+
   @TempDir Path temp;
 
   @Test
@@ -137,6 +143,55 @@ class DowningIT {
       running.expectTerminated(draining, Duration.ofSeconds(20));
       other.tell("who");
       running.expectMessage(Duration.ofSeconds(20), other);
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  @Tag("pekko-internals")
+  void a_node_that_shuts_down_alone_waits_neither_for_others_nor_for_its_shard_coordinators() {
+    try (GatedSystems nodes = new GatedSystems(temp)) {
+      nodes.startAll(3, INCLUDE + SHARDING_PHASE + ".timeout = 1 h");
+      nodes.leave(0);
+      nodes.untilAllAnswer(1);
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void when_all_nodes_shut_down_the_slowest_has_a_majority_until_its_entities_have_stopped() {
+    try (GatedSystems nodes = new GatedSystems(temp)) {
+      nodes.startAll(3, INCLUDE + SHARDING_PHASE + ".timeout = 20 s");
+      ActorSystem<?> slowest = nodes.get(0);
+      TestProbe<ActorRef<String>> called = TestProbe.create(slowest);
+      Behavior<String> slow =
+          Behaviors.receive(
+              (context, message) -> {
+                called.ref().tell(context.getSelf());
+                return message.equals("finish") ? Behaviors.stopped() : Behaviors.same();
+              });
+      EntityTypeKey<String> key = EntityTypeKey.create(String.class, "slow");
+      ClusterSharding sharding = ClusterSharding.get(slowest);
+      var unused = sharding.init(Entity.of(key, context -> slow).withStopMessage("stop"));
+      sharding.entityRefFor(key, "one").tell("start");
+      ActorRef<String> entity = called.receiveMessage(Duration.ofMinutes(1));
+      TestProbe<Object> leaving = TestProbe.create(slowest);
+      Cluster.get(slowest)
+          .subscribe(
+              Adapter.toClassic(leaving.ref()),
+              ClusterEvent.initialStateAsEvents(),
+              ClusterEvent.MemberLeft.class,
+              ClusterEvent.MemberExited.class);
+
+      nodes.beginShutdown(0);
+      called.expectMessage(Duration.ofMinutes(1), entity);
+      nodes.beginShutdown(1, 2);
+
+      leaving.expectNoMessage(Duration.ofSeconds(5));
+      nodes.untilIs(State.RUNNING, 0, 1, 2);
+      entity.tell("finish");
+      called.expectMessage(entity);
+      IntStream.range(0, 3).forEach(nodes::untilEnded);
     }
   }
 
