@@ -21,7 +21,7 @@ import org.apache.pekko.dispatch.ExecutionContexts;
  */
 @InternalApi
 public record Pacers(Pacer starts, Pacer questions, Pacer checks, Pacer elections) {
-  private static final int STARTS_IN_BATCH = 4;
+  private static final int STARTS_IN_BATCH = 8;
   private static final int QUESTIONS_IN_BATCH = 2;
   private static final int ELECTIONS_IN_BATCH = 24;
 
