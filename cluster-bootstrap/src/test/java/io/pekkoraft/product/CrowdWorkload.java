@@ -19,7 +19,7 @@ final class CrowdWorkload {
 
   private static void start(AppProcess process) {
     Pacers pacers = Host.of(process.system).pacers();
-    crowd(process, pacers.starts(), 40);
+    crowd(process, pacers.starts(), 80);
     crowd(process, pacers.questions(), 40);
     crowd(process, pacers.checks(), 40);
     crowd(process, pacers.elections(), 300);

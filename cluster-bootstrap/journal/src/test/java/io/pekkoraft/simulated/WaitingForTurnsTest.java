@@ -61,11 +61,12 @@ class WaitingForTurnsTest {
     return cluster.now().minus(began);
   }
 
-  /** Queues as many turns as 2,000 other groups would, which is enough for five seconds. */
+  /** Queues the turns of other groups, enough for at least five seconds. */
   private static void fillQueues(ActorSystem<?> system) {
     Pacers pacers = Host.of(system).pacers();
     for (Pacer pacer : List.of(pacers.starts(), pacers.questions(), pacers.checks())) {
-      Stream.generate(() -> pacer.newTurn(() -> {})).limit(2000).forEach(Pacer.Turn::take);
+      int turns = pacer.equals(pacers.starts()) ? 4000 : 2000;
+      Stream.generate(() -> pacer.newTurn(() -> {})).limit(turns).forEach(Pacer.Turn::take);
     }
   }
 
