@@ -81,11 +81,12 @@ final class Gate implements Extension {
 
   /** Whether a sharded entity runs on this node. Any thread may ask. */
   boolean hasEntities() {
+    String sharding = "/system/" + GateCheck.guardian(system.settings().config()) + "/";
     return actors.stream()
         .map(actor -> actor.path().toStringWithoutAddress())
         .anyMatch(
             path ->
-                path.startsWith("/system/sharding/")
+                path.startsWith(sharding)
                     && !path.endsWith("Coordinator/singleton/coordinator"));
   }
 

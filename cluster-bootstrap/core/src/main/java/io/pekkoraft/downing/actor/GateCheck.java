@@ -113,7 +113,7 @@ final class GateCheck {
     return entry.containsKey(key) && !entry.toConfig().getString(key).equals(used);
   }
 
-  private static String guardian(Config config) {
+  static String guardian(Config config) {
     return config.hasPath(GUARDIAN) ? config.getString(GUARDIAN) : "sharding";
   }
 

@@ -35,6 +35,7 @@ final class ShutdownBarrier {
   private final Cluster cluster;
   private final Gate gate;
   private final boolean hasMember;
+  private final CompletableFuture<Done> passed = new CompletableFuture<>();
   private volatile @Nullable ActorRef marker;
 
   private ShutdownBarrier(ActorSystem<?> system, boolean hasMember) {
@@ -48,28 +49,57 @@ final class ShutdownBarrier {
     ShutdownBarrier barrier = new ShutdownBarrier(system, hasMember);
     CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
     shutdown.addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), MARKER, barrier::mark);
-    shutdown.addTask(
-        CoordinatedShutdown.PhaseClusterShardingShutdownRegion(), MARKER, barrier::awaitEntities);
+    String phase = CoordinatedShutdown.PhaseClusterShardingShutdownRegion();
+    // A phase that times out aborts the shutdown if it has `recover = off`.
+    Duration limit = Duration.ofMillis(shutdown.timeout(phase).toMillis() * 9 / 10);
+    shutdown.addTask(phase, MARKER, () -> barrier.await(limit));
   }
 
+  /** The marker has to answer even while entities block the default dispatcher. */
   private CompletionStage<Done> mark() {
-    marker = system.systemActorOf(Props.empty(), MARKER);
-    return done();
+    marker =
+        system.systemActorOf(Props.empty().withDispatcher("pekko.actor.internal-dispatcher"), MARKER);
+    return CompletableFuture.completedFuture(Done.done());
   }
 
-  private CompletionStage<Done> awaitEntities() {
-    boolean isInCluster = !cluster.isTerminated() && isPresent(cluster.selfMember());
-    if (isInCluster && gate.hasEntities()) {
-      return again();
-    }
+  private void unmark() {
     ActorRef own = marker;
     if (own != null) {
       marker = null;
       system.stop(own);
     }
-    return isInCluster && hasMember
-        ? isAnyOtherMarked().thenCompose(isMarked -> isMarked ? again() : done())
-        : done();
+  }
+
+  private CompletionStage<Done> await(Duration limit) {
+    after(limit, this::pass);
+    check();
+    return passed;
+  }
+
+  private void check() {
+    if (passed.isDone() || cluster.isTerminated() || !isPresent(cluster.selfMember())) {
+      pass();
+    } else if (gate.hasEntities()) {
+      after(INTERVAL, this::check);
+    } else if (hasMember) {
+      unmark();
+      var unused = isAnyOtherMarked().thenAccept(this::onLookup);
+    } else {
+      pass();
+    }
+  }
+
+  private void onLookup(boolean isAnyMarked) {
+    if (isAnyMarked) {
+      after(INTERVAL, this::check);
+    } else {
+      pass();
+    }
+  }
+
+  private void pass() {
+    unmark();
+    passed.complete(Done.done());
   }
 
   private CompletionStage<Boolean> isAnyOtherMarked() {
@@ -96,11 +126,7 @@ final class ShutdownBarrier {
         .handle((found, absentOrSilent) -> found != null);
   }
 
-  private CompletionStage<Done> again() {
-    return Patterns.after(INTERVAL, system, this::awaitEntities);
-  }
-
-  private static CompletionStage<Done> done() {
-    return CompletableFuture.completedFuture(Done.done());
+  private void after(Duration delay, Runnable task) {
+    var unused = system.scheduler().scheduleOnce(delay, task, system.dispatcher());
   }
 }

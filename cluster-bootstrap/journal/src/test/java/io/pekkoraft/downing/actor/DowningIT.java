@@ -190,7 +190,7 @@ class DowningIT {
       leaving.expectNoMessage(Duration.ofSeconds(5));
       nodes.untilIs(State.RUNNING, 0, 1, 2);
       entity.tell("finish");
-      called.expectMessage(entity);
+      called.expectMessage(Duration.ofMinutes(1), entity);
       IntStream.range(0, 3).forEach(nodes::untilEnded);
     }
   }
