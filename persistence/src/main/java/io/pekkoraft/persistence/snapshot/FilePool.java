@@ -196,6 +196,7 @@ final class FilePool {
   synchronized boolean hasFilesOutside(Predicate<String> lists) throws IOException {
     List<String> names = storage.list();
     Set<String> named = namedBy(names.stream().filter(lists).toList());
+    storage.syncDirectory(); // or a power loss could bring deleted files back
     return names.stream().anyMatch(name -> isFileOutside(name, named));
   }
 

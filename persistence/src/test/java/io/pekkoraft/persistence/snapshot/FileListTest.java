@@ -7,6 +7,7 @@ import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.persistence.file.CrashImages;
 import io.pekkoraft.persistence.file.DirectoryStorage;
+import io.pekkoraft.persistence.file.MemoryStorage;
 import io.pekkoraft.persistence.file.StateFile;
 import io.pekkoraft.persistence.file.TracedStorage;
 import java.io.ByteArrayInputStream;
@@ -359,5 +360,19 @@ class FileListTest {
 
     assertThat(foreign).exists();
     assertThat(stored("1.files", a)).doesNotExist();
+  }
+
+  @Test
+  void files_that_are_reported_as_gone_do_not_return_after_a_power_loss() throws IOException {
+    MemoryStorage disk = new MemoryStorage();
+    try (SnapshotFiles files = SnapshotFiles.open(disk)) {
+      files.createList(1, PROTOCOL, List.of(StateFile.of(a)), hashed);
+      assertThat(files.hasFilesOfListsBefore(2)).isTrue();
+
+      files.deleteBefore(2);
+
+      assertThat(files.hasFilesOfListsBefore(2)).isFalse();
+      assertThat(disk.durable().keySet()).isEmpty();
+    }
   }
 }
