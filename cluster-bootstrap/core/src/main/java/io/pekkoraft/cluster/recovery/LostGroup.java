@@ -33,13 +33,20 @@ public final class LostGroup {
 
   private final Part best;
 
-  /** The members by the best log. */
+  /** The members by the best log, or by a newer one whose member could start with its own store. */
   private final Configuration members;
 
   private LostGroup(List<Part> ranked, Part best) {
     this.ranked = ranked;
     this.best = best;
-    this.members = best.state().configuration();
+    this.members =
+        ranked.stream()
+            .filter(part -> part.whole() && !part.owner().witness())
+            .filter(part -> part.last().compareTo(best.last()) > 0)
+            .findFirst()
+            .orElse(best)
+            .state()
+            .configuration();
   }
 
   /**

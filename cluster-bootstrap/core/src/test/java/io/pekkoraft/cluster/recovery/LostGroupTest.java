@@ -85,6 +85,30 @@ class LostGroupTest {
   }
 
   @Test
+  void an_empty_log_does_not_make_the_founder_of_a_grown_group_a_majority() throws IOException {
+    Configuration alone = voters("a");
+    Configuration three = voters("a", "b", "c");
+    Part founder = survivor("a", alone, 3, alone.jointWith(three), three);
+    Part withoutStore =
+        new Part(
+            founder.owner(),
+            founder.group(),
+            1,
+            alone,
+            founder.state(),
+            List.of(),
+            founder.snapshots(),
+            false,
+            true,
+            "its store is elsewhere");
+
+    LostGroup group = lost(survivor("d", alone, 0), withoutStore);
+
+    assertThat(group.canElect()).isFalse();
+    assertThat(group.describe()).anyMatch(line -> line.startsWith("  lost: entries after 0"));
+  }
+
+  @Test
   void the_plan_says_that_writes_may_be_lost_if_the_last_change_of_members_may_be_uncommitted()
       throws IOException {
     Configuration three = voters("a", "b", "c");
