@@ -86,8 +86,7 @@ final class Gate implements Extension {
         .map(actor -> actor.path().toStringWithoutAddress())
         .anyMatch(
             path ->
-                path.startsWith(sharding)
-                    && !path.endsWith("Coordinator/singleton/coordinator"));
+                path.startsWith(sharding) && !path.endsWith("Coordinator/singleton/coordinator"));
   }
 
   // --- mailboxes

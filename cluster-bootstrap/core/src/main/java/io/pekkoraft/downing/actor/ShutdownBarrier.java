@@ -13,7 +13,6 @@ import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
-import org.apache.pekko.pattern.Patterns;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * the order that an application has configured.
  */
 final class ShutdownBarrier {
+  /** Entities may block the default dispatcher. */
+  private static final String DISPATCHER = "pekko.actor.internal-dispatcher";
+
   private static final String MARKER = "pekko-raft-stopping-entities";
   private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration INTERVAL = Duration.ofMillis(50);
@@ -55,10 +57,8 @@ final class ShutdownBarrier {
     shutdown.addTask(phase, MARKER, () -> barrier.await(limit));
   }
 
-  /** The marker has to answer even while entities block the default dispatcher. */
   private CompletionStage<Done> mark() {
-    marker =
-        system.systemActorOf(Props.empty().withDispatcher("pekko.actor.internal-dispatcher"), MARKER);
+    marker = system.systemActorOf(Props.empty().withDispatcher(DISPATCHER), MARKER);
     return CompletableFuture.completedFuture(Done.done());
   }
 
@@ -127,6 +127,7 @@ final class ShutdownBarrier {
   }
 
   private void after(Duration delay, Runnable task) {
-    var unused = system.scheduler().scheduleOnce(delay, task, system.dispatcher());
+    var unused =
+        system.scheduler().scheduleOnce(delay, task, system.dispatchers().lookup(DISPATCHER));
   }
 }
