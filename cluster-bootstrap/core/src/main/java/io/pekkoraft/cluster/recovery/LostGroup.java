@@ -33,20 +33,23 @@ public final class LostGroup {
 
   private final Part best;
 
-  /** The members by the best log, or by a newer one whose member could start with its own store. */
+  /** The best log, or a newer one whose member could start with its own store. */
+  private final NodeState latest;
+
+  /** The members by that log. */
   private final Configuration members;
 
   private LostGroup(List<Part> ranked, Part best) {
     this.ranked = ranked;
     this.best = best;
-    this.members =
+    this.latest =
         ranked.stream()
             .filter(part -> part.whole() && !part.owner().witness())
             .filter(part -> part.last().compareTo(best.last()) > 0)
             .findFirst()
             .orElse(best)
-            .state()
-            .configuration();
+            .state();
+    this.members = latest.configuration();
   }
 
   /**
@@ -159,11 +162,10 @@ public final class LostGroup {
    * newest configuration is known to be committed, they may have gone on under the previous one.
    */
   private boolean othersMayHaveGoneOn() {
-    NodeState state = best.state();
-    long changed = state.configurationPosition().index();
+    long changed = latest.configurationPosition().index();
     return othersAreMajority(members)
-        || (changed > state.snapshotIndex()
-            && othersAreMajority(state.configurationAt(changed - 1)));
+        || (changed > latest.snapshotIndex()
+            && othersAreMajority(latest.configurationAt(changed - 1)));
   }
 
   private boolean othersAreMajority(Configuration of) {

@@ -88,7 +88,8 @@ class LostGroupTest {
   void an_empty_log_does_not_make_the_founder_of_a_grown_group_a_majority() throws IOException {
     Configuration alone = voters("a");
     Configuration three = voters("a", "b", "c");
-    Part founder = survivor("a", alone, 3, alone.jointWith(three), three);
+    Part founder =
+        survivor("a", alone, 3, alone.jointWith(three), three, three.jointWith(voters("a", "b")));
     Part withoutStore =
         new Part(
             founder.owner(),
@@ -105,7 +106,9 @@ class LostGroupTest {
     LostGroup group = lost(survivor("d", alone, 0), withoutStore);
 
     assertThat(group.canElect()).isFalse();
-    assertThat(group.describe()).anyMatch(line -> line.startsWith("  lost: entries after 0"));
+    assertThat(group.describe())
+        .anyMatch(line -> line.startsWith("  lost: entries after 0"))
+        .anyMatch(line -> line.startsWith("  may be lost"));
   }
 
   @Test
