@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class ManyGroupsTakeTurnsTest {
-  private static final int GROUPS = 80;
+  private static final int GROUPS = 104;
 
   private record Change(Role from, Role to, long nanos) {}
 
