@@ -358,6 +358,7 @@ public final class Leader extends Role {
             parts.clock.transferId(),
             node.settings().electionTimeoutNanos());
     String reason = "this node stopped leading in term " + state().term();
+    subsystems.applying.releaseHeldBack();
     subsystems.requests.leadershipLost(reason);
     awaitLeader(parts.holds.endAll(), reason);
     awaitLeader(parts.first.release(), reason);

@@ -178,6 +178,9 @@ public final class Subsystems {
     stalls.writeEnds();
     staleDisk.persisted();
     compaction.journalAdvanced();
+    if (applying.storeCommitWaits()) {
+      compaction.takeIfFull();
+    }
   }
 
   /** Called after each message: all that its handler has asked for happens now. */
@@ -187,6 +190,9 @@ public final class Subsystems {
       duplicates.look();
       fetch.look();
       applying.look();
+      if (applying.storeCommitWaits() && stalls.diskHangs()) {
+        compaction.refuse(stalls.trouble());
+      }
       reads.proceed();
       if (node.flush()) {
         stalls.writeBegins();

@@ -58,6 +58,10 @@ public final class Applying {
   private final PendingRequests requests;
   private final LogLoader loader;
   private final ApplyFailure failure;
+  private final LogBeforeStore logBeforeStore;
+
+  /** Whether {@link LogBeforeStore} has held back committed entries. */
+  private boolean heldBack;
 
   /** What the state machine's own store holds: a later leader may know of fewer commits. */
   private long heldIndex;
@@ -103,6 +107,7 @@ public final class Applying {
     this.requests = requests;
     this.loader = new LogLoader(node, ports, this::skips);
     this.failure = new ApplyFailure(node);
+    this.logBeforeStore = new LogBeforeStore(node);
   }
 
   /** Of the state machine's behaviour, that is in force for what comes next. */
@@ -171,6 +176,24 @@ public final class Applying {
    */
   public boolean isPast(long index) {
     return index < reached;
+  }
+
+  /** Returns false if a commit of the state machine's store has to wait for the log. */
+  public boolean requestStoreCommit() {
+    return ports.storedIndex() == Applier.NO_STORE || logBeforeStore.requestCommit(handed);
+  }
+
+  /** {@link LogBeforeStore#commitWaits}. */
+  public boolean storeCommitWaits() {
+    return logBeforeStore.commitWaits();
+  }
+
+  /** Hands over the entries that wait for a commit of the store, so their clients get results. */
+  public void releaseHeldBack() {
+    if (heldBack) {
+      logBeforeStore.release();
+      advance();
+    }
   }
 
   /** The entry whose state the state machine was given last. */
@@ -344,6 +367,7 @@ public final class Applying {
   /** Hands over what is committed and may be applied now. */
   private void advance() {
     NodeState state = node.state();
+    heldBack = false;
     if (unproven != null) {
       judge(unproven, state);
     }
@@ -362,7 +386,10 @@ public final class Applying {
       if (handed < state.log().unloadedIndex()) {
         handUnloaded(state, verdict.through());
       } else {
-        hand(state, verdict.through(), state.log()::entry);
+        long through =
+            hasSkipToHand() ? verdict.through() : logBeforeStore.limit(verdict.through());
+        heldBack = through < verdict.through();
+        hand(state, through, state.log()::entry);
       }
       if (verdict.awaits() > 0 && handed >= verdict.through()) {
         failure.awaitState(verdict);
@@ -371,6 +398,11 @@ public final class Applying {
     if (failure.exists()) {
       refuse(state);
     }
+  }
+
+  private boolean hasSkipToHand() {
+    List<LogEntry> skips = skips();
+    return !skips.isEmpty() && skips.get(skips.size() - 1).index() > handed;
   }
 
   private ApplyRule.Verdict decide(NodeState state) {
@@ -395,7 +427,7 @@ public final class Applying {
     if (failure.isRetryDue()) {
       restoreOwn();
       advance();
-    } else if (loader.endsPause()) {
+    } else if (loader.endsPause() || heldBack) {
       advance();
     }
   }

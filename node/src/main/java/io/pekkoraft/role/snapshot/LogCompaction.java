@@ -300,7 +300,8 @@ public final class LogCompaction implements Applying.Listener {
             || budget.isUnwritable()
             || isDue(state)
             || budget.needsSnapshot(applying.appliedIndex(), followerCatchesUp))
-        && mayTake()) {
+        && mayTake()
+        && applying.requestStoreCommit()) {
       taking = true;
       begunIndex = applying.handedIndex();
       beganNanos = node.monotonicNanos();
@@ -374,7 +375,8 @@ public final class LogCompaction implements Applying.Listener {
         && export.writing() == null
         && mayTake()
         && !applying.isDamaged()
-        && applying.appliedIndex() >= Math.max(index, state.snapshotIndex())) {
+        && applying.appliedIndex() >= Math.max(index, state.snapshotIndex())
+        && applying.requestStoreCommit()) {
       begunIndex = applying.handedIndex(); // the state machine works in order
       export.begins(descriptor(state, new SnapshotTaken(begunIndex, "", 0, "")));
       if (export.mayBeList()) {

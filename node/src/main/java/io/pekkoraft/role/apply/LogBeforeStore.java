@@ -1,0 +1,59 @@
+package io.pekkoraft.role.apply;
+
+import io.pekkoraft.role.context.NodeContext;
+
+/**
+ * Keeps the state machine's store from committing entries that are not in the durable log. A member
+ * applies what a majority has stored, even if its own disk is behind. If it also committed that
+ * state, a group that is recovered from this member alone would have a store that its log does not
+ * lead to.
+ *
+ * <p>Under constant load, the slowest disk is always behind. So while a commit waits, the member
+ * applies only its durable entries. It stops doing so if a write takes an election timeout longer
+ * than the one before, because reads must go on when a disk is full or hangs.
+ */
+final class LogBeforeStore {
+  private static final int MAX_PATIENCE_ELECTION_TIMEOUTS = 10;
+
+  private final NodeContext node;
+
+  private boolean commitWaits;
+  private long seenDurableIndex = -1;
+  private long seenNanos;
+  private long patienceNanos;
+
+  LogBeforeStore(NodeContext node) {
+    this.node = node;
+  }
+
+  /** Returns whether the state of this entry may be committed now. If not, the commit waits. */
+  boolean requestCommit(long index) {
+    long durable = node.durableIndex();
+    if (index > durable && durable != seenDurableIndex) {
+      long now = node.monotonicNanos();
+      long timeout = node.settings().electionTimeoutNanos();
+      long lastWriteNanos = commitWaits ? now - seenNanos : 0;
+      patienceNanos = Math.min(timeout + lastWriteNanos, MAX_PATIENCE_ELECTION_TIMEOUTS * timeout);
+      seenDurableIndex = durable;
+      seenNanos = now;
+    }
+    commitWaits = index > durable;
+    return !commitWaits;
+  }
+
+  /** Whether the last request was put off. */
+  boolean commitWaits() {
+    return commitWaits;
+  }
+
+  /** Holds nothing back until the disk has finished another write. */
+  void release() {
+    patienceNanos = 0;
+  }
+
+  /** Returns the last entry that may be applied now, of those up to the given one. */
+  long limit(long through) {
+    boolean holdsBack = commitWaits && node.monotonicNanos() - seenNanos < patienceNanos;
+    return holdsBack ? Math.min(through, node.durableIndex()) : through;
+  }
+}
