@@ -110,14 +110,7 @@ class LogBeforeStoreTest {
 
   @Test
   void a_backup_that_waits_for_a_hanging_disk_is_refused() {
-    cluster.holdWrites(leader);
-    write(10);
-    List<String> answers = new ArrayList<>();
-    cluster
-        .member(leader)
-        .deliver(
-            new NodeCommand.TakeSnapshot(
-                true, null, 0, taken -> answers.add("taken"), answers::add));
+    List<String> answers = backUpWhileTheDiskHangs();
     cluster.await("the member answers", Duration.ofSeconds(15), () -> !answers.isEmpty());
 
     assertThat(answers).singleElement().asString().contains("the disk has not finished a write");
@@ -134,6 +127,36 @@ class LogBeforeStoreTest {
 
     assertThat(cluster.leader()).isEqualTo(successor);
     assertThat(written).allMatch(Operation::isCommitted);
+  }
+
+  @Test
+  void a_refused_backup_does_not_lengthen_the_pause_of_the_next_one() {
+    write(SNAPSHOT_EVERY + 5); // after its first commit, a store is exported for a backup
+    cluster.awaitConverged();
+    List<String> answers = backUpWhileTheDiskHangs();
+    cluster.await("the member answers", Duration.ofSeconds(15), () -> !answers.isEmpty());
+    cluster.releaseWrites(leader);
+    cluster.elapse(Duration.ofSeconds(30));
+    cluster.transfer(cluster.awaitLeader(), leader);
+    cluster.elapse(Duration.ofSeconds(1));
+
+    var unused = backUpWhileTheDiskHangs();
+    List<Operation> written = write(1);
+    cluster.elapse(Duration.ofNanos(2 * SETTINGS.electionTimeoutNanos()));
+
+    assertThat(written).allMatch(Operation::isCommitted);
+  }
+
+  private List<String> backUpWhileTheDiskHangs() {
+    cluster.holdWrites(leader);
+    write(10);
+    List<String> answers = new ArrayList<>();
+    cluster
+        .member(leader)
+        .deliver(
+            new NodeCommand.TakeSnapshot(
+                true, null, 0, taken -> answers.add("taken"), answers::add));
+    return answers;
   }
 
   private List<Operation> write(int commands) {

@@ -13,7 +13,7 @@ import io.pekkoraft.role.context.NodeContext;
  * than the one before, because reads must go on when a disk is full or hangs.
  */
 final class LogBeforeStore {
-  private static final int MAX_PATIENCE_ELECTION_TIMEOUTS = 10;
+  private static final int SLOWEST_WRITE_ELECTION_TIMEOUTS = 10;
 
   private final NodeContext node;
 
@@ -32,8 +32,10 @@ final class LogBeforeStore {
     if (index > durable && durable != seenDurableIndex) {
       long now = node.monotonicNanos();
       long timeout = node.settings().electionTimeoutNanos();
-      long lastWriteNanos = commitWaits ? now - seenNanos : 0;
-      patienceNanos = Math.min(timeout + lastWriteNanos, MAX_PATIENCE_ELECTION_TIMEOUTS * timeout);
+      // A request that is older was given up, and says nothing about the speed of the disk.
+      boolean timedLastWrite =
+          commitWaits && now - seenNanos < SLOWEST_WRITE_ELECTION_TIMEOUTS * timeout;
+      patienceNanos = timeout + (timedLastWrite ? now - seenNanos : 0);
       seenDurableIndex = durable;
       seenNanos = now;
     }
