@@ -201,6 +201,13 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- The benchmark compares the core with it. -->
+      <groupId>org.jgroups</groupId>
+      <artifactId>jgroups-raft</artifactId>
+      <version>${jgroups-raft.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit-junit5</artifactId>
       <scope>test</scope>
@@ -290,7 +297,9 @@
             </goals>
             <configuration>
               <includeArtifactIds>
-                awaitility,hamcrest,rocksdbjni,
+                awaitility,hamcrest,rocksdbjni,jgroups,jgroups-raft,
+                pekko-persistence-jdbc_${scala.binary.version},slick_${scala.binary.version},slick-hikaricp_${scala.binary.version},
+                scala-reflect,HikariCP,postgresql,
                 pekko-cluster-sharding_${scala.binary.version},pekko-cluster-sharding-typed_${scala.binary.version},
                 pekko-projection-core_${scala.binary.version},pekko-projection-eventsourced_${scala.binary.version}
               </includeArtifactIds>

@@ -1,18 +1,15 @@
 package io.pekkoraft.bench;
 
 import io.pekkoraft.api.Outcome;
-import io.pekkoraft.api.RaftGroup;
-import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.ReadOutcome;
-import io.pekkoraft.replicated.ReplicatedRef;
 import io.pekkoraft.testing.Waiting;
 import java.time.Duration;
 import java.util.Random;
-import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,13 +17,10 @@ import org.jspecify.annotations.Nullable;
  * and the next one whenever one is answered.
  */
 final class ClosedLoop {
-  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
   static final Duration KEYS_KEPT = Duration.ofMinutes(10);
   private static final long PAUSE_AFTER_FAILURE_NANOS = 1_000_000;
 
-  private final RaftGroup member;
-  private final @Nullable ReplicatedRef<Long> typed;
-  private final RoundTrips roundTrips;
+  private final Function<byte[], CompletionStage<?>> request;
   private final Load load;
   private final byte[] command;
   private final Semaphore free;
@@ -34,11 +28,8 @@ final class ClosedLoop {
   private final AtomicLong writes = new AtomicLong();
   private final AtomicLong failures = new AtomicLong();
 
-  private ClosedLoop(
-      RaftGroup member, @Nullable ReplicatedRef<Long> typed, RoundTrips roundTrips, Load load) {
-    this.member = member;
-    this.typed = typed;
-    this.roundTrips = roundTrips;
+  private ClosedLoop(Function<byte[], CompletionStage<?>> request, Load load) {
+    this.request = request;
     this.load = load;
     this.command = new byte[load.payloadBytes()];
     this.free = new Semaphore(load.outstanding());
@@ -48,12 +39,11 @@ final class ClosedLoop {
   /**
    * Returns when the time is over, or the writes are done, and everything is answered.
    *
-   * @param typed takes the writes, if the member runs the {@link TypedCounter}
+   * @param request sends one request with the given payload
    */
-  static LoadResult run(
-      RaftGroup member, @Nullable ReplicatedRef<Long> typed, RoundTrips roundTrips, Load load)
+  static LoadResult run(Function<byte[], CompletionStage<?>> request, Load load)
       throws InterruptedException {
-    return new ClosedLoop(member, typed, roundTrips, load).run();
+    return new ClosedLoop(request, load).run();
   }
 
   private LoadResult run() throws InterruptedException {
@@ -74,29 +64,21 @@ final class ClosedLoop {
         failuresSeen = failures.get();
         Waiting.letPass(Duration.ofNanos(PAUSE_AFTER_FAILURE_NANOS));
       }
-      switch (load.what()) {
-        case WRITES -> propose(now);
-        case KEYED_WRITES -> proposeOnce(now);
-        case READS ->
-            read(now, member.read(command, ReadConsistency.linearizable(), REQUEST_TIMEOUT));
-        case ROUND_TRIPS -> read(now, roundTrips.ask());
-      }
+      var unused =
+          request
+              .apply(command)
+              .whenComplete((answer, failure) -> ended(now, failure == null ? answer : failure));
       proposed++;
     }
-    free.acquire(load.outstanding());
+    if (!free.tryAcquire(load.outstanding(), 1, TimeUnit.MINUTES)) {
+      throw new IllegalStateException("a request was not answered within a minute");
+    }
     double seconds = (System.nanoTime() - start) / 1e9;
     return LoadResult.of(writes.get(), failures.get(), seconds, latency);
   }
 
-  private void read(long startNanos, CompletionStage<ReadOutcome> answer) {
-    var unused =
-        answer.whenComplete(
-            (outcome, failure) ->
-                ended(startNanos, outcome instanceof ReadOutcome.Answered, outcome));
-  }
-
-  private void ended(long startNanos, boolean done, @Nullable Object outcome) {
-    if (done) {
+  private void ended(long startNanos, @Nullable Object outcome) {
+    if (isSuccess(outcome)) {
       latency.record(System.nanoTime() - startNanos);
       writes.incrementAndGet();
     } else if (failures.incrementAndGet() == 1) {
@@ -105,28 +87,12 @@ final class ClosedLoop {
     free.release();
   }
 
-  private void proposeOnce(long startNanos) {
-    var unused =
-        member
-            .proposeOnce(UUID.randomUUID().toString(), KEYS_KEPT, command, REQUEST_TIMEOUT)
-            .whenComplete(
-                (outcome, impossible) ->
-                    ended(startNanos, outcome instanceof Outcome.Committed, outcome));
-  }
-
-  private void propose(long startNanos) {
-    if (typed != null) {
-      var unused =
-          typed
-              .ask(new TypedCounter.Count(command))
-              .whenComplete((count, failure) -> ended(startNanos, failure == null, failure));
-      return;
+  private static boolean isSuccess(@Nullable Object outcome) {
+    if (outcome instanceof Outcome.Committed || outcome instanceof ReadOutcome.Answered) {
+      return true;
     }
-    var unused =
-        member
-            .propose(command, REQUEST_TIMEOUT)
-            .whenComplete(
-                (outcome, impossible) ->
-                    ended(startNanos, outcome instanceof Outcome.Committed, outcome));
+    return !(outcome instanceof Outcome
+        || outcome instanceof ReadOutcome
+        || outcome instanceof Throwable);
   }
 }

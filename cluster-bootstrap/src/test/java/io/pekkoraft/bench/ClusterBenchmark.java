@@ -5,6 +5,7 @@ import io.pekkoraft.failover.compare.Samples;
 import io.pekkoraft.largestate.LargeJournalBenchmark;
 import io.pekkoraft.largestate.LargeStateBenchmark;
 import io.pekkoraft.largestate.ManyKeysBenchmark;
+import io.pekkoraft.testing.Postgresql;
 import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -87,6 +88,7 @@ public final class ClusterBenchmark {
                   List<ProcessHandle> members = ProcessHandle.current().children().toList();
                   members.forEach(ProcessHandle::destroyForcibly);
                   members.forEach(member -> member.onExit().join());
+                  Postgresql.abortIn(directory);
                   delete(directory);
                 },
                 "delete"));
@@ -111,6 +113,14 @@ public final class ClusterBenchmark {
       case JOURNAL_IDS -> new LargeJournalBenchmark(size).run(directory);
       case STATE_MIB -> new LargeStateBenchmark(directory, otherDisk.orElse(directory), size).run();
       case KEYS -> ManyKeysBenchmark.run(directory, size);
+      case JGROUPS -> {
+        describeMachine();
+        new Comparisons(options).withJGroups();
+      }
+      case POSTGRESQL -> {
+        describeMachine();
+        new Comparisons(options).withPostgresql();
+      }
     }
   }
 
@@ -126,6 +136,7 @@ public final class ClusterBenchmark {
       return;
     }
     describeMachine();
+    describeRows();
     OUT.printf(
         ROW,
         "",
@@ -194,6 +205,9 @@ public final class ClusterBenchmark {
         flushes.millis(0.5),
         flushes.millis(0.99),
         percent(others.share()));
+  }
+
+  private void describeRows() {
     OUT.printf(
         "three members in %s; %d s a row of writes after %d s to warm up%n%n",
         options.processes() == 3 ? "a process each, heap " + options.heap() : "one process",
@@ -253,7 +267,7 @@ public final class ClusterBenchmark {
     int last = ratios.length - 1;
     OUT.printf(
         "%nThe typed API reaches %.2f of the byte API's writes (median; from %.2f to %.2f).%n",
-        (ratios[last / 2] + ratios[(last + 1) / 2]) / 2, ratios[0], ratios[last]);
+        Turns.median(ratios), ratios[0], ratios[last]);
   }
 
   private LoadResult measureWrites(Group group, Load row, String prefix)

@@ -3,7 +3,10 @@ package io.pekkoraft.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.testing.Program;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -11,6 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("extended")
 @Tag("load")
 class ClusterBenchmarkIT {
+  private static final String COMPARED = "\\| 256 \\| 8 \\|( [1-9][0-9,]* \\|){2} [0-9.]+ \\(";
+
   @TempDir Path temp;
 
   @Test
@@ -25,6 +30,21 @@ class ClusterBenchmarkIT {
         .contains("| byte API, 256 bytes, 1,024 outstanding")
         .contains("| typed API, 256 bytes, 1,024 outstanding")
         .containsPattern("The typed API reaches [0-9.]+ of");
+  }
+
+  @Test
+  void the_core_is_compared_with_jgroups_raft() {
+    assertThat(run("--jgroups", 1, "--seconds", 1, "--outstanding", 8))
+        .contains("| jgroups-raft |")
+        .containsPattern(COMPARED);
+  }
+
+  @Test
+  void the_journal_is_compared_with_postgresql_twice() throws IOException {
+    Files.setPosixFilePermissions(temp, PosixFilePermissions.fromString("rwxr-xr-x"));
+    assertThat(run("--postgresql", 1, "--seconds", 1, "--outstanding", 8))
+        .contains("| PostgreSQL |")
+        .containsPattern("(?s)" + COMPARED + ".*After another 2 s.*" + COMPARED);
   }
 
   @Test

@@ -31,6 +31,10 @@ record Load(int outstanding, int payloadBytes, long millis, long writes, What wh
     return new Load(outstanding, payloadBytes, millis, Long.MAX_VALUE);
   }
 
+  Load lasting(long otherMillis) {
+    return new Load(outstanding, payloadBytes, otherMillis, writes, what);
+  }
+
   Load of(What instead) {
     return new Load(outstanding, payloadBytes, millis, writes, instead);
   }

@@ -29,6 +29,18 @@ record LoadResult(
         latency.maxMillis());
   }
 
+  /** Adds a load that ran at the same time. Each latency is the worse of the two. */
+  LoadResult beside(LoadResult other) {
+    return new LoadResult(
+        writes + other.writes,
+        failures + other.failures,
+        Math.max(seconds, other.seconds),
+        Math.max(p50Millis, other.p50Millis),
+        Math.max(p99Millis, other.p99Millis),
+        Math.max(p999Millis, other.p999Millis),
+        Math.max(maxMillis, other.maxMillis));
+  }
+
   double writesPerSecond() {
     return writes / seconds;
   }

@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.persistence.wal.WalStores;
 import io.pekkoraft.replicated.ReplicatedRef;
@@ -15,7 +16,9 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -69,7 +72,7 @@ final class Member implements AutoCloseable {
     this.roundTrips = new RoundTrips(system, "pekko://benchmark@127.0.0.1:" + next);
   }
 
-  private static String listed(List<Integer> ports) {
+  static String listed(List<Integer> ports) {
     return IntStream.range(0, ports.size())
         .mapToObj(i -> "{ id = n%d, host = 127.0.0.1, port = %d }".formatted(i, ports.get(i)))
         .collect(Collectors.joining(", "));
@@ -102,7 +105,20 @@ final class Member implements AutoCloseable {
   }
 
   LoadResult run(Load load) throws InterruptedException {
-    return ClosedLoop.run(group, typed, roundTrips, load);
+    return ClosedLoop.run(payload -> request(load.what(), payload), load);
+  }
+
+  private CompletionStage<?> request(Load.What what, byte[] payload) {
+    return switch (what) {
+      case WRITES ->
+          typed == null
+              ? group.propose(payload, PATIENCE)
+              : typed.ask(new TypedCounter.Count(payload));
+      case KEYED_WRITES ->
+          group.proposeOnce(UUID.randomUUID().toString(), ClosedLoop.KEYS_KEPT, payload, PATIENCE);
+      case READS -> group.read(payload, ReadConsistency.linearizable(), PATIENCE);
+      case ROUND_TRIPS -> roundTrips.ask();
+    };
   }
 
   /**

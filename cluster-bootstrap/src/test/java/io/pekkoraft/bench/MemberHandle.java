@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A {@link MemberProcess} as its parent sees it. Used by one thread. */
+/** A {@link MemberProcess} or {@link LoadProcess} as its parent sees it. Used by one thread. */
 final class MemberHandle implements AutoCloseable {
   private final RunningProgram process;
   private final Map<String, CompletableFuture<String>> waiting = new ConcurrentHashMap<>();
@@ -22,6 +22,22 @@ final class MemberHandle implements AutoCloseable {
                       new IllegalStateException("a member's process has ended");
                   waiting.values().forEach(answer -> answer.completeExceptionally(gone));
                 });
+  }
+
+  /** Returns the command for a JVM with the given maximum heap. */
+  static Program java(Class<?> main, String heap) {
+    return Program.java(
+        main,
+        "-Xmx" + heap,
+        "-XX:+ExitOnOutOfMemoryError",
+        // JDK 24 and later warn of what Pekko uses; older ones do not know the option.
+        "-XX:+IgnoreUnrecognizedVMOptions",
+        "--sun-misc-unsafe-memory-access=allow");
+  }
+
+  ProcessHandle handle() {
+    return ProcessHandle.of(process.pid())
+        .orElseThrow(() -> new IllegalStateException("a member's process has ended"));
   }
 
   private void hear(String line) {

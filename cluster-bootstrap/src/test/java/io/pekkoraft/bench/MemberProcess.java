@@ -89,7 +89,7 @@ final class MemberProcess {
     }
   }
 
-  private static void answer(String to, String text) {
+  static void answer(String to, String text) {
     System.out.println(ANSWER + to + " " + text);
   }
 }

@@ -14,13 +14,15 @@ final class Options {
   private static final List<Load> ROWS =
       List.of(row(1, 256), row(64, 256), row(1024, 256), row(64, 4096), row(1024, 4096));
 
-  /** A measurement of something large, which takes the place of all rows. */
+  /** A long measurement, which takes the place of all rows. */
   enum Large {
     GROUPS,
     IDLE_CLIENTS,
     JOURNAL_IDS,
     STATE_MIB,
-    KEYS
+    KEYS,
+    JGROUPS,
+    POSTGRESQL
   }
 
   private @Nullable Large large;
@@ -56,6 +58,10 @@ final class Options {
   static Options parse(String[] arguments) {
     List<String> rest = new ArrayList<>(List.of(arguments));
     Options options = new Options(rest.remove("--long"));
+    if (rest.contains("--jgroups") || rest.contains("--postgresql")) {
+      options.seconds = 2;
+      options.warmUpSeconds = 40;
+    }
     for (int i = 0; i < rest.size(); i += 2) {
       options.set(rest.get(i), i + 1 < rest.size() ? rest.get(i + 1) : "");
     }
@@ -95,6 +101,8 @@ final class Options {
           measure(Large.JOURNAL_IDS, number(name, value, 10_000, Integer.MAX_VALUE));
       case "--state-mib" -> measure(Large.STATE_MIB, number(name, value, 256, 1 << 20));
       case "--keys" -> measure(Large.KEYS, number(name, value, 10, Integer.MAX_VALUE));
+      case "--jgroups" -> measure(Large.JGROUPS, number(name, value, 1, 1000));
+      case "--postgresql" -> measure(Large.POSTGRESQL, number(name, value, 1, 1000));
       case "--other-disk" -> otherDisk = Path.of(given(name, value));
       case "--directory" -> directory = Path.of(given(name, value));
       case "--set" -> settings.add(given(name, value));
@@ -141,7 +149,12 @@ final class Options {
 
   /** Those to measure, one by one, each for {@link #seconds}. */
   List<Load> rows() {
-    return rowsGiven ? outstanding.stream().map(each -> row(each, payloadBytes)).toList() : ROWS;
+    return rowsGiven ? givenRows() : ROWS;
+  }
+
+  /** The rows of {@code --outstanding} and {@code --payload}, or of their defaults. */
+  List<Load> givenRows() {
+    return outstanding.stream().map(each -> row(each, payloadBytes)).toList();
   }
 
   /** Rows of reads, behind those of writes; first what a single one costs at least. */

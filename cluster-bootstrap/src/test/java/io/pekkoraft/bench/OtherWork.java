@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.stream.Stream;
 
@@ -14,6 +15,7 @@ import java.util.stream.Stream;
  */
 public final class OtherWork {
   private static final Path PROC = Path.of("/proc");
+  private static final long NANOS_PER_TICK = 10_000_000;
 
   private final long[] start = read();
 
@@ -42,6 +44,13 @@ public final class OtherWork {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** The processor time of a process. On Linux, it includes its children that have ended. */
+  static long cpuNanos(ProcessHandle process) {
+    return Files.exists(PROC.resolve("stat"))
+        ? ticksOf(process.pid()) * NANOS_PER_TICK
+        : process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos();
   }
 
   /** With those of its children that have ended. */

@@ -1,6 +1,5 @@
 package io.pekkoraft.bench;
 
-import io.pekkoraft.testing.Program;
 import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -39,13 +38,7 @@ final class ThreeProcesses implements Group {
 
   private MemberHandle process(int index) {
     return new MemberHandle(
-        Program.java(
-                MemberProcess.class,
-                "-Xmx" + heap,
-                "-XX:+ExitOnOutOfMemoryError",
-                // JDK 24 and later warn of what Pekko uses; older ones do not know the option.
-                "-XX:+IgnoreUnrecognizedVMOptions",
-                "--sun-misc-unsafe-memory-access=allow")
+        MemberHandle.java(MemberProcess.class, heap)
             .with(index, directory.resolve("n" + index), settings)
             .with(ports));
   }

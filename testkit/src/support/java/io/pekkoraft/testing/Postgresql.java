@@ -8,7 +8,9 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -18,12 +20,15 @@ import java.util.stream.Stream;
  */
 public final class Postgresql implements AutoCloseable {
   private static final Path PACKAGES = Path.of("/usr/lib/postgresql");
+  private static final String PRIMARY = "postgresql";
+  private static final String STANDBY = "postgresql-standby";
   private static final boolean IS_ROOT = System.getProperty("user.name").equals("root");
 
   private final Path programs;
   private final Path data;
   private final List<String> around;
   private final int port;
+  private final List<Path> started = new ArrayList<>();
 
   /** Starts the server, with its files in a new directory inside the given one. */
   public Postgresql(Path temporary) throws IOException {
@@ -38,18 +43,55 @@ public final class Postgresql implements AutoCloseable {
   public Postgresql(Path temporary, List<String> around, String host) throws IOException {
     this.around = around;
     programs = newestPrograms();
-    data = Files.createDirectory(temporary.resolve("postgresql"));
+    data = createDirectory(temporary.resolve(PRIMARY));
     if (IS_ROOT) {
-      Program.of("chown", "postgres", data).output();
       Files.setPosixFilePermissions(temporary, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       port = socket.getLocalPort();
     }
-    run("initdb", "-A", "trust", "-U", "raft");
+    run(data, "initdb", "-A", "trust", "-U", "raft");
     Files.writeString(data.resolve("pg_hba.conf"), "host all all samenet trust\n", APPEND);
     String options = "-h " + host + " -p " + port + " -k " + data;
-    run("pg_ctl", "-w", "-l", data.resolve("log"), "-o", options, "start");
+    start(data, options);
+  }
+
+  /** From now on, each commit also waits until a second server has flushed it. */
+  public void restartWithSynchronousStandby() throws IOException {
+    Path standby = createDirectory(data.resolveSibling(STANDBY));
+    run(standby, "pg_basebackup", "-h", "127.0.0.1", "-p", port, "-U", "raft", "-R", "-c", "fast");
+    query("ALTER SYSTEM SET synchronous_standby_names = '*'");
+    run(data, "pg_ctl", "-w", "-l", data.resolve("log"), "restart");
+    start(standby, "-h '' -k " + standby);
+    Waiting.await("the standby is synchronous")
+        .until(() -> query("SELECT sync_state FROM pg_stat_replication").strip().equals("sync"));
+  }
+
+  /** Returns the main process of the server, and that of its standby if it has one. */
+  public List<ProcessHandle> servers() {
+    return serversIn(data.resolve(".."));
+  }
+
+  /** Ends the servers that were started in a directory. They would outlive this process. */
+  public static void abortIn(Path temporary) {
+    for (ProcessHandle server : serversIn(temporary)) {
+      Program.of("sh", "-c", "kill -QUIT " + server.pid()).run();
+    }
+    Waiting.await("PostgreSQL has ended").until(() -> serversIn(temporary).isEmpty());
+  }
+
+  private static List<ProcessHandle> serversIn(Path temporary) {
+    return Stream.of(PRIMARY, STANDBY)
+        .flatMap(name -> server(temporary.resolve(name)).stream())
+        .toList();
+  }
+
+  private static Optional<ProcessHandle> server(Path directory) {
+    try (Stream<String> lines = Files.lines(directory.resolve("postmaster.pid"))) {
+      return lines.findFirst().map(Long::valueOf).flatMap(ProcessHandle::of);
+    } catch (IOException notRunning) {
+      return Optional.empty();
+    }
   }
 
   public int port() {
@@ -65,11 +107,26 @@ public final class Postgresql implements AutoCloseable {
 
   @Override
   public void close() {
-    run("pg_ctl", "-m", "fast", "-w", "stop");
+    started.forEach(directory -> run(directory, "pg_ctl", "-m", "fast", "-w", "stop"));
   }
 
-  private void run(String name, Object... arguments) {
-    Program program = Program.of(programs.resolve(name), "-D", data).with(arguments).in(data);
+  private static Path createDirectory(Path directory) throws IOException {
+    Files.createDirectory(directory);
+    Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
+    if (IS_ROOT) {
+      Program.of("chown", "postgres", directory).output();
+    }
+    return directory;
+  }
+
+  private void start(Path directory, String options) {
+    run(directory, "pg_ctl", "-w", "-l", directory.resolve("log"), "-o", options, "start");
+    started.add(directory);
+  }
+
+  private void run(Path directory, String name, Object... arguments) {
+    Program program =
+        Program.of(programs.resolve(name), "-D", directory).with(arguments).in(directory);
     if (IS_ROOT) {
       program.under(List.of("setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups"));
     }
@@ -77,6 +134,10 @@ public final class Postgresql implements AutoCloseable {
   }
 
   private static Path newestPrograms() throws IOException {
+    if (!Files.isDirectory(PACKAGES)) {
+      throw new IllegalStateException(
+          PACKAGES + " is missing. Install the package postgresql of Debian or Ubuntu");
+    }
     try (Stream<Path> versions = Files.list(PACKAGES)) {
       return versions
           .map(version -> version.resolve("bin"))

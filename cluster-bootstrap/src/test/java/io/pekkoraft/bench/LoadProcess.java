@@ -1,0 +1,60 @@
+package io.pekkoraft.bench;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+
+/**
+ * A process of a {@link Contender}. It answers {@code ready} and {@code load} in the manner of
+ * {@link MemberProcess}, and ends with its standard input.
+ */
+final class LoadProcess {
+  /** What the process runs. */
+  enum Kind {
+    RAFT_GROUP,
+    JGROUPS_GROUP,
+    ENTITY_NODE
+  }
+
+  private interface Target {
+    LoadResult run(Load load) throws InterruptedException;
+  }
+
+  private LoadProcess() {}
+
+  /**
+   * Runs the process.
+   *
+   * @param arguments its kind, its directory, and its settings
+   */
+  public static void main(String[] arguments) {
+    try {
+      obey(start(Kind.valueOf(arguments[0]), Path.of(arguments[1]), arguments[2]));
+    } catch (Throwable e) {
+      System.err.println("a process of the comparison has failed:");
+      e.printStackTrace(System.err);
+    } finally {
+      Runtime.getRuntime().halt(1); // its data are about to be deleted
+    }
+  }
+
+  private static Target start(Kind kind, Path directory, String settings) throws Exception {
+    return switch (kind) {
+      case RAFT_GROUP -> new OneProcess(directory, settings)::run;
+      case JGROUPS_GROUP -> new JGroupsRaft(directory)::run;
+      case ENTITY_NODE -> new EntityNode(settings)::run;
+    };
+  }
+
+  private static void obey(Target target) throws IOException, InterruptedException {
+    BufferedReader orders =
+        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+    for (String line = orders.readLine(); line != null; line = orders.readLine()) {
+      String[] order = line.split(" ", 2);
+      MemberProcess.answer(
+          order[0], order[0].equals("load") ? target.run(Load.parse(order[1])).toLine() : "yes");
+    }
+  }
+}
