@@ -41,12 +41,9 @@ public final class EmptiedGroup {
       throws IOException {
     this.name = name;
     this.left = parts.getOrDefault(name, List.of());
-    List<GroupIdentity> known = new ArrayList<>();
-    left.stream().filter(Part::knowsGroup).forEach(part -> known.add(part.group()));
-    String placement = PartitionNames.placementGroupOf(PartitionNames.ofGroup(name).whole());
-    for (Part table : parts.getOrDefault(placement, List.of())) {
-      epochsIn(table).forEach(epoch -> known.add(new GroupIdentity(cluster, name, epoch)));
-    }
+    // The first decides the formation. What was set aside may be of a group formed by mistake.
+    List<GroupIdentity> known = new ArrayList<>(identities(cluster, parts, false));
+    known.addAll(identities(cluster, parts, true));
     this.before =
         known.stream().reduce((one, next) -> one.isReplacedBy(next) ? next : one).orElse(null);
     if (before == null
@@ -55,6 +52,22 @@ public final class EmptiedGroup {
       throw OperatorException.refused(
           "these directories know of no group '%s', but of %s".formatted(name, parts.keySet()));
     }
+  }
+
+  /** Returns the identities that the present members know, or those that were set aside. */
+  private List<GroupIdentity> identities(
+      String cluster, Map<String, List<Part>> parts, boolean former) throws IOException {
+    List<GroupIdentity> known = new ArrayList<>();
+    left.stream()
+        .filter(part -> part.former() == former && part.knowsGroup())
+        .forEach(part -> known.add(part.group()));
+    String placement = PartitionNames.placementGroupOf(PartitionNames.ofGroup(name).whole());
+    for (Part table : parts.getOrDefault(placement, List.of())) {
+      if (table.former() == former) {
+        epochsIn(table).forEach(epoch -> known.add(new GroupIdentity(cluster, name, epoch)));
+      }
+    }
+    return known;
   }
 
   /**
@@ -77,6 +90,10 @@ public final class EmptiedGroup {
         .map(match -> Long.parseLong(match.group(1)))
         .distinct()
         .toList();
+  }
+
+  @Nullable GroupIdentity replaces() {
+    return before;
   }
 
   public List<String> describe() {

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -82,6 +83,28 @@ class LostGroupTest {
         .contains("  lost: entries after 3, of which w knows; some may have been confirmed");
 
     assertThat(lost(survivor("a", members, 5), survivor(WITNESS, members, 5)).canElect()).isTrue();
+  }
+
+  @Test
+  void an_emptied_group_replaces_the_present_one_and_not_a_second_group_that_was_set_aside()
+      throws IOException {
+    Part present = survivor("a", voters("a", "b", "c"), 3);
+    Part second =
+        new Part(
+            present.owner(),
+            new GroupIdentity("shop", "kv", 2),
+            2,
+            voters("a"),
+            new NodeState(voters("a")),
+            List.of(),
+            present.snapshots(),
+            true,
+            true,
+            null);
+
+    EmptiedGroup emptied = new EmptiedGroup("shop", "kv", Map.of("kv", List.of(second, present)));
+
+    assertThat(emptied.replaces()).isEqualTo(present.group());
   }
 
   @Test
