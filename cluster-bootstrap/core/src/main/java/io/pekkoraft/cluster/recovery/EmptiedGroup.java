@@ -35,7 +35,7 @@ public final class EmptiedGroup {
 
   /**
    * @param parts all that the survivors have, by the name of the group
-   * @throws OperatorException if no such group has existed
+   * @throws OperatorException if no such group has existed, or the parts are of two formations
    */
   public EmptiedGroup(String cluster, String name, Map<String, List<Part>> parts)
       throws IOException {
@@ -46,11 +46,24 @@ public final class EmptiedGroup {
     known.addAll(identities(cluster, parts, true));
     this.before =
         known.stream().reduce((one, next) -> one.isReplacedBy(next) ? next : one).orElse(null);
+    if (before != null) {
+      requireOneFormation(before);
+    }
     if (before == null
         && left.isEmpty()
         && !PartitionNames.missingBeside(parts.keySet()).contains(name)) {
       throw OperatorException.refused(
           "these directories know of no group '%s', but of %s".formatted(name, parts.keySet()));
+    }
+  }
+
+  /** A member of another formation would not give way, and its group may even be intact. */
+  private void requireOneFormation(GroupIdentity newest) {
+    for (Part part : left) {
+      boolean givesWay = part.group().equals(newest) || part.group().isReplacedBy(newest);
+      if (!part.former() && part.knowsGroup() && !givesWay) {
+        throw LostGroup.ofAnotherGroup(part, newest);
+      }
     }
   }
 

@@ -125,12 +125,16 @@ public final class LostGroup {
       boolean isLeftBehind =
           part.former() && (!present.isEmpty() || part.group().isReplacedBy(newest));
       if (!part.group().equals(newest) && !isLeftBehind) {
-        throw OperatorException.refused(
-            "%s has %s, and others have %s, which is another group: name only directories of one"
-                .formatted(part.id(), part.group(), newest));
+        throw ofAnotherGroup(part, newest);
       }
     }
     return newest;
+  }
+
+  static OperatorException ofAnotherGroup(Part part, GroupIdentity others) {
+    return OperatorException.refused(
+        "%s has %s, and others have %s, which is another group: name only directories of one"
+            .formatted(part.id(), part.group(), others));
   }
 
   public String name() {

@@ -1,6 +1,7 @@
 package io.pekkoraft.cluster.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pekkoraft.cluster.directory.LocalNode;
 import io.pekkoraft.cluster.recovery.Survivor.Part;
@@ -89,22 +90,36 @@ class LostGroupTest {
   void an_emptied_group_replaces_the_present_one_and_not_a_second_group_that_was_set_aside()
       throws IOException {
     Part present = survivor("a", voters("a", "b", "c"), 3);
-    Part second =
-        new Part(
-            present.owner(),
-            new GroupIdentity("shop", "kv", 2),
-            2,
-            voters("a"),
-            new NodeState(voters("a")),
-            List.of(),
-            present.snapshots(),
-            true,
-            true,
-            null);
+    Part second = ofSecondGroup(present, true);
 
     EmptiedGroup emptied = new EmptiedGroup("shop", "kv", Map.of("kv", List.of(second, present)));
 
     assertThat(emptied.replaces()).isEqualTo(present.group());
+  }
+
+  @Test
+  void a_group_is_not_emptied_while_the_directories_have_two_groups_of_its_name()
+      throws IOException {
+    Configuration members = voters("a", "b", "c");
+    List<Part> parts =
+        List.of(ofSecondGroup(survivor("a", members, 0), false), survivor("b", members, 3));
+
+    assertThatThrownBy(() -> new EmptiedGroup("shop", "kv", Map.of("kv", parts)))
+        .hasMessageContaining("name only directories of one");
+  }
+
+  private static Part ofSecondGroup(Part part, boolean isSetAside) {
+    return new Part(
+        part.owner(),
+        new GroupIdentity("shop", "kv", 2),
+        2,
+        voters("a"),
+        new NodeState(voters("a")),
+        List.of(),
+        part.snapshots(),
+        isSetAside,
+        true,
+        null);
   }
 
   @Test
