@@ -64,6 +64,21 @@ class ProductSwarmTest {
   }
 
   @Test
+  @Tag("sweep")
+  void a_sole_founder_that_loses_its_disk_returns_to_a_partition_that_was_repaired() {
+    String features =
+        "GROWN_FROM_ONE,NO_FOURTH,JOURNAL,commands,repair of a partition,unreachable replacement";
+    Run.Result result =
+        LongStream.range(0, 20)
+            .mapToObj(seed -> Run.of(Mix.parse(seed, features)))
+            .filter(
+                run -> run.report().matches("(?s).*is to be repaired.*a leads a second group.*"))
+            .findFirst()
+            .orElseThrow();
+    assertThat(result.violated()).as(result.report()).isNull();
+  }
+
+  @Test
   @Tag("extended")
   @Tag("seeds")
   @Timeout(value = 12, unit = TimeUnit.HOURS) // the number of seeds is an option

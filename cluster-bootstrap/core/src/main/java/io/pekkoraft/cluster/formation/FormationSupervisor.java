@@ -54,7 +54,7 @@ final class FormationSupervisor extends AbstractBehavior<Command> {
     // journal says whether the group has one.
     boolean mayHaveJoined = settings.facts().has(Fact.JOINS) && settings.facts().has(Fact.HAS_RUN);
     if (settings.takesTurns() && mayHaveJoined) {
-      start(settings, group -> group.configuration().members().size() == 1 || turn.take());
+      start(settings, group -> group.hasSoleFounder() || turn.take());
     } else if (!settings.takesTurns() || turn.take()) {
       start(settings);
     } else {

@@ -115,7 +115,7 @@ final class MemberDiscovery {
 
   /** Whether there is something to ask or to tell again and again. */
   private boolean hasRounds(FormationState state) {
-    return !phase.isRefused() && (hasQuestions(state) || founderToTell(state) != null);
+    return !phase.isRefused() && (hasQuestions(state) || !foundersToTell(state).isEmpty());
   }
 
   private boolean hasQuestions(FormationState state) {
@@ -175,10 +175,11 @@ final class MemberDiscovery {
    * timeout, or its second group confirms writes that are then lost.
    */
   private void tellSoleFounder(FormationState state) {
-    NodeId founder = founderToTell(state);
-    String address = founder == null ? null : settings.book().address(founder);
-    if (founder != null && address != null) {
-      tellMembers(state, founder, address);
+    for (NodeId founder : foundersToTell(state)) {
+      String address = settings.book().address(founder);
+      if (address != null) {
+        tellMembers(state, founder, address);
+      }
     }
   }
 
@@ -202,19 +203,22 @@ final class MemberDiscovery {
   }
 
   /**
-   * The other member that formed the group alone; null if there is none. Its settings may list
+   * The other members that may have formed the group alone. Such a member's settings may list
    * nobody else, so it has nobody to ask when it loses its disk, and is told of the group unasked.
-   * Also null while this member sleeps and would be woken by the loss of the founder.
+   * After the repair of one group, it can be any of the invited nodes, because they keep their
+   * settings. A member is left out while this one sleeps and would be woken by its loss.
    */
-  private @Nullable NodeId founderToTell(FormationState state) {
+  private List<NodeId> foundersToTell(FormationState state) {
     Proposal proposal = state.proposal();
-    if (proposal == null || members == null || proposal.configuration().members().size() > 1) {
-      return null;
+    Configuration present = members;
+    if (proposal == null || present == null || !proposal.hasSoleFounder() || !isAdmitted()) {
+      return List.of();
     }
-    NodeId founder = proposal.configuration().members().get(0).id();
-    boolean isOther = !founder.equals(settings.identity().node());
-    boolean areBothMembers = members.member(founder) != null && isAdmitted();
-    return isOther && areBothMembers && !sleep.watchSleepWith(founder) ? founder : null;
+    return proposal.configuration().members().stream()
+        .map(Member::id)
+        .filter(id -> !id.equals(settings.identity().node()) && present.member(id) != null)
+        .filter(id -> !sleep.watchSleepWith(id))
+        .toList();
   }
 
   // --- what this node's own member reports
@@ -228,7 +232,7 @@ final class MemberDiscovery {
     }
     if (addresses.hasDoubts()
         || mayLackLeader()
-        || founderToTell(state) != null
+        || !foundersToTell(state).isEmpty()
         || !mayBeReplaced(state).isEmpty()) {
       keepRounds(state);
     }

@@ -31,6 +31,11 @@ public record Proposal(GroupIdentity group, Configuration configuration) {
     return admits(id, 0);
   }
 
+  /** Whether one member began the group, by a formation, a recovery or a restore. */
+  boolean hasSoleFounder() {
+    return founders().size() == 1;
+  }
+
   /** Returns the members that began the group. */
   List<Member> founders() {
     return configuration.members().stream().filter(Member::hasJoined).toList();
