@@ -37,6 +37,9 @@ final class Node {
   /** Switched off or removed for now: no fault strikes it, and no service is expected of it. */
   boolean isAway;
 
+  /** Whether it has formed a second journal with placed partitions since all was last served. */
+  boolean hasSecondPartitions;
+
   @Nullable AppProcess newestProcess;
 
   Node(String id, Kind kind, Machine machine, Era era) {

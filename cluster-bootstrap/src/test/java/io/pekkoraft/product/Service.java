@@ -1,6 +1,8 @@
 package io.pekkoraft.product;
 
+import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.cluster.PekkoRaft;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +35,7 @@ final class Service {
       }
       if (run.now() - checkBegan > LIMIT_NANOS / 2) {
         run.oldRelease.upgradeThoseLeftBehind();
+        run.deployment.select(node -> node.hasSecondPartitions).forEach(this::rejoinIfAsked);
       }
       if (run.now() - checkBegan
           > LIMIT_NANOS + (missing.equals(PlacementWorkload.UNSETTLED) ? MOVES_NANOS : 0)) {
@@ -44,6 +47,7 @@ final class Service {
       }
     }
     run.deployment.present().forEach(node -> node.store.isForeign = false);
+    run.deployment.present().forEach(node -> node.hasSecondPartitions = false);
     checkBegan = -1;
     isDisturbed = false;
     run.story.tell("all is served; " + run.deployment.leader(Group.LEDGER) + " leads the ledger");
@@ -84,6 +88,19 @@ final class Service {
         run.deployment.restart(node);
         return;
       }
+    }
+  }
+
+  /** A node keeps its second group of a partition that it is no member of, and asks for help. */
+  private void rejoinIfAsked(Node node) {
+    AppProcess process = node.process();
+    RaftHealth health = process.ask(() -> PekkoRaft.get(process.system).health());
+    if (!health.ready() && health.reason().contains("let it join with an empty one")) {
+      node.hasSecondPartitions = false;
+      run.story.tell("the operator empties " + node + ": " + health.reason());
+      run.deployment.rejoin(
+          node, run.any(run.deployment.full().stream().filter(other -> other != node).toList()));
+      checkBegan = run.now();
     }
   }
 

@@ -46,6 +46,8 @@ final class UnreachableReplacementOperation implements Operation {
       run.story.reached(Situation.SECOND_GROUP_FORMED);
       node.store.isForeign = run.mix.has(Mix.Feature.DURABLE_STATE);
     }
+    node.hasSecondPartitions =
+        run.mix.hasPlacement() && run.mix.partitions().stream().anyMatch(node.process()::hosts);
     healMembers.run();
     for (int waited = 0; !groupsOf(run, node).equals(established); waited += 200) {
       if (waited > LIMIT_MILLIS) {
