@@ -79,7 +79,8 @@ final class Comparisons {
   private static void prepare(Postgresql database) throws IOException {
     try (InputStream schema =
         Objects.requireNonNull(Comparisons.class.getResourceAsStream(SCHEMA))) {
-      database.query(new String(schema.readAllBytes(), StandardCharsets.UTF_8));
+      String script = new String(schema.readAllBytes(), StandardCharsets.UTF_8);
+      List.of(script.split(";", -1)).forEach(database::query); // some refuse a transaction
     }
     // The defaults of these two are too small for a server that takes many writes.
     database.query("ALTER SYSTEM SET shared_buffers = '512MB'");
@@ -108,6 +109,7 @@ final class Comparisons {
     pekko.remote.artery.canonical { hostname = 127.0.0.1, port = %d }
     pekko.cluster.seed-nodes = ["pekko://%s@127.0.0.1:%d"]
     pekko.cluster.min-nr-of-members = 3
+    pekko.cluster.sharding.number-of-shards = 90
     # The entities have to stay where they have started.
     pekko.cluster.sharding { passivation.strategy = none, rebalance-interval = 1 day }
     %s = %d
@@ -124,6 +126,7 @@ final class Comparisons {
     return """
     include required(classpath("pekko-raft-journal.conf"))
     include required(classpath("pekko-raft-cluster.conf"))
+    jdbc-read-journal = ${pekko-raft.journal.query}
     pekko-raft.node { id = n%d, data-dir = %s, members = [%s] }
     %s
     """

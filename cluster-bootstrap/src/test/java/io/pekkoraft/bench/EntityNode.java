@@ -6,14 +6,18 @@ import io.pekkoraft.testing.Waiting;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.sharding.ShardRegion.ClusterShardingStats;
+import org.apache.pekko.cluster.sharding.typed.GetClusterShardingStats;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
@@ -99,7 +103,22 @@ final class EntityNode {
     sharding.init(Entity.of(WRITER, context -> new Writer(context.getEntityId())));
     Waiting.await("the Cluster has formed")
         .until(() -> Cluster.get(system).selfMember().status().equals(MemberStatus.up()));
+    // Sharding logs warnings while messages wait for its coordinator.
+    Waiting.await("the shard coordinator knows all nodes")
+        .ignoreExceptions()
+        .until(() -> regions(system) == config.getInt("pekko.cluster.min-nr-of-members"));
     writers = startEntities(config.getInt(ENTITIES));
+  }
+
+  private int regions(ActorSystem<Void> system) {
+    Duration timeout = Duration.ofSeconds(1);
+    CompletionStage<ClusterShardingStats> stats =
+        AskPattern.ask(
+            sharding.shardState(),
+            replyTo -> new GetClusterShardingStats(WRITER, timeout, replyTo),
+            timeout,
+            system.scheduler());
+    return stats.toCompletableFuture().join().getRegions().size();
   }
 
   /** All nodes start the same ids. Each gets about a third of them, so there are some to spare. */
