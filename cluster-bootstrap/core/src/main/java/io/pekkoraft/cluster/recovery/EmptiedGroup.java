@@ -41,7 +41,7 @@ public final class EmptiedGroup {
       throws IOException {
     this.name = name;
     this.left = parts.getOrDefault(name, List.of());
-    // The first decides the formation. What was set aside may be of a group formed by mistake.
+    // Present members come first, because a copy that was set aside may be of a second group.
     List<GroupIdentity> known = new ArrayList<>(identities(cluster, parts, false));
     known.addAll(identities(cluster, parts, true));
     this.before =
