@@ -30,6 +30,7 @@ final class GroupProcesses implements AutoCloseable {
   /** How the groups are formed, and what they do when they are idle. */
   enum Kind {
     AWAKE("pekko-raft.sleep.after = off, pekko-raft.direct-completion = on"),
+    DEFAULT(""),
     SLEEPING("pekko-raft.sleep.after = 500 ms, pekko-raft.direct-completion = on"),
 
     /** Sleeping groups that a forms alone. Then b joins them, and c joins them as a learner. */

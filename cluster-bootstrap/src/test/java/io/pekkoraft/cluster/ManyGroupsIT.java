@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Many groups of three in three real processes. {@code -Draft.groups} sets their number, which is
- * 1,000 by default. {@link ManyGroupsBenchmark} measures what they cost.
+ * 1,000 by default, and must be above 32. {@link ManyGroupsBenchmark} measures what they cost.
  */
 @Tag("extended")
 @Tag("load")
@@ -34,7 +34,7 @@ class ManyGroupsIT {
   Path directory;
 
   @ParameterizedTest
-  @EnumSource(names = {"SLEEPING", "GROWN"})
+  @EnumSource(names = {"DEFAULT", "GROWN"})
   void idle_groups_fall_asleep_and_take_little_heap(Kind kind) throws Exception {
     try (GroupProcesses processes = new GroupProcesses(directory, kind)) {
       processes.awaitComplete(1);
@@ -52,7 +52,7 @@ class ManyGroupsIT {
 
   @Test
   void sleeping_groups_notice_a_kill_and_are_all_led_again() throws Exception {
-    try (GroupProcesses processes = new GroupProcesses(directory, Kind.SLEEPING)) {
+    try (GroupProcesses processes = new GroupProcesses(directory, Kind.DEFAULT)) {
       killLeaderOfMost(processes);
       processes.awaitLeaders(GROUPS, FAILOVER);
     }

@@ -1,5 +1,6 @@
 package io.pekkoraft.api;
 
+import java.util.function.LongSupplier;
 import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,12 @@ import org.jspecify.annotations.Nullable;
  * earlier. An instance also ends while the state is rebuilt without a {@linkplain RaftGroup#skip
  * skipped} command; a new one begins when the state has caught up.
  *
+ * <p>In a process with more than 32 groups, idle groups sleep by default. A member's first call of
+ * {@link #holds} or {@link #quorumSentNanos} then wakes the group, and blocks for one round trip,
+ * or at most for {@link #leaseNanos}. From then on the group stays awake whenever that member
+ * leads. In a simulation or on the members' own thread, that call cannot block, and may find no
+ * lease.
+ *
  * <p>All times are readings of this process's monotonic clock, which is {@link System#nanoTime} in
  * production.
  */
@@ -36,6 +43,8 @@ public final class Leadership {
 
   /** The member's own, of which this one is shown; null in the member's own. */
   private final @Nullable Leadership own;
+
+  private final LongSupplier beforeLeaseCheck;
 
   /**
    * Creates a leadership whose {@code earlierLeasesNanos} is 0, which means that the leases granted
@@ -72,21 +81,32 @@ public final class Leadership {
     this.leaseNanos = leaseNanos;
     this.quorumSentNanos = quorumSentNanos;
     own = null;
+    beforeLeaseCheck = () -> 0;
   }
 
-  private Leadership(Leadership own) {
+  private Leadership(Leadership own, LongSupplier beforeLeaseCheck) {
     term = own.term;
     electedNanos = own.electedNanos;
     byTransfer = own.byTransfer;
     earlierLeasesNanos = own.earlierLeasesNanos;
     leaseNanos = own.leaseNanos;
     this.own = own;
+    this.beforeLeaseCheck = beforeLeaseCheck;
   }
 
   /** The same leadership for others, who cannot prolong or end it. */
   @InternalApi
   public Leadership shown() {
-    return new Leadership(this);
+    return shown(() -> 0);
+  }
+
+  /**
+   * The same, with a task that runs whenever they read the lease, and returns for how many
+   * nanoseconds it has blocked.
+   */
+  @InternalApi
+  public Leadership shown(LongSupplier beforeLeaseCheck) {
+    return new Leadership(this, beforeLeaseCheck);
   }
 
   public long term() {
@@ -121,6 +141,7 @@ public final class Leadership {
    * leader's election timeout, its acknowledgement is backdated by the difference.
    */
   public long quorumSentNanos() {
+    long unused = beforeLeaseCheck.getAsLong();
     return own == null ? quorumSentNanos : own.quorumSentNanos;
   }
 
@@ -139,7 +160,10 @@ public final class Leadership {
    *     protects
    */
   public boolean holds(long nowNanos) {
-    return !isOver() && nowNanos - quorumSentNanos() < leaseNanos;
+    if (own != null) {
+      return own.holds(nowNanos + beforeLeaseCheck.getAsLong());
+    }
+    return !over && nowNanos - quorumSentNanos < leaseNanos;
   }
 
   /** Returns true once this member has lost the leadership or has begun to transfer it. */

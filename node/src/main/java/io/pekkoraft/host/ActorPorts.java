@@ -8,6 +8,7 @@ import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.machine.GroupPolicy;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.KeyRoom;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Envelope;
@@ -44,7 +45,8 @@ final class ActorPorts implements NodePorts {
   private final RandomGenerator random;
   private final long features;
   private final long keyLimitBytes;
-  private final long sleepAfterNanos;
+  private final SleepPermission sleep;
+  private final ActorRef<NodeCommand> self;
   private final GroupPolicy policy;
   private final IntSupplier allowedVersion;
   private final NodeObserver observer;
@@ -67,7 +69,8 @@ final class ActorPorts implements NodePorts {
       RandomGenerator random,
       long features,
       long keyLimitBytes,
-      long sleepAfterNanos,
+      SleepPermission sleep,
+      ActorRef<NodeCommand> self,
       GroupPolicy policy,
       IntSupplier allowedVersion,
       NodeObserver observer,
@@ -87,7 +90,8 @@ final class ActorPorts implements NodePorts {
     this.random = random;
     this.features = features;
     this.keyLimitBytes = keyLimitBytes;
-    this.sleepAfterNanos = sleepAfterNanos;
+    this.sleep = sleep;
+    this.self = self;
     this.policy = policy;
     this.allowedVersion = allowedVersion;
     this.observer = observer;
@@ -97,9 +101,10 @@ final class ActorPorts implements NodePorts {
     this.snapshots = new SnapshotsUnderWay(time::monotonicNanos, observer);
   }
 
+  /** A member that must not sleep does not offer to, which keeps its whole group awake. */
   @Override
   public long features() {
-    return features;
+    return sleep.isGiven() ? features : Feature.SLEEP.removeFrom(features);
   }
 
   @Override
@@ -109,7 +114,17 @@ final class ActorPorts implements NodePorts {
 
   @Override
   public long sleepAfterNanos() {
-    return sleepAfterNanos;
+    return sleep.afterNanos();
+  }
+
+  @Override
+  public boolean keepsLease() {
+    return sleep.keepsLease();
+  }
+
+  @Override
+  public Leadership shown(Leadership own) {
+    return own.shown(() -> sleep.beforeLeaseCheck(own, self));
   }
 
   @Override

@@ -50,6 +50,7 @@ public final class Host implements Extension {
   private @Nullable SnapshotBudget snapshotBudget;
   private @Nullable LogMemory logMemory;
   private @Nullable RequestCredits requestCredits;
+  private volatile boolean hasHadManyMembers;
 
   private Host(ActorSystem<?> system) {
     this.system = system;
@@ -142,13 +143,22 @@ public final class Host implements Extension {
   Runnable addMember(RequestQueue queue, Runnable tell) {
     ExpiryTimer timer = ExpiryTimer.of(system);
     Runnable leaveTimer = timer.add(queue, tell);
-    if (members.getAndIncrement() == 0) {
+    int count = members.incrementAndGet();
+    if (count > Pacer.FEW_MEMBERS) {
+      hasHadManyMembers = true;
+    }
+    if (count == 1) {
       timer.alsoRun(SpareThreads.checkOf(system, RaftNode.STATE_MACHINE_DISPATCHER));
     }
     return () -> {
       leaveTimer.run();
       members.decrementAndGet();
     };
+  }
+
+  /** Whether more than {@link Pacer#FEW_MEMBERS} have run at the same time. */
+  boolean hasHadManyMembers() {
+    return hasHadManyMembers;
   }
 
   int memberCount() {

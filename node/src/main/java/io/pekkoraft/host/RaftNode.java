@@ -15,7 +15,6 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.log.UnloadRule;
 import io.pekkoraft.machine.Applier;
-import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.RequestTracer;
 import io.pekkoraft.node.NodeObservers;
@@ -167,6 +166,7 @@ public final class RaftNode {
     MemberCleanup cleanup = new MemberCleanup(system, requestQueue, files);
     SenderCheck members = new SenderCheck(system, book, actorName(settings.group()));
     try {
+      SleepPermission sleep = new SleepPermission(system, settings);
       cleanup.start(actorName(settings.group()));
       ActorRef<NodeCommand> node =
           host.transport()
@@ -178,6 +178,7 @@ public final class RaftNode {
                       files,
                       cleanup,
                       recorder,
+                      sleep,
                       NodeObservers.both(kept, all)),
                   actorName(settings.group()),
                   host.eventLoop(),
@@ -191,9 +192,11 @@ public final class RaftNode {
                   process ->
                       book.membersAt(process)
                           .forEach(peer -> node.tell(new NodeCommand.ConnectionClosed(peer))),
-                  sleepAfterNanos(system, settings) == 0
-                      ? () -> {}
-                      : () -> node.tell(new NodeCommand.ContactChanged()));
+                  () -> {
+                    if (sleep.isGiven()) {
+                      node.tell(new NodeCommand.ContactChanged());
+                    }
+                  });
       cleanup.watch(node);
       var unused = cleanup.ended().thenRun(unwatch);
       requestQueue.open(() -> node.tell(new NodeCommand.Proposals(requestQueue::draw)));
@@ -223,18 +226,6 @@ public final class RaftNode {
       cleanup.startFailed();
       throw failed;
     }
-  }
-
-  /** A member that must not sleep does not offer to, which keeps its whole group awake. */
-  private static long features(ActorSystem<?> system, RaftNodeSettings settings) {
-    long features = SettingsReader.features(system.settings().config());
-    return sleepAfterNanos(system, settings) == 0 ? Feature.SLEEP.removeFrom(features) : features;
-  }
-
-  private static long sleepAfterNanos(ActorSystem<?> system, RaftNodeSettings settings) {
-    return settings.policy().needsLease()
-        ? 0
-        : SettingsReader.sleepAfterNanos(system.settings().config(), settings.group().group());
   }
 
   private static RequestTracer tracer(ActorSystem<?> system, RaftNodeSettings settings) {
@@ -277,6 +268,7 @@ public final class RaftNode {
       SnapshotFiles files,
       MemberCleanup cleanup,
       FlightRecorder recorder,
+      SleepPermission sleep,
       NodeObserver observer) {
     return Behaviors.setup(
         context ->
@@ -291,6 +283,7 @@ public final class RaftNode {
                         files,
                         cleanup,
                         recorder,
+                        sleep,
                         observer)));
   }
 
@@ -303,6 +296,7 @@ public final class RaftNode {
       SnapshotFiles files,
       MemberCleanup cleanup,
       FlightRecorder recorder,
+      SleepPermission sleep,
       NodeObserver observer) {
     ActorRef<NodeCommand> self = context.getSelf();
     DispatcherSelector blocking = DispatcherSelector.fromConfig(STATE_MACHINE_DISPATCHER);
@@ -385,9 +379,10 @@ public final class RaftNode {
             cleanup.logShare(),
             time,
             new SplittableRandom(time.random().nextLong()),
-            features(context.getSystem(), settings),
+            SettingsReader.features(context.getSystem().settings().config()),
             SettingsReader.keyLimitBytes(context.getSystem().settings().config()),
-            sleepAfterNanos(context.getSystem(), settings),
+            sleep,
+            self,
             settings.policy(),
             settings::allowedVersion,
             NodeObservers.of(all, book),

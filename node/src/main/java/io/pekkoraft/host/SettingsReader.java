@@ -17,6 +17,7 @@ import java.time.Duration;
 public final class SettingsReader {
   private static final String ROOT = "pekko-raft";
   private static final String PREFIX = ROOT + ".";
+  private static final Duration AUTOMATIC_SLEEP_AFTER = Duration.ofMillis(500);
 
   private SettingsReader() {}
 
@@ -75,13 +76,22 @@ public final class SettingsReader {
    */
   static long sleepAfterNanos(Config full, String group) {
     String key = PREFIX + "sleep.after";
-    Duration after = OptionalSetting.or(Config::getDuration, full, key);
+    Duration after =
+        sleepsAutomatically(full)
+            ? AUTOMATIC_SLEEP_AFTER
+            : OptionalSetting.or(Config::getDuration, full, key);
     if (after != null && (after.isNegative() || after.isZero())) {
       throw new ConfigException.BadValue(
           full.getValue(key).origin(), key, "must be positive, or off");
     }
     boolean isExcepted = GroupNames.matches(full.getStringList(PREFIX + "sleep.except"), group);
     return after == null || isExcepted ? 0 : after.toNanos();
+  }
+
+  /** Whether groups sleep only where there are many; see {@link SleepPermission}. */
+  static boolean sleepsAutomatically(Config full) {
+    String key = PREFIX + "sleep.after";
+    return full.hasPath(key) && "auto".equals(full.getAnyRef(key));
   }
 
   private static SnapshotSettings snapshots(Config full) {

@@ -34,7 +34,7 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
 
     R onConnectionClosed(ConnectionClosed closed);
 
-    /** Called only if {@code pekko-raft.sleep.after} is set. A visitor must override it then. */
+    /** Called only in a group that may sleep. A visitor must override it then. */
     default R onContactChanged(ContactChanged changed) {
       throw new UnsupportedOperationException(getClass().getName() + " cannot handle " + changed);
     }

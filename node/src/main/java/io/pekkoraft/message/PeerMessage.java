@@ -102,7 +102,7 @@ public sealed interface PeerMessage extends Carried {
 
     R onNamesakes(AboutNamesakes message);
 
-    /** Called only if {@code pekko-raft.sleep.after} is set. A visitor must override it then. */
+    /** Called only in a group that may sleep. A visitor must override it then. */
     default R onSleep(AboutSleep message) {
       throw new UnsupportedOperationException(getClass().getName() + " cannot handle " + message);
     }

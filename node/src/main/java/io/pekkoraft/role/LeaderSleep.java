@@ -44,7 +44,7 @@ final class LeaderSleep {
    * @return for how long the leader sleeps; 0 if it stays awake
    */
   long tryToSleep() {
-    if (!node.maySleep()) {
+    if (!node.maySleep() || node.keepsLease()) {
       return 0;
     }
     long now = node.monotonicNanos();

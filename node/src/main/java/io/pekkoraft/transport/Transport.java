@@ -126,6 +126,12 @@ public interface Transport {
   /** Whether there is a connection to the process at this Artery address: Artery is not needed. */
   boolean isConnected(String process);
 
+  /** Whether direct connections are in use. Otherwise Artery carries everything. */
+  boolean usesConnections();
+
+  /** Whether the calling thread serves the direct connections. In a simulation, it always does. */
+  boolean isOnLoop();
+
   /** The Artery addresses of all processes to which there is a connection. */
   List<String> connected();
 

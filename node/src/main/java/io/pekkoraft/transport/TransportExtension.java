@@ -363,6 +363,17 @@ final class TransportExtension implements Transport, Extension {
   }
 
   @Override
+  public boolean usesConnections() {
+    return tcp() != null;
+  }
+
+  @Override
+  public boolean isOnLoop() {
+    TcpTransport tcp = tcp();
+    return tcp != null && tcp.connections().isHere();
+  }
+
+  @Override
   public List<String> connected() {
     TcpTransport present = tcp();
     return present == null ? List.of() : present.connected();

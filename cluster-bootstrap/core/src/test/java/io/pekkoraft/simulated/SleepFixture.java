@@ -48,7 +48,7 @@ abstract class SleepFixture {
   int dueTimers;
 
   /** Counts the commands. A command that is not 0 starts a timer of that many seconds. */
-  private final class Count implements StateMachine {
+  final class Count implements StateMachine {
     private int count;
 
     @Override
@@ -97,6 +97,9 @@ abstract class SleepFixture {
             new NodeObserver() {
               @Override
               public void sleeps(boolean now) {
+                if (!group.group().equals(GROUP)) {
+                  return;
+                }
                 if (now) {
                   asleep.add(self.value());
                 } else {

@@ -214,7 +214,7 @@ public final class NodeContext {
         to,
         incarnation,
         incarnation == heard ? bootId : Header.UNKNOWN_LIFE,
-        own.features());
+        ports.features());
   }
 
   public PeerBootIds bootIds() {
@@ -234,7 +234,7 @@ public final class NodeContext {
   public boolean isUnderstoodBy(NodeId peer, Feature feature) {
     Member member = state.configuration().member(peer);
     boolean isHeard = member == null || member.incarnation() == bootIds.incarnationOf(peer);
-    return isHeard && feature.isIn(own.features() & bootIds.featuresOf(peer));
+    return isHeard && feature.isIn(ports.features() & bootIds.featuresOf(peer));
   }
 
   /** Whether the peer was heard, and did not name this feature. */
@@ -244,7 +244,7 @@ public final class NodeContext {
 
   /** Whether this node understands it; the configuration may have switched it off. */
   public boolean understands(Feature feature) {
-    return feature.isIn(own.features());
+    return feature.isIn(ports.features());
   }
 
   /** {@link NodePorts#keyRoom}. */
@@ -273,6 +273,11 @@ public final class NodeContext {
   }
 
   // --- time and chance
+
+  /** {@link NodePorts#keepsLease}. */
+  public boolean keepsLease() {
+    return ports.keepsLease();
+  }
 
   /** {@link NodePorts#sleepAfterNanos}. */
   public long sleepAfterNanos() {
@@ -325,8 +330,9 @@ public final class NodeContext {
 
   /** {@link NodePorts#leading}. */
   public void leading(@Nullable Leadership leadership) {
-    ports.leading(leadership);
-    ports.observer().leading(leadership);
+    Leadership shown = leadership == null ? null : ports.shown(leadership);
+    ports.leading(shown);
+    ports.observer().leading(shown);
   }
 
   public NodeObserver observer() {

@@ -75,6 +75,11 @@ public interface NodePorts {
     return 0;
   }
 
+  /** Whether this node has to keep its lease as a leader, although its group may sleep. */
+  default boolean keepsLease() {
+    return false;
+  }
+
   /**
    * Starts to make a batch durable; answered by {@code Persisted} or {@code StorageFailed}. One at
    * a time.
@@ -172,7 +177,10 @@ public interface NodePorts {
     return "";
   }
 
-  /** Which features it may use, one bit each, as {@link Feature} has them. */
+  /**
+   * Which features it may use, one bit each, as {@link Feature} has them. It may gain {@link
+   * Feature#SLEEP} while it runs.
+   */
   default long features() {
     return Feature.ALL;
   }
@@ -258,6 +266,11 @@ public interface NodePorts {
    * anything leaves that could let another one be elected.
    */
   void leading(@Nullable Leadership leadership);
+
+  /** Returns the view of this node's leadership that others in its process get. */
+  default Leadership shown(Leadership own) {
+    return own.shown();
+  }
 
   /** Whom the application has trace its requests. */
   default RequestTracer tracer() {

@@ -78,7 +78,7 @@ public final class PublishedLeadership {
               earlierLeasesNanos,
               node.settings().leaseNanos(),
               provenNanos);
-      node.leading(leadership.shown());
+      node.leading(leadership);
     }
   }
 

@@ -75,6 +75,7 @@ final class HeartbeatSender {
     NodeSettings settings = node.settings();
     long nextBeatNanos = node.monotonicNanos() + settings.heartbeatInterval().toNanos();
     return !node.maySleep()
+        || node.keepsLease()
         || progress.ackedSentNanos() - progress.beatNanos() >= 0
         || nextBeatNanos - progress.beatNanos() > settings.electionTimeoutNanos() / 2;
   }

@@ -1,0 +1,121 @@
+package io.pekkoraft.simulated;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.api.Leadership;
+import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** With the default setting, a group sleeps only among many, and only if nobody uses its lease. */
+final class AutomaticSleepTest extends SleepFixture {
+  private static final List<String> ALL = List.of("a", "b", "c");
+  private static final int FEW = 32;
+
+  private ApplicationCluster startAlone() {
+    return start(kit("pekko-raft.sleep.after = auto"));
+  }
+
+  /** Starts further groups, until each process has this many. */
+  private void growTo(int count) {
+    growTo(count, cluster().names());
+  }
+
+  private void growTo(int count, List<String> processes) {
+    for (String process : processes) {
+      var unused =
+          cluster()
+              .on(
+                  process,
+                  system -> {
+                    PekkoRaft raft = PekkoRaft.get(system);
+                    for (int i = 1; i < count; i++) {
+                      if (raft.group("other-" + i).isEmpty()) {
+                        var unusedMember = raft.start("other-" + i, new Count());
+                      }
+                    }
+                    return raft;
+                  });
+    }
+  }
+
+  @Test
+  void a_running_group_begins_to_sleep_with_the_33rd_group_and_notices_a_silent_leader() {
+    ApplicationCluster cluster = startAlone();
+    growTo(FEW);
+    cluster.elapse(Duration.ofSeconds(3));
+    assertThat(asleep).isEmpty();
+
+    growTo(FEW + 1);
+    awaitSleepOf(ALL);
+    write(follower(), ADD, LIMIT);
+    awaitSleepOf(ALL);
+
+    String leader = leader();
+    cluster.isolate(leader);
+    awaitSuccessorOf(leader, FAILOVER);
+  }
+
+  @Test
+  void a_lease_that_was_checked_among_few_groups_is_kept_among_many() {
+    ApplicationCluster cluster = startAlone();
+    assertThat(holdsLease()).isTrue();
+
+    growTo(FEW + 1);
+    cluster.elapse(Duration.ofSeconds(5));
+
+    assertThat(asleep).isEmpty();
+    assertThat(holdsLease()).isTrue();
+  }
+
+  @Test
+  void a_check_of_the_lease_wakes_the_group_for_good() {
+    ApplicationCluster cluster = startAlone();
+    growTo(FEW + 1);
+    awaitSleepOf(ALL);
+    cluster.elapse(Duration.ofSeconds(1));
+
+    assertThat(holdsLease()).as("a simulation cannot wait within the call").isFalse();
+    cluster.elapse(Duration.ofSeconds(5));
+
+    assertThat(asleep).isEmpty();
+    assertThat(holdsLease()).isTrue();
+  }
+
+  @Test
+  void a_process_that_restarts_with_few_groups_keeps_the_group_awake_until_it_has_many() {
+    ApplicationCluster cluster = startAlone();
+    growTo(FEW + 1);
+    awaitSleepOf(ALL);
+    String restarted = follower();
+
+    cluster.crash(restarted);
+    asleep.remove(restarted);
+    cluster.start(restarted);
+    cluster.elapse(Duration.ofSeconds(5));
+    assertThat(asleep).isEmpty();
+
+    growTo(FEW + 1, List.of(restarted));
+    awaitSleepOf(ALL);
+  }
+
+  @Test
+  void a_sole_member_without_direct_connections_keeps_its_lease() {
+    ApplicationCluster cluster =
+        start(kit("pekko-raft { sleep.after = auto, lane.enabled = off }").processes(1));
+    growTo(FEW + 1);
+    cluster.elapse(Duration.ofSeconds(5));
+
+    assertThat(holdsLease()).isTrue();
+  }
+
+  @Test
+  void the_time_for_which_a_check_has_blocked_counts_against_the_lease() {
+    Leadership until400 = new Leadership(1, 0, false, 400, 0);
+
+    assertThat(until400.shown(() -> 49).holds(350)).isTrue();
+    assertThat(until400.shown(() -> 50).holds(350)).isFalse();
+  }
+}
