@@ -20,6 +20,7 @@
       <directory>${project.basedir}/../bin</directory>
       <outputDirectory>bin</outputDirectory>
       <includes>
+        <include>class-archive</include>
         <include>java-node</include>
         <include>load</include>
         <include>log-tool</include>

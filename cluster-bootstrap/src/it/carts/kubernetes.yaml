@@ -49,7 +49,7 @@ spec:
       containers:
         - name: carts
           image: carts:latest # yours
-          command: [java, "-XX:+UseG1GC", "-XX:MaxRAMPercentage=50", "-XX:+ExitOnOutOfMemoryError", "-Dconfig.resource=kubernetes.conf", carts.Main]
+          command: [java, "-XX:+UseG1GC", "-XX:MaxRAMPercentage=50", "-XX:+ExitOnOutOfMemoryError", "-XX:SharedArchiveFile=/app/classes.jsa", "-Dconfig.resource=kubernetes.conf", carts.Main]
           env:
             - { name: POD_NAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
             - { name: POD_NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }

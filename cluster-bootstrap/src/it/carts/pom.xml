@@ -113,10 +113,6 @@
           </systemPropertyVariables>
         </configuration>
       </plugin>
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <version>3.4.2</version>
-      </plugin>
       <!-- Copies the libraries to target/dependency, for the class path. -->
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -132,6 +128,19 @@
             </configuration>
           </execution>
         </executions>
+      </plugin>
+      <plugin>
+        <!-- The jar lists its libraries, because the image's archive of classes needs them in a fixed order. -->
+        <artifactId>maven-jar-plugin</artifactId>
+        <version>3.4.2</version>
+        <configuration>
+          <archive>
+            <manifest>
+              <addClasspath>true</addClasspath>
+              <useUniqueVersions>false</useUniqueVersions>
+            </manifest>
+          </archive>
+        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -8,6 +8,7 @@ import io.pekkoraft.testing.Program;
 import io.pekkoraft.testing.RunningProgram;
 import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -59,6 +60,7 @@ class ArchiveIT {
     return Program.of(List.of(command))
         .in(temp)
         .variable("JAVA_HOME", System.getProperty("java.home"))
+        .variable("CACHE_DIRECTORY", "/dev/null/cannot be created")
         // On one processor, the JVM's own choice would be the serial collector.
         .variable("JAVA_OPTS", "-Xmx160m -XX:TieredStopAtLevel=1 -XX:ActiveProcessorCount=1");
   }
@@ -132,6 +134,53 @@ class ArchiveIT {
       node.terminate();
       assertThat(node.awaitEnd()).as(node.output()).isZero();
     }
+  }
+
+  @Test
+  void a_server_restarts_with_an_archive_of_its_classes_unless_that_is_damaged() throws Exception {
+    Path cache = Files.createDirectory(temp.resolve("own cache"));
+    List<Integer> ports = FreePorts.take(2);
+    String member =
+        "{ id = a, host = 127.0.0.1, http-port = %d, port = %d }"
+            .formatted(ports.get(0), ports.get(1));
+    Files.writeString(
+        temp.resolve("sole.conf"),
+        "pekko-raft.node { id = a, data-dir = sole, members = [" + member + "] }");
+    Program server =
+        program(raft(), "server", "--config", "sole.conf")
+            .variable("CACHE_DIRECTORY", cache)
+            .variable("JDK_JAVA_OPTIONS", "-Xlog:class+load:loaded");
+
+    assertThat(restart(server, ports.get(0))).endsWith(".jar");
+    Waiting.until(
+        "only the archive is left",
+        () -> filesIn(cache).matches("raft-classes-\\d+\\.jsa"),
+        () -> filesIn(cache));
+    assertThat(restart(server, ports.get(0))).endsWith("shared objects file");
+
+    endNodes();
+    Path archive = cache.resolve(filesIn(cache));
+    assertThat(archive.toFile().setWritable(true)).isTrue();
+    try (RandomAccessFile file = new RandomAccessFile(archive.toFile(), "rw")) {
+      file.seek(1 << 20);
+      file.write(new byte[8 << 20]);
+    }
+    assertThat(restart(server, ports.get(0))).endsWith(".jar");
+  }
+
+  /** Kills the server, starts it, and returns from where it has loaded a class once it serves. */
+  private String restart(Program server, int port) throws IOException {
+    endNodes();
+    nodes.add(server.start());
+    send(request(port, "/kv/key").PUT(HttpRequest.BodyPublishers.ofString("value")));
+    return Files.readAllLines(temp.resolve("loaded")).stream()
+        .filter(line -> line.contains(" io.pekkoraft.server.Server source"))
+        .findAny()
+        .orElseThrow();
+  }
+
+  private static String filesIn(Path directory) {
+    return String.join(" ", directory.toFile().list());
   }
 
   @Test

@@ -27,7 +27,8 @@ class JavaNodeScriptTest {
   void install() throws IOException {
     home = Files.createDirectories(temp.resolve("pekko raft/bin")).toRealPath().resolve("..");
     for (String name :
-        List.of("java-node", "raft", "load", "log-tool", "run-cluster", "run-node")) {
+        List.of(
+            "java-node", "class-archive", "raft", "load", "log-tool", "run-cluster", "run-node")) {
       Path script = home.resolve("bin").resolve(name);
       Files.copy(Path.of("../bin", name), script, StandardCopyOption.COPY_ATTRIBUTES);
       Path link = Files.createDirectory(temp.resolve(name)).resolve("link");
@@ -45,6 +46,7 @@ class JavaNodeScriptTest {
             .in(temp)
             .withoutVariables(VARIABLES)
             .variable("JAVA_HOME", temp.resolve("a jre"))
+            .variable("CACHE_DIRECTORY", temp.resolve("cache"))
             .variables(environment)
             .run();
     assertThat(script.exitCode()).as(script.output()).isEqualTo(code);
@@ -81,6 +83,33 @@ class JavaNodeScriptTest {
     assertThat(run(0, options, "java-node", "-Xmx1g", "--add-opens", "a/b=c", "Main", "x y"))
         .containsSequence("-Xmx1g", "--add-opens", "a/b=c", "-XX:+UseG1GC")
         .containsSequence("-Xmx2g", "-Xlog:gc*", "Main", "x y");
+  }
+
+  /** Returns the name that a server's archive of classes gets, if it records one. */
+  private List<String> archive(Map<String, String> environment, String command) {
+    return run(0, environment, "raft", command).stream()
+        .filter(word -> word.startsWith("-XX:DumpLoadedClassList="))
+        .map(word -> word.replaceFirst("-\\d+\\.loaded$", ""))
+        .toList();
+  }
+
+  @Test
+  void a_server_needs_another_archive_of_classes_for_other_jars_or_another_heap() throws Exception {
+    Path jar = Files.writeString(Files.createDirectory(home.resolve("lib")).resolve("a.jar"), "1");
+    List<String> first = archive(Map.of(), "server");
+
+    assertThat(first).hasSize(1).isEqualTo(archive(Map.of("JAVA_OPTS", "-Da=b"), "server"));
+    assertThat(archive(Map.of("JAVA_OPTS", "-Xmx40g"), "server")).hasSize(1).isNotEqualTo(first);
+    Files.writeString(jar, "22");
+    assertThat(archive(Map.of(), "server")).hasSize(1).isNotEqualTo(first);
+
+    String failed = archive(Map.of("JAVA_OPTS", "-Xmx1g"), "server").get(0).split("=", 2)[1];
+    Files.createFile(Path.of(failed + ".log"));
+    assertThat(archive(Map.of("JAVA_OPTS", "-Xmx1g"), "server")).as("no second attempt").isEmpty();
+    assertThat(archive(Map.of("JAVA_OPTS", "@options"), "server")).isEmpty();
+    assertThat(archive(Map.of(), "status")).isEmpty();
+    assertThat(archive(Map.of("JAVA_OPTS", "-Xshare:auto"), "server")).isEmpty();
+    assertThat(archive(Map.of("CACHE_DIRECTORY", jar + "/cache"), "server")).isEmpty();
   }
 
   @Test

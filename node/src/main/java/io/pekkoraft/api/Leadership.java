@@ -138,7 +138,8 @@ public final class Leadership {
   /**
    * Returns the send time of the latest message that a majority acknowledged. The votes of the
    * election do not count. If a voter promises to refuse other candidates for less than this
-   * leader's election timeout, its acknowledgement is backdated by the difference.
+   * leader's election timeout, its acknowledgement is backdated by the difference. Read the clock
+   * after this call, which may block.
    */
   public long quorumSentNanos() {
     long unused = beforeLeaseCheck.getAsLong();

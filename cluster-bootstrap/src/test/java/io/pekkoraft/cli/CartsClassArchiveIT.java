@@ -1,0 +1,55 @@
+package io.pekkoraft.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.cluster.FreePorts;
+import io.pekkoraft.testing.Program;
+import io.pekkoraft.testing.RunningProgram;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Takes the steps of the sample's Dockerfile in a directory, without a container. */
+@EnabledIfSystemProperty(named = "raft.applications", matches = ".+")
+@Tag("extended")
+@Tag("applications")
+class CartsClassArchiveIT {
+
+  @Test
+  void a_node_of_the_image_loads_its_classes_from_the_archive(@TempDir Path app)
+      throws IOException {
+    assertThat(Files.readString(CartsSample.file("Dockerfile")))
+        .contains("RUN archive-classes /app", "CLASSPATH=\"/app/carts-1.jar:/app/*\"");
+    assertThat(Files.readString(CartsSample.file("kubernetes.yaml")))
+        .contains("-XX:SharedArchiveFile=/app/classes.jsa");
+    String management = "-Dpekko.management.http.port=" + FreePorts.take();
+    String build =
+        "cp target/dependency/* target/carts-1.jar \"$APP\" && bash archive-classes \"$APP\" ";
+    Program.Ended built =
+        CartsSample.shell(build + management)
+            .in(CartsSample.file(""))
+            .variable("APP", app)
+            .variable("HTTP_PORT", FreePorts.take())
+            .run();
+    assertThat(built.exitCode()).as(built.output()).isZero();
+
+    try (RunningProgram node =
+        Program.ofJdk("java")
+            .with("-Xlog:class+load:loaded", "-Dconfig.resource=dev.conf", "-Dcarts.http.port=0")
+            .with("-XX:SharedArchiveFile=classes.jsa", management, "carts.Main")
+            .variable("CLASSPATH", app + "/carts-1.jar:" + app + "/*")
+            .in(app)
+            .start()) {
+      node.awaitOutput("Serving carts");
+      assertThat(Files.readAllLines(app.resolve("loaded")))
+          .filteredOn(line -> line.contains(" org.apache.pekko.actor.ActorSystem source"))
+          .singleElement()
+          .asString()
+          .endsWith("shared objects file");
+    }
+  }
+}
