@@ -138,6 +138,7 @@ class ArchiveIT {
 
   @Test
   void a_server_restarts_with_an_archive_of_its_classes_unless_that_is_damaged() throws Exception {
+    run("cp", "-R", home().toString(), "plain"); // Java 17 archives no jar whose path has a space
     Path cache = Files.createDirectory(temp.resolve("own cache"));
     List<Integer> ports = FreePorts.take(2);
     String member =
@@ -147,7 +148,7 @@ class ArchiveIT {
         temp.resolve("sole.conf"),
         "pekko-raft.node { id = a, data-dir = sole, members = [" + member + "] }");
     Program server =
-        program(raft(), "server", "--config", "sole.conf")
+        program(temp + "/plain/bin/raft", "server", "--config", "sole.conf")
             .variable("CACHE_DIRECTORY", cache)
             .variable("JDK_JAVA_OPTIONS", "-Xlog:class+load:loaded");
 
