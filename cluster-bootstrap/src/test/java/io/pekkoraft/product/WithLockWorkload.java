@@ -44,6 +44,7 @@ final class WithLockWorkload implements Workload {
     private boolean hasStarted;
     private boolean hasThrown;
     private boolean wasHeldAtTheEnd;
+    private long grantedNanos;
 
     Turn(AppProcess process) {
       this.process = process;
@@ -85,6 +86,7 @@ final class WithLockWorkload implements Workload {
     private CompletionStage<String> hold(RaftHolding holding) {
       CompletableFuture<String> done = new CompletableFuture<>();
       holders.granted(process, holding);
+      grantedNanos = run.now();
       process.finishAfter(
           WORK_MILLIS,
           () -> {
@@ -107,7 +109,8 @@ final class WithLockWorkload implements Workload {
               "withLock gave %s; started: %s, threw: %s, held at the end: %s"
                   .formatted(outcome, hasStarted, hasThrown, wasHeldAtTheEnd));
       if (wasHeldAtTheEnd) {
-        process.served(KIND, run.now());
+        // The call ends only with the release, which may wait for a group that is gone.
+        process.served(KIND, grantedNanos);
       }
       askLater(process);
     }
