@@ -224,19 +224,13 @@ class JoiningTest {
     try (ApplicationCluster cluster =
         kit(4, "a", "b", "c").config("d", joining("b", "d")).seed(9).start()) {
       NodeId d = NodeId.of("d");
-      cluster.machine("d").disk().setLatency(Duration.ofMillis(300), Duration.ofMillis(300));
-      for (int i = 0; i < 20_000 && status(cluster, "a").configuration().member(d) == null; i++) {
-        cluster.elapse(Duration.ofMillis(1));
-      }
-      cluster.crash("d");
-      assertThat(members(cluster, "a", "counter").describe()).isEqualTo("a, b, c, d (learns)");
+      crashWhileCatchingUp(cluster);
       assertThat(
               change(
                   cluster,
                   "a",
                   present -> present.withLearner(member(present, "d").onlyLearning(true))))
           .isInstanceOf(MembershipOutcome.Changed.class);
-      cluster.machine("d").disk().setLatency(Duration.ZERO, Duration.ZERO);
       cluster.start("d");
       for (int i = 0; i < 200; i++) {
         cluster.elapse(Duration.ofMillis(100));
@@ -245,6 +239,35 @@ class JoiningTest {
       assertThat(members(cluster, "d", "counter").describe()).isEqualTo("a, b, c, d (learns)");
       assertThat(status(cluster, "d").reason()).isEmpty();
     }
+  }
+
+  @Test
+  void a_newcomer_that_loses_its_disk_while_it_catches_up_votes_although_all_have_restarted() {
+    try (ApplicationCluster cluster =
+        kit(4, "a", "b", "c").config("d", joining("b", "d")).seed(9).start()) {
+      crashWhileCatchingUp(cluster);
+      cluster.machine("d").disk().wipe();
+      for (String name : List.of("a", "b", "c")) {
+        cluster.crash(name);
+        cluster.start(name);
+      }
+
+      cluster.start("d");
+
+      awaitVoters(cluster, "a", "a", "b", "c", "d");
+    }
+  }
+
+  private static void crashWhileCatchingUp(ApplicationCluster cluster) {
+    NodeId d = NodeId.of("d");
+    cluster.machine("d").disk().setLatency(Duration.ofMillis(300), Duration.ofMillis(300));
+    for (int i = 0; i < 20_000 && status(cluster, "a").configuration().member(d) == null; i++) {
+      cluster.elapse(Duration.ofMillis(1));
+    }
+    cluster.crash("d");
+    cluster.machine("d").disk().setLatency(Duration.ZERO, Duration.ZERO);
+    cluster.elapse(Duration.ofMillis(100));
+    assertThat(members(cluster, "a", "counter").describe()).isEqualTo("a, b, c, d (learns)");
   }
 
   @Test

@@ -352,6 +352,11 @@ class ReadmissionTest {
         assertThat(incarnation(cluster, "a", "c")).isNotEqualTo(before);
         assertThat(status(cluster, "c", "counter").reason()).isEmpty();
         before = incarnation(cluster, "a", "c");
+        for (String name : List.of("a", "b")) { // they hear anew that it asks for no vote
+          cluster.crash(name);
+          cluster.start(name);
+        }
+        cluster.elapse(SOON);
       }
 
       change(cluster, "a", present -> present.withVoter(member(present, c)));

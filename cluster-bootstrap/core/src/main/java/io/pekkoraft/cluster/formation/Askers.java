@@ -2,6 +2,7 @@ package io.pekkoraft.cluster.formation;
 
 import io.pekkoraft.cluster.address.Incarnation;
 import io.pekkoraft.log.Configuration;
+import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.observe.GroupLogs;
 import java.util.HashMap;
@@ -19,6 +20,9 @@ final class Askers {
 
   /** Processes that have asked to become voters and are none yet, with their data directories. */
   private final Map<NodeId, Long> awaited = new HashMap<>();
+
+  /** Members that have voted or have not asked for a vote, with their data directories. */
+  private final Map<NodeId, Long> settled = new HashMap<>();
 
   private final FormerMembers former;
   private final GroupLogs logs;
@@ -45,21 +49,40 @@ final class Askers {
     }
   }
 
-  /** Somebody asks to become a member. */
-  void asksToJoin(MembersRequest request, Configuration present) {
-    if (!request.learns()) {
-      awaited.put(request.asker().node(), request.asker().incarnation());
+  /** Somebody asks who the members are, and perhaps to become one. */
+  void asks(MembersRequest request, Configuration present) {
+    Identity asker = request.asker();
+    if (request.joins() && !request.learns()) {
+      awaited.put(asker.node(), asker.incarnation());
       membersAre(present);
+    } else if (present.has(asker.node(), asker.incarnation())) {
+      settled.put(asker.node(), asker.incarnation());
     }
   }
 
-  /** Whether a process of this name was about to become a voter, and was not removed since. */
+  /**
+   * Whether a process of this name was about to become a voter, and was not removed since. For a
+   * learner that this process has not heard since its start, the log decides: it was, unless it is
+   * a permanent one.
+   */
   boolean isAwaited(NodeId name, Configuration present) {
     Long incarnation = awaited.get(name);
-    return incarnation != null && !former.wasRemoved(name, incarnation, present);
+    if (incarnation != null && !former.wasRemoved(name, incarnation, present)) {
+      return true;
+    }
+    Member member = present.member(name);
+    Long settledAs = settled.get(name);
+    return member != null
+        && member.hasJoined()
+        && !present.isVoter(name)
+        && !member.onlyLearns()
+        && (settledAs == null || !present.has(name, settledAs));
   }
 
   void membersAre(Configuration now) {
+    if (!now.isJoint()) {
+      now.voters().forEach(voter -> settled.put(voter.id(), voter.incarnation()));
+    }
     awaited
         .entrySet()
         .removeIf(

@@ -303,8 +303,8 @@ final class MemberDiscovery {
     }
     if (present != null && !phase.isLeftBehind() && isAdmitted() && asker.sameGroup(self)) {
       tellMembers(state, asker.node(), request.address());
+      askers.asks(request, present);
       if (request.joins()) {
-        askers.asksToJoin(request, present);
         listener.asksToJoin(
             new Member(asker.node(), asker.incarnation(), request.address(), request.witness()),
             request.learns(),

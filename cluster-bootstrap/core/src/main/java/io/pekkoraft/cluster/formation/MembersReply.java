@@ -9,8 +9,8 @@ import org.apache.pekko.annotation.InternalApi;
  * @param teller who says it
  * @param proposal the group as it was formed
  * @param members who is a member by now, as far as the teller knows
- * @param awaited true if a process of the asker's name was about to become a voter, when it was
- *     heard last
+ * @param awaited true if a process of the asker's name was about to become a voter, as far as the
+ *     teller knows
  */
 @InternalApi
 public record MembersReply(
