@@ -184,7 +184,9 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
   }
 
   /**
-   * Returns a copy in which the given member is a learner, whatever it was before.
+   * Returns a copy in which the given member is a learner, whatever it was before. Pass {@code
+   * member.onlyLearning(true)} if it is to stay one. Otherwise the autopilot may promote it, and it
+   * may come back as a voter after it has lost its disk.
    *
    * @throws IllegalArgumentException if no voter would remain
    */
