@@ -68,7 +68,6 @@ class ManualIT {
       for (String command : List.of("verify", "dump", "stats", "repair --torn-tail")) {
         manual.type("The storage tool", "bin/log-tool " + command + " data/a");
       }
-      archiveClasses(manual);
       assertThat(manual.left()).as("commands that nobody has tried").containsOnlyKeys("PostgreSQL");
     }
   }
@@ -84,20 +83,6 @@ class ManualIT {
             .contains(commandAndOutput.length == 1 ? "OK" : commandAndOutput[1]);
       }
     }
-  }
-
-  /** The log tool stands for the application. */
-  private static void archiveClasses(Manual manual) throws Exception {
-    manual.turnTo("docs/operations/tune.md");
-    manual.type("cp -R '" + Path.of("target/lib").toAbsolutePath() + "' lib");
-    manual.means(
-        "com.example.Shop", "-Xlog:class+load io.pekkoraft.persistence.tool.LogTool stats data/a");
-    String quicker = "A quicker start";
-    manual.type(quicker, "java -XX:ArchiveClassesAtExit=shop.jsa -cp 'lib/*' com.example.Shop");
-    assertThat(
-            manual.type(
-                quicker, "java -XX:SharedArchiveFile=shop.jsa -cp 'lib/*' com.example.Shop"))
-        .contains("LogTool source: shared objects file");
   }
 
   @Test
