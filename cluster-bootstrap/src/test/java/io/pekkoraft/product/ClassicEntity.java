@@ -1,5 +1,6 @@
 package io.pekkoraft.product;
 
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.Set;
 import org.apache.pekko.actor.ActorRef;
@@ -130,9 +131,13 @@ final class ClassicEntity {
       known.ownerBegan = Math.max(known.ownerBegan, began);
       long last = lastSequenceNr();
       long gone = last - replayed;
+      // A successor can write on and delete all events while this instance waits for its replay.
+      boolean isOvertaken = replayed == 0 && Collections.max(cuts) > last;
       run.require(
           known != present()
-              || (cuts.contains(gone) && gone >= deletedBefore && last >= writtenBefore),
+              || ((cuts.contains(gone) || isOvertaken)
+                  && gone >= deletedBefore
+                  && last >= writtenBefore),
           Invariant.DELETIONS_ARE_EXACT,
           () ->
               "%s at %s replays the events after %d up to %d, but %d were written and %d deleted"
