@@ -294,6 +294,31 @@ class ReadmissionTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 100, 300, 1_000, 100_000})
+  void a_member_whose_disk_fills_during_its_return_goes_on_when_there_is_room(int freeBytes) {
+    try (ApplicationCluster cluster = cluster(11)) {
+      assertThat(count(cluster, "a", "counter", "one")).isEqualTo(1);
+      assertThat(count(cluster, "a", "other", "one")).isEqualTo(1);
+      long before = incarnation(cluster, "a", "c");
+      Disk disk = cluster.machine("c").disk();
+      cluster.crash("c");
+      disk.damage();
+      cluster.start("c");
+      cluster.machine("c").hang("pekko-raft.state-machine-dispatcher"::equals);
+      cluster.elapse(Duration.ofSeconds(2));
+      assertThat(member(cluster, "c", "counter").whyNotStarted()).contains("comes back");
+      disk.setCopiesOnWrite(true);
+      disk.setUsable(freeBytes);
+      cluster.machine("c").hangNoMore();
+      cluster.elapse(Duration.ofMinutes(1));
+
+      disk.heal();
+
+      awaitWhole(cluster, "c", before);
+    }
+  }
+
   @Test
   void a_group_can_be_formed_again_where_the_log_was_damaged_once() {
     try (ApplicationCluster cluster = cluster(7)) {

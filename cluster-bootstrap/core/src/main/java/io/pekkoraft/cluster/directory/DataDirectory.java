@@ -156,33 +156,34 @@ public final class DataDirectory implements AutoCloseable {
    */
   public synchronized GroupDirectory group(String name) {
     try {
-      requireOpen();
-      requireOwnFiles(name);
-      for (String deleted : List.copyOf(deletions.keySet())) {
-        if (deleted.equalsIgnoreCase(name)) { // on some disks they would share a directory
-          removeDeletedFiles(deleted);
-        }
-      }
-      if (deletions.containsKey(name) && !incarnations.containsKey(name)) {
-        // INCARNATIONS has lost the line. The deleted member must not run again.
-        incarnations.put(name, anotherIncarnation());
-        IncarnationsFile.write(files, incarnations);
-      }
-      GroupDirectory found = part(name);
-      if (found.hasReturned() && !found.isLater()) {
-        // The first member must not run again. One that has no log finds that it has to come back.
-        LOG.warn(
-            "the data directory {} has lost what {} said of '{}'",
-            path,
-            IncarnationsFile.NAME,
-            name);
-        incarnations.put(name, anotherIncarnation());
-        return part(name);
-      }
-      return found;
+      return openGroup(name);
     } catch (IOException failed) {
       throw refuse(path, "cannot be used: " + failed);
     }
+  }
+
+  private GroupDirectory openGroup(String name) throws IOException {
+    requireOpen();
+    requireOwnFiles(name);
+    for (String deleted : List.copyOf(deletions.keySet())) {
+      if (deleted.equalsIgnoreCase(name)) { // on some disks they would share a directory
+        removeDeletedFiles(deleted);
+      }
+    }
+    if (deletions.containsKey(name) && !incarnations.containsKey(name)) {
+      // INCARNATIONS has lost the line. The deleted member must not run again.
+      incarnations.put(name, anotherIncarnation());
+      IncarnationsFile.write(files, incarnations);
+    }
+    GroupDirectory found = part(name);
+    if (found.hasReturned() && !found.isLater()) {
+      // The first member must not run again. One that has no log finds that it has to come back.
+      LOG.warn(
+          "the data directory {} has lost what {} said of '{}'", path, IncarnationsFile.NAME, name);
+      incarnations.put(name, anotherIncarnation());
+      return part(name);
+    }
+    return found;
   }
 
   /**
@@ -249,32 +250,31 @@ public final class DataDirectory implements AutoCloseable {
    * What the old one had is set aside: {@link #setAside}. Blocks. If it is cut short, the next
    * start finds that the old member is none any more, and replaces it again.
    *
-   * @throws OperatorException if too much is set aside already, or the disk does not do it
+   * @return the part of the new member
+   * @throws OperatorException if too much is set aside already
+   * @throws IOException if the disk fails; the call can then be repeated
    */
-  public synchronized void replaceMember(String name) {
+  public synchronized GroupDirectory replaceMember(String name) throws IOException {
     releases.getOrDefault(name, () -> {}).run();
-    GroupDirectory before = group(name);
-    try {
-      if (before.wasStarted()) {
-        List<String> kept = setAside(name);
-        if (kept.size() >= MOST_SET_ASIDE) {
-          throw refuse(
-              path,
-              "has lost the group '"
-                  + name
-                  + "' several times: check the disk, then delete "
-                  + String.join(", ", kept)
-                  + " in it, and start this process again");
-        }
-        allSetAside = null;
-        provider.rename(
-            path.resolve(GROUP + name), setAsideName(name, before.identity().incarnation()));
+    GroupDirectory before = openGroup(name);
+    if (before.wasStarted()) {
+      List<String> kept = setAside(name);
+      if (kept.size() >= MOST_SET_ASIDE) {
+        throw refuse(
+            path,
+            "has lost the group '"
+                + name
+                + "' several times: check the disk, then delete "
+                + String.join(", ", kept)
+                + " in it, and start this process again");
       }
-      incarnations.put(name, anotherIncarnation());
-      IncarnationsFile.write(files, incarnations);
-    } catch (IOException failed) {
-      throw refuse(path, "cannot be used: " + failed);
+      allSetAside = null;
+      provider.rename(
+          path.resolve(GROUP + name), setAsideName(name, before.identity().incarnation()));
     }
+    incarnations.put(name, anotherIncarnation());
+    IncarnationsFile.write(files, incarnations);
+    return openGroup(name);
   }
 
   /** Where the replicated journal keeps its state, if this is the name of its group. */

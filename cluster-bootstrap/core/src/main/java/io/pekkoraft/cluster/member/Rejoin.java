@@ -5,8 +5,11 @@ import io.pekkoraft.cluster.directory.DataDirectory;
 import io.pekkoraft.cluster.directory.GroupDirectory;
 import io.pekkoraft.cluster.member.MemberState.Forming;
 import io.pekkoraft.cluster.member.MemberState.Rejoining;
+import io.pekkoraft.persistence.file.NoSpaceException;
 import io.pekkoraft.persistence.wal.WalStores;
+import io.pekkoraft.persistence.wal.store.WalFullException;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -14,6 +17,7 @@ import java.util.function.Predicate;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.slf4j.event.Level;
+import scala.concurrent.ExecutionContext;
 
 /**
  * Brings a member that has lost something it had promised back as a new member, with another
@@ -39,6 +43,8 @@ final class Rejoin {
 
   /** In a row, without voting in between. */
   private static final int MOST_ATTEMPTS = 3;
+
+  private static final Duration WAIT_FOR_ROOM = Duration.ofSeconds(5);
 
   private final ProcessContext here;
   private final DataDirectory data;
@@ -161,13 +167,39 @@ final class Rejoin {
                     if (failure == null) {
                       membership.replaceDirectory(prepared);
                       lifecycle.formAgain(rejoining, membership.formationSettings());
+                    } else if (isDiskFull(failure)) {
+                      prepareLater(rejoining, reason);
                     } else {
                       lifecycle.fail(reason + "; and the log cannot be used: " + failure);
                     }
                   });
     } catch (IOException | RuntimeException failed) {
       done.complete(Done.done());
-      lifecycle.fail(reason + "; and it cannot come back by itself: " + failed.getMessage());
+      if (isDiskFull(failed)) {
+        prepareLater(rejoining, reason);
+      } else {
+        String why = failed instanceof IOException ? failed.toString() : failed.getMessage();
+        lifecycle.fail(reason + "; and it cannot come back by itself: " + why);
+      }
+    }
+  }
+
+  private static boolean isDiskFull(Throwable failure) {
+    return NoSpaceException.isCauseOf(failure) || failure.getCause() instanceof WalFullException;
+  }
+
+  private void prepareLater(Rejoining rejoining, String reason) {
+    lifecycle.log(
+        Level.WARN,
+        "%s: the disk of %s is full. Free some space; this member then comes back by itself"
+            .formatted(membership.identity().group(), data.path()));
+    if (!lifecycle.isStopping()) {
+      here.system()
+          .scheduler()
+          .scheduleOnce(
+              WAIT_FOR_ROOM,
+              () -> prepare(rejoining, reason),
+              ExecutionContext.fromExecutor(here.mayBlock()));
     }
   }
 }

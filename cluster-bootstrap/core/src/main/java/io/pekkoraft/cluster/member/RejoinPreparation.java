@@ -36,8 +36,7 @@ final class RejoinPreparation {
    */
   static CompletionStage<GroupDirectory> prepare(
       ActorSystem<?> system, String journal, DataDirectory data, String group) throws IOException {
-    data.replaceMember(group);
-    GroupDirectory directory = data.group(group);
+    GroupDirectory directory = data.replaceMember(group);
     List<String> setAside = data.setAside(group);
     if (!setAside.isEmpty()) {
       LOG.warn(
