@@ -1,6 +1,5 @@
 package io.pekkoraft.product;
 
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.Set;
 import org.apache.pekko.actor.ActorRef;
@@ -39,6 +38,7 @@ final class ClassicEntity {
     final int era;
     long written;
     long deleted;
+    long highestCut;
 
     /** The moment at which the latest instance began that has finished its recovery. */
     long ownerBegan;
@@ -132,7 +132,7 @@ final class ClassicEntity {
       long last = lastSequenceNr();
       long gone = last - replayed;
       // A successor can write on and delete all events while this instance waits for its replay.
-      boolean isOvertaken = replayed == 0 && Collections.max(cuts) > last;
+      boolean isOvertaken = replayed == 0 && known.highestCut > last;
       run.require(
           known != present()
               || ((cuts.contains(gone) || isOvertaken)
@@ -169,6 +169,7 @@ final class ClassicEntity {
         case 2 -> {
           cut = lastSequenceNr();
           cuts.add(cut);
+          known.highestCut = Math.max(known.highestCut, cut);
           deleteMessages(Long.MAX_VALUE);
           write();
         }
