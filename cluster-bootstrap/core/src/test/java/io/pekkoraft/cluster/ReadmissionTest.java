@@ -311,7 +311,10 @@ class ReadmissionTest {
       disk.setCopiesOnWrite(true);
       disk.setUsable(freeBytes);
       cluster.machine("c").hangNoMore();
-      cluster.elapse(Duration.ofMinutes(1));
+      cluster.elapse(Duration.ofSeconds(62));
+      if (freeBytes == 0) {
+        assertThat(status(cluster, "c", "counter").reason()).contains("is full. Free some space");
+      }
 
       disk.heal();
 

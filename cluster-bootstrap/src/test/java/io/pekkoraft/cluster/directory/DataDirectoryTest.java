@@ -252,6 +252,26 @@ class DataDirectoryTest {
   }
 
   @Test
+  void a_new_member_gets_its_directory_only_when_its_incarnation_is_on_disk() throws IOException {
+    Path path = temporary.resolve("data");
+    AtomicLong drawn = new AtomicLong(5);
+    long incarnation;
+    try (DataDirectory data = open(path, () -> drawn.addAndGet(1L << 32))) {
+      data.group("kv").markStarted();
+      Path inTheWay = path.resolve(IncarnationsFile.NAME);
+      Files.deleteIfExists(inTheWay);
+      Files.createDirectory(inTheWay);
+      assertThatThrownBy(() -> data.replaceMember("kv")).isInstanceOf(IOException.class);
+      Files.delete(inTheWay);
+
+      incarnation = data.group("kv").identity().incarnation();
+    }
+    try (DataDirectory data = open(path, () -> 1)) {
+      assertThat(data.identity("kv").incarnation()).isEqualTo(incarnation);
+    }
+  }
+
+  @Test
   void a_group_that_is_lost_again_and_again_waits_for_a_person() throws IOException {
     Path path = temporary.resolve("data");
     AtomicLong drawn = new AtomicLong(5);

@@ -57,6 +57,9 @@ public final class DataDirectory implements AutoCloseable {
   /** Of the groups in which this node's first member was replaced or deleted. */
   private final Map<String, Long> incarnations;
 
+  /** The groups whose new member must not run yet, because its incarnation is not on disk. */
+  private final Set<String> unwritten = new LinkedHashSet<>();
+
   private final Map<String, DeletionFile> deletions;
 
   /** By the name of a group: closes what is open in its directory while no member runs. */
@@ -165,6 +168,10 @@ public final class DataDirectory implements AutoCloseable {
   private GroupDirectory openGroup(String name) throws IOException {
     requireOpen();
     requireOwnFiles(name);
+    if (unwritten.contains(name)) {
+      IncarnationsFile.write(files, incarnations);
+      unwritten.clear();
+    }
     for (String deleted : List.copyOf(deletions.keySet())) {
       if (deleted.equalsIgnoreCase(name)) { // on some disks they would share a directory
         removeDeletedFiles(deleted);
@@ -273,7 +280,7 @@ public final class DataDirectory implements AutoCloseable {
           path.resolve(GROUP + name), setAsideName(name, before.identity().incarnation()));
     }
     incarnations.put(name, anotherIncarnation());
-    IncarnationsFile.write(files, incarnations);
+    unwritten.add(name);
     return openGroup(name);
   }
 

@@ -17,7 +17,6 @@ import java.util.function.Predicate;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.slf4j.event.Level;
-import scala.concurrent.ExecutionContext;
 
 /**
  * Brings a member that has lost something it had promised back as a new member, with another
@@ -189,17 +188,24 @@ final class Rejoin {
   }
 
   private void prepareLater(Rejoining rejoining, String reason) {
-    lifecycle.log(
-        Level.WARN,
-        "%s: the disk of %s is full. Free some space; this member then comes back by itself"
-            .formatted(membership.identity().group(), data.path()));
-    if (!lifecycle.isStopping()) {
-      here.system()
-          .scheduler()
-          .scheduleOnce(
-              WAIT_FOR_ROOM,
-              () -> prepare(rejoining, reason),
-              ExecutionContext.fromExecutor(here.mayBlock()));
+    Rejoining waiting =
+        new Rejoining(
+            "the disk of %s is full. Free some space; this member then comes back by itself"
+                .formatted(data.path()));
+    Runnable again =
+        () ->
+            lifecycle.endRun(
+                MemberLifecycle.is(waiting),
+                rejoining,
+                here.mayBlock(),
+                () -> prepare(rejoining, reason));
+    Runnable pause =
+        () ->
+            here.system()
+                .scheduler()
+                .scheduleOnce(WAIT_FOR_ROOM, again, here.system().executionContext());
+    if (lifecycle.endRun(MemberLifecycle.is(rejoining), waiting, Runnable::run, pause)) {
+      lifecycle.log(Level.WARN, membership.identity().group() + ": " + waiting.reason());
     }
   }
 }
