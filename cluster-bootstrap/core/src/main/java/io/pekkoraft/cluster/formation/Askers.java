@@ -81,7 +81,9 @@ final class Askers {
 
   void membersAre(Configuration now) {
     if (!now.isJoint()) {
-      now.voters().forEach(voter -> settled.put(voter.id(), voter.incarnation()));
+      now.members().stream()
+          .filter(member -> now.isVoter(member.id()))
+          .forEach(voter -> settled.put(voter.id(), voter.incarnation()));
     }
     awaited
         .entrySet()
