@@ -382,13 +382,15 @@ public final class ShardedNode {
   /** Retries slow down, so that a long outage does not overflow the region's buffer. */
   private void read(String entity, long since, AtomicBoolean answered, Runnable then) {
     if (!answered.get()) {
+      // Without an executor, a stage of Pekko starts a thread for each answer on two cores.
       ask(entity, "get")
-          .thenRun(
+          .thenRunAsync(
               () -> {
                 if (!answered.getAndSet(true)) {
                   then.run();
                 }
-              });
+              },
+              Runnable::run);
       Duration pause =
           Duration.ofNanos(Math.max(RETRY.toNanos(), (System.nanoTime() - since) / 20));
       system
