@@ -113,6 +113,7 @@ public final class ClusterBenchmark {
       case JOURNAL_IDS -> new LargeJournalBenchmark(size).run(directory);
       case STATE_MIB -> new LargeStateBenchmark(directory, otherDisk.orElse(directory), size).run();
       case KEYS -> ManyKeysBenchmark.run(directory, size);
+      case TENFOLD -> new Tenfold(options).run();
       case JGROUPS -> {
         describeMachine();
         new Comparisons(options).withJGroups();

@@ -59,6 +59,17 @@ class ClusterBenchmarkIT {
     assertThat(run("--keys", 1000)).containsPattern("(?s)100 keys, .*1,000 keys, 0 MiB: snapshot");
   }
 
+  @Test
+  void the_journal_is_measured_at_two_sizes() {
+    assertThat(run("--tenfold", 100))
+        .contains(
+            "| entities | 100 |",
+            "| events of an entity | 1,000 |",
+            "| live queries | 10 |",
+            "| projections | 1 |",
+            "| events in a backup | 4,000 |");
+  }
+
   private String run(Object... options) {
     Path data = temp.resolve("data");
     String said =

@@ -21,6 +21,7 @@ final class Options {
     JOURNAL_IDS,
     STATE_MIB,
     KEYS,
+    TENFOLD,
     JGROUPS,
     POSTGRESQL
   }
@@ -101,6 +102,7 @@ final class Options {
           measure(Large.JOURNAL_IDS, number(name, value, 10_000, Integer.MAX_VALUE));
       case "--state-mib" -> measure(Large.STATE_MIB, number(name, value, 256, 1 << 20));
       case "--keys" -> measure(Large.KEYS, number(name, value, 10, Integer.MAX_VALUE));
+      case "--tenfold" -> measure(Large.TENFOLD, number(name, value, 100, 100_000));
       case "--jgroups" -> measure(Large.JGROUPS, number(name, value, 1, 1000));
       case "--postgresql" -> measure(Large.POSTGRESQL, number(name, value, 1, 1000));
       case "--other-disk" -> otherDisk = Path.of(given(name, value));
