@@ -7,6 +7,7 @@ import io.pekkoraft.cluster.formation.MembersReply;
 import io.pekkoraft.node.NodeObservers;
 import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.testkit.fullstack.Flight;
+import io.pekkoraft.host.PastMembers;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -79,6 +80,9 @@ final class IdleGroups {
               }
             });
     all().forEach(one -> one.startGroup(process));
+    if (run.mix.sleepsAutomatically() && process.node.kind != Node.Kind.CLIENT) {
+      process.after(run.random.nextInt(2_000), () -> PastMembers.addMany(process.system));
+    }
   }
 
   Map<Group, State> confirmed() {

@@ -133,6 +133,11 @@ final class Mix {
     return Draw.stream(seed, name);
   }
 
+  /** Whether the groups sleep by default, because their processes have had many of them. */
+  boolean sleepsAutomatically() {
+    return has(Feature.SLEEP) && stream("automatic sleep").nextInt(3) == 2;
+  }
+
   boolean has(Feature feature) {
     return features.contains(feature);
   }

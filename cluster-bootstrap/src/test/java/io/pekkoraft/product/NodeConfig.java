@@ -72,7 +72,9 @@ final class NodeConfig {
       text.append("journal.replicas = 3\n");
     }
     if (mix.has(Mix.Feature.SLEEP)) {
-      text.append("sleep.after = %d ms\n".formatted(mix.stream("sleep").nextInt(1, 600)));
+      if (!mix.sleepsAutomatically()) {
+        text.append("sleep.after = %d ms\n".formatted(mix.stream("sleep").nextInt(1, 600)));
+      }
       text.append("sleep.clients = %b\n".formatted(mix.stream("sleeping clients").nextInt(3) > 0));
     }
     if (mix.has(Mix.Feature.SPREADING)) {
