@@ -113,7 +113,10 @@ public final class ClusterBenchmark {
       case JOURNAL_IDS -> new LargeJournalBenchmark(size).run(directory);
       case STATE_MIB -> new LargeStateBenchmark(directory, otherDisk.orElse(directory), size).run();
       case KEYS -> ManyKeysBenchmark.run(directory, size);
-      case TENFOLD -> new Tenfold(options).run();
+      case TENFOLD -> {
+        describeMachine();
+        new Tenfold(options).run();
+      }
       case JGROUPS -> {
         describeMachine();
         new Comparisons(options).withJGroups();
@@ -471,7 +474,7 @@ public final class ClusterBenchmark {
     }
   }
 
-  private static void delete(Path directory) {
+  static void delete(Path directory) {
     try {
       for (Path file : walk(directory)) {
         Files.deleteIfExists(file);

@@ -34,6 +34,9 @@ final class GrowingNode implements AutoCloseable {
 
   private static final int OUTSTANDING_EVENTS = 1000;
 
+  /** These entities start the shards, so that no measurement includes that. */
+  private static final int IDS_FOR_ALL_SHARDS = 500;
+
   /** Persists some events. The reply is the number of all events of the entity. */
   record Append(int events, ActorRef<Integer> replyTo) {}
 
@@ -100,7 +103,7 @@ final class GrowingNode implements AutoCloseable {
     RaftJournal.get(system).whenReady(PATIENCE).toCompletableFuture().join();
     ClusterSharding.get(system)
         .init(Entity.of(TYPE, context -> new Writer(Integer.parseInt(context.getEntityId()))));
-    append(-1, 0).toCompletableFuture().join();
+    repeat(IDS_FOR_ALL_SHARDS, IDS_FOR_ALL_SHARDS, number -> append(-1 - number, 0));
   }
 
   static PersistenceId idOf(int number) {

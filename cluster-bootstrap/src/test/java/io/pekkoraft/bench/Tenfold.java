@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
@@ -36,6 +38,7 @@ final class Tenfold {
   private record Cost(double seconds, long heapMib) {}
 
   private final Options options;
+  private final List<String> rows = new ArrayList<>();
 
   Tenfold(Options options) {
     this.options = options;
@@ -43,29 +46,32 @@ final class Tenfold {
 
   void run() throws IOException {
     int entities = options.size();
-    System.out.println("| | Size | Seconds | With ten times | Ratio | Heap MiB | With ten times |");
-    System.out.println("| --- | ---: | ---: | ---: | ---: | ---: | ---: |");
     row("entities", entities, (node, size) -> () -> node.appendToEach(size, 1));
     row("events of an entity", entities / 100 * EVENTS_OF_A_WRITE, Tenfold::recovery);
     row("live queries", entities / 10, Tenfold::liveQueries);
     row("projections", Math.max(1, entities / 500), Tenfold::projections);
     row("events in a backup", entities / 25 * EVENTS_OF_A_WRITE, Tenfold::backup);
+    System.out.println("| | Size | Time s | Tenfold s | Ratio | Heap MiB | Tenfold MiB |");
+    System.out.println("| --- | ---: | ---: | ---: | ---: | ---: | ---: |");
+    rows.forEach(System.out::println);
   }
 
   /** The usual size comes last, so that a cold JVM cannot lower the ratio. */
   private void row(String name, int size, Scene scene) throws IOException {
+    System.out.println("Measuring " + name + " ...");
     var unusedWarmUp = measure(scene, size);
     Cost large = measure(scene, 10 * size);
     Cost usual = measure(scene, size);
-    System.out.printf(
-        "| %s | %,d | %.2f | %.2f | %.1f | %d | %d |%n",
-        name,
-        size,
-        usual.seconds(),
-        large.seconds(),
-        large.seconds() / usual.seconds(),
-        usual.heapMib(),
-        large.heapMib());
+    rows.add(
+        String.format(
+            "| %s | %,d | %.2f | %.2f | %.1f | %d | %d |",
+            name,
+            size,
+            usual.seconds(),
+            large.seconds(),
+            large.seconds() / usual.seconds(),
+            usual.heapMib(),
+            large.heapMib()));
   }
 
   private Cost measure(Scene scene, int size) throws IOException {
@@ -78,6 +84,8 @@ final class Tenfold {
       var memory = ManagementFactory.getMemoryMXBean();
       memory.gc();
       return new Cost(seconds, memory.getHeapMemoryUsage().getUsed() >> 20);
+    } finally {
+      ClusterBenchmark.delete(directory);
     }
   }
 
@@ -107,6 +115,7 @@ final class Tenfold {
         var unused =
             RaftReadJournal.get(node.system)
                 .eventsByPersistenceId(GrowingNode.idOf(i).id(), 1, Long.MAX_VALUE)
+                .log("live query") // reports a failure
                 .runForeach(event -> delivered.release(), node.system);
       }
       follow(node, queries, delivered, queries);
