@@ -8,6 +8,7 @@ import io.pekkoraft.testing.RunningProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -27,21 +28,13 @@ class CartsClassArchiveIT {
     assertThat(Files.readString(CartsSample.file("kubernetes.yaml")))
         .contains("-XX:SharedArchiveFile=/app/classes.jsa");
     String management = "-Dpekko.management.http.port=" + FreePorts.take();
-    String build =
-        "cp target/dependency/* target/carts-1.jar \"$APP\" && bash archive-classes \"$APP\" ";
-    Program.Ended built =
-        CartsSample.shell(build + management)
-            .in(CartsSample.file(""))
-            .variable("APP", app)
-            .variable("HTTP_PORT", FreePorts.take())
-            .run();
-    assertThat(built.exitCode()).as(built.output()).isZero();
+    CartsImage image = CartsImage.build(app);
 
     try (RunningProgram node =
         Program.ofJdk("java")
             .with("-Xlog:class+load:loaded", "-Dconfig.resource=dev.conf", "-Dcarts.http.port=0")
             .with("-XX:SharedArchiveFile=classes.jsa", management, "carts.Main")
-            .variable("CLASSPATH", app + "/carts-1.jar:" + app + "/*")
+            .variable("CLASSPATH", image.classPath(List.of()))
             .in(app)
             .start()) {
       node.awaitOutput("Serving carts");

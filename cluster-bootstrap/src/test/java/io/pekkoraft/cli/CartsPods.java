@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 /**
  * Runs the StatefulSet of the carts as processes, with the command and the variables of its
  * manifest. Each start of a pod gets a new loopback address, which needs Linux. Only the ports, the
- * volume's path, the name server and the size of the JVM differ from Kubernetes.
+ * paths, the name server and the size of the JVM differ from Kubernetes.
  */
 final class CartsPods implements AutoCloseable {
   private static final String NAMESPACE = "shop";
@@ -39,11 +39,13 @@ final class CartsPods implements AutoCloseable {
   private final List<String> libraries = new ArrayList<>();
   private final List<String> settings = new ArrayList<>();
   private final Path volumes;
+  private final CartsImage image;
   private final String manifest;
   private final HeadlessService service;
 
   CartsPods(Path volumes) throws IOException {
     this.volumes = volumes;
+    image = CartsImage.build(Files.createDirectory(volumes.resolve("app")));
     manifest = Files.readString(CartsSample.file("kubernetes.yaml"));
     service = new HeadlessService("carts." + NAMESPACE + ".svc.cluster.local", addresses.values());
   }
@@ -101,10 +103,12 @@ final class CartsPods implements AutoCloseable {
         .forEach(it -> variables.put(it.group(1), fields.get(it.group(2))));
     List<String> options =
         new ArrayList<>(List.of(command().group(1).replace("\"", "").split(", ", -1)));
+    options.replaceAll(option -> option.replace("=/app/", "=" + image.app() + "/"));
     options.addAll(settings);
     options.addAll(service.javaOptions());
     options.addAll(
         List.of(
+            "-Xshare:on", // Otherwise a JVM silently ignores an archive that it cannot use.
             "-Xmx256m",
             "-XX:TieredStopAtLevel=1",
             "-Dpekko-raft.node.data-dir=" + data(pod),
@@ -113,7 +117,7 @@ final class CartsPods implements AutoCloseable {
             "-Dcarts.http.port=" + httpPort));
     RunningProgram process =
         CartsSample.shell("exec " + command)
-            .variable("CLASSPATH", CartsSample.classPath(libraries))
+            .variable("CLASSPATH", image.classPath(libraries))
             .variable("JDK_JAVA_OPTIONS", '"' + String.join("\" \"", options) + '"')
             .variables(variables)
             .logTo(volumes.resolve("carts-%d-at-%s.log".formatted(pod, address(pod))))

@@ -15,7 +15,7 @@ final class CartsSample {
     return Path.of(System.getProperty("raft.applications"), "carts", name);
   }
 
-  static String classPath(List<String> furtherJars) {
+  private static String classPath(List<String> furtherJars) {
     return Stream.concat(
             Stream.of(file("target/*"), file("target/dependency/*")), furtherJars.stream())
         .map(Object::toString)
@@ -30,7 +30,7 @@ final class CartsSample {
         .with("-cp", classPath(furtherJars), "carts.Main");
   }
 
-  /** Returns a shell with {@code java}, {@code raft} and the class path of the sample's image. */
+  /** Returns a shell with {@code java}, {@code raft} and the sample's class path. */
   static Program shell(String script) {
     return Program.of("sh", "-c", "raft() { sh \"$RAFT\" \"$@\"; }\n" + script)
         .variable("RAFT", file("raft"))

@@ -1,0 +1,30 @@
+package io.pekkoraft.cli;
+
+import static java.util.stream.Collectors.joining;
+
+import io.pekkoraft.cluster.FreePorts;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The directory {@code /app} of the sample's image, with the jars and their class archive. */
+record CartsImage(Path app) {
+
+  /** Takes the steps of the Dockerfile in an existing directory, without a container. */
+  static CartsImage build(Path app) {
+    CartsSample.shell(
+            "cp target/dependency/* target/carts-1.jar \"$APP\" && bash archive-classes \"$APP\""
+                + " -Dpekko.management.http.port="
+                + FreePorts.take())
+        .in(CartsSample.file(""))
+        .variable("APP", app)
+        .variable("HTTP_PORT", FreePorts.take())
+        .output();
+    return new CartsImage(app);
+  }
+
+  String classPath(List<String> furtherJars) {
+    return Stream.concat(Stream.of(app + "/carts-1.jar", app + "/*"), furtherJars.stream())
+        .collect(joining(":"));
+  }
+}
