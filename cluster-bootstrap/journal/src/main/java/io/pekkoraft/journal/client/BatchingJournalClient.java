@@ -28,6 +28,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
@@ -72,25 +73,25 @@ public final class BatchingJournalClient implements JournalClient {
   }
 
   @Override
-  public CompletionStage<Long> open(String id) {
+  public CompletionStage<Long> open(String id, Executor afterBurst) {
     if (!settings.fenceByRecovery()) {
       return sender
           .afterChanges(Kind.EVENTS, id)
           .thenCompose(ended -> eventsOf(id, 1, 0, 0, ReadConsistency.linearizable()))
           .thenApply(page -> known(Kind.EVENTS, id, page).last());
     }
-    return sender.submit(
-        Kind.EVENTS, id, 0, 0, (count, none) -> new JournalOperation.Open(id, count));
+    return sender.submitInBurst(
+        id, false, (count, none) -> new JournalOperation.Open(id, count), afterBurst);
   }
 
   @Override
-  public CompletionStage<Void> write(String id, long follows, List<EntityEvent> events) {
+  public CompletionStage<Void> write(
+      String id, long follows, List<EntityEvent> events, Executor afterBurst) {
     boolean asOwner = settings.fenceByRecovery();
     ChangeSender.Steps append =
         (count, none) -> new JournalOperation.Append(id, count, asOwner, follows, events);
-    return asOwner || follows == 0
-        ? change(Kind.EVENTS, id, 0, append)
-        : successor(Kind.EVENTS, id, 0, append);
+    boolean isSuccessor = !asOwner && follows != 0;
+    return sender.submitInBurst(id, isSuccessor, append, afterBurst).thenAccept(value -> {});
   }
 
   @Override
@@ -216,12 +217,7 @@ public final class BatchingJournalClient implements JournalClient {
         (count, next) -> new JournalOperation.PutState(id, count, next, value, tag, now);
     return revision <= 1
         ? change(Kind.STATE, id, revision, put)
-        : successor(Kind.STATE, id, revision, put);
-  }
-
-  private CompletionStage<Void> successor(
-      Kind kind, String id, long first, ChangeSender.Steps steps) {
-    return sender.submitSuccessor(kind, id, first, steps).thenAccept(value -> {});
+        : sender.submitSuccessor(Kind.STATE, id, revision, put).thenAccept(stored -> {});
   }
 
   /** Notes that the page has the present state of an id, unless its epoch is over. */

@@ -15,18 +15,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Gathers changes into commands, and sends each change again until its result is known or its
- * deadline has passed. A change is sent at once while few commands are in flight, so batches grow
- * with the load and cost no latency without it.
+ * deadline has passed. While few commands are in flight, a change waits for nothing but the end of
+ * its caller's burst. So batches grow with the load, and cost no latency without it.
  *
  * <p>The lock is never held while the group is called or a result is completed.
  */
 final class ChangeSender {
-  /** How often deadlines are checked while there are changes. */
+  /** How often deadlines are checked while there are changes, and the longest wait for a burst. */
   private static final Duration TICK = Duration.ofMillis(100);
+
+  /**
+   * Changes of this size do not wait for the end of a burst. A larger command would save little,
+   * and the group can work on this one while the caller prepares the next.
+   */
+  private static final int ENOUGH_BYTES = 96 << 10;
 
   private static final int CLOSE_BYTES = new JournalOperation.Close(0).encode().length;
 
@@ -36,6 +44,7 @@ final class ChangeSender {
   private final ChangeQueue queue = new ChangeQueue();
   private final Map<Reason, Long> failures = new EnumMap<>(Reason.class);
   private int inFlight;
+  private long bytesSinceCommand;
   private boolean isPaused;
   private boolean isTicking;
   private @Nullable Outcome lastRefusal;
@@ -71,7 +80,7 @@ final class ChangeSender {
    */
   CompletableFuture<Long> submit(
       PendingChange.Kind kind, String id, long first, int snapshotBytes, Steps steps) {
-    return submit(kind, id, first, snapshotBytes, false, steps);
+    return submit(kind, id, first, snapshotBytes, false, steps, Runnable::run);
   }
 
   /**
@@ -80,7 +89,18 @@ final class ChangeSender {
    */
   CompletableFuture<Long> submitSuccessor(
       PendingChange.Kind kind, String id, long first, Steps steps) {
-    return submit(kind, id, first, 0, true, steps);
+    return submit(kind, id, first, 0, true, steps, Runnable::run);
+  }
+
+  /**
+   * Submits an open or a write of events, which shares a command with the rest of its burst.
+   *
+   * @param isSuccessor see {@link #submitSuccessor}
+   * @param afterBurst see {@link JournalClient#write(String, long, List, Executor)}
+   */
+  CompletableFuture<Long> submitInBurst(
+      String id, boolean isSuccessor, Steps steps, Executor afterBurst) {
+    return submit(PendingChange.Kind.EVENTS, id, 0, 0, isSuccessor, steps, afterBurst);
   }
 
   /** Completes when the changes that are in a lane now have succeeded or failed. */
@@ -97,9 +117,11 @@ final class ChangeSender {
       long first,
       int snapshotBytes,
       boolean isSuccessor,
-      Steps steps) {
+      Steps steps,
+      Executor afterBurst) {
     PendingChange change;
     boolean startsTicking;
+    boolean hasEnough;
     synchronized (this) {
       GroupEpoch epoch = link.epoch(); // first, so that the count is above its first count
       long count = link.nextCount(); // under the lock, so that counts grow within a lane
@@ -115,12 +137,26 @@ final class ChangeSender {
       queue.add(change);
       startsTicking = !isTicking;
       isTicking = true;
+      bytesSinceCommand += change.operation.length;
+      hasEnough = bytesSinceCommand >= ENOUGH_BYTES;
     }
-    send();
+    if (hasEnough) {
+      send();
+    } else {
+      sendAfter(afterBurst);
+    }
     if (startsTicking) {
       link.after(TICK, this::tick, this::close);
     }
     return change.result;
+  }
+
+  private void sendAfter(Executor burst) {
+    try {
+      burst.execute(this::send);
+    } catch (RejectedExecutionException callerIsStopping) {
+      send();
+    }
   }
 
   private @Nullable JournalRequestException admit(PendingChange change, long first) {
@@ -180,6 +216,7 @@ final class ChangeSender {
           return;
         }
         inFlight++;
+        bytesSinceCommand = 0;
         deadline = batch.get(0).deadline;
         for (PendingChange change : batch) {
           operations.add(change.operation);
@@ -344,6 +381,7 @@ final class ChangeSender {
     }
     if (goesOn) {
       link.after(TICK, this::tick, this::close);
+      send(); // a burst does not end while the application's serializer blocks its thread
     }
     completions.forEach(Runnable::run);
   }

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
@@ -43,7 +44,12 @@ public interface JournalClient extends AutoCloseable {
    * earlier write is either included in that number or refused. The open that is last in the log
    * wins, so a delayed one of another process can take the id away again.
    */
-  CompletionStage<Long> open(String persistenceId);
+  default CompletionStage<Long> open(String persistenceId) {
+    return open(persistenceId, Runnable::run);
+  }
+
+  /** The same within a burst; see {@link #write(String, long, List, Executor)}. */
+  CompletionStage<Long> open(String persistenceId, Executor afterBurst);
 
   /**
    * Stores all of the events or none. Their sequence numbers have to grow, and may have gaps.
@@ -51,7 +57,19 @@ public interface JournalClient extends AutoCloseable {
    * @param follows the highest sequence number that is stored. It is not checked for an id that
    *     never had events
    */
-  CompletionStage<Void> write(String persistenceId, long follows, List<EntityEvent> events);
+  default CompletionStage<Void> write(
+      String persistenceId, long follows, List<EntityEvent> events) {
+    return write(persistenceId, follows, events, Runnable::run);
+  }
+
+  /**
+   * The same for a caller that may have further requests at hand. They then share one command,
+   * instead of waiting for the answer to the first.
+   *
+   * @param afterBurst runs a task when the caller has made those requests
+   */
+  CompletionStage<Void> write(
+      String persistenceId, long follows, List<EntityEvent> events, Executor afterBurst);
 
   /** A write fits into a command if its {@link EntityEvent#sizeBound}s add up to at most this. */
   int maxWriteBytes();

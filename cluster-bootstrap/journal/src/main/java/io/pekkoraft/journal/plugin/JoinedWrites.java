@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 
 /**
  * The atomic writes of one request, joined into as few writes to the journal as their size allows.
@@ -58,8 +59,9 @@ final class JoinedWrites {
    * Sends each write when the one before is stored, so that a failure leaves no hole.
    *
    * @param allSent runs when the last write is with the client
+   * @param afterBurst see {@link JournalClient#write(String, long, List, Executor)}
    */
-  CompletionStage<Void> send(Runnable allSent) {
+  CompletionStage<Void> send(Runnable allSent, Executor afterBurst) {
     CompletionStage<Void> all = CompletableFuture.completedFuture(null);
     for (int i = 0; i < writes.size(); i++) {
       Write write = writes.get(i);
@@ -68,7 +70,9 @@ final class JoinedWrites {
           all.thenCompose(
               before -> {
                 var stored =
-                    clients.of(write.id()).write(write.id(), write.follows(), write.events());
+                    clients
+                        .of(write.id())
+                        .write(write.id(), write.follows(), write.events(), afterBurst);
                 if (isLast) {
                   allSent.run();
                 }

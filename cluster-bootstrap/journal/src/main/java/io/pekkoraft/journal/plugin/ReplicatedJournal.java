@@ -49,6 +49,9 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
   private final Turns turns;
   private final Optional<OperatorException> refusal;
 
+  /** Pekko pins this actor to a thread by default, so a task runs when its mailbox is empty. */
+  private final Executor afterMailbox = context().dispatcher();
+
   /** The message that this actor is handling, if it begins a recovery. */
   private @Nullable ReplayMessages request;
 
@@ -135,7 +138,7 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
     for (Accepted one : accepted) {
       rejections.add(addOrReject(one, writes));
     }
-    return writes.send(sent).thenApply(stored -> rejections);
+    return writes.send(sent, afterMailbox).thenApply(stored -> rejections);
   }
 
   private Optional<Exception> addOrReject(Accepted accepted, JoinedWrites writes) {
@@ -181,7 +184,7 @@ public final class ReplicatedJournal extends AsyncWriteJournal {
     ReplayMessages recovery = request;
     return ScalaFutures.of(
         turns
-            .send(persistenceId, () -> client(persistenceId).open(persistenceId))
+            .send(persistenceId, () -> client(persistenceId).open(persistenceId, afterMailbox))
             .thenApply(
                 highest -> {
                   if (loaded.isOutdated(persistenceId, ofSnapshot, client(persistenceId).epoch())) {

@@ -10,6 +10,7 @@ import io.pekkoraft.journal.client.JournalRequestException.Reason;
 import io.pekkoraft.journal.protocol.EntityEvent;
 import io.pekkoraft.journal.protocol.EntitySnapshot;
 import io.pekkoraft.journal.protocol.EntityState;
+import io.pekkoraft.journal.protocol.JournalBatch;
 import io.pekkoraft.journal.protocol.JournalLimits;
 import io.pekkoraft.journal.protocol.JournalPage;
 import io.pekkoraft.journal.protocol.SerializedValue;
@@ -23,6 +24,7 @@ import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +32,8 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
@@ -105,6 +109,77 @@ class BatchingJournalClientTest {
     StampSelection batched = StampSelection.slices("batched", 0, 1023);
     assertThat(caller.call(c -> c.events(batched, 0, MAX_VALUE, 999, c.seenSoFar())).items())
         .hasSize(200);
+  }
+
+  @Test
+  void the_opens_and_writes_of_a_burst_share_one_command_at_its_end() {
+    Caller caller = in(group.leader());
+    caller.call(c -> c.open("burst|first"));
+    List<Runnable> burst = new ArrayList<>();
+    var opened = caller.start(c -> c.open("burst|opened", burst::add));
+    var written = caller.start(c -> all(9, n -> c.write("burst|" + n, 0, event(1, 9), burst::add)));
+    caller.traffic.commands.clear();
+
+    caller.call(
+        c -> {
+          burst.forEach(Runnable::run);
+          return CompletableFuture.allOf(opened, written).thenApply(ended -> true);
+        });
+    assertThat(operationsOfEachCommand(caller)).containsExactly(10);
+  }
+
+  @Test
+  void a_large_burst_is_sent_in_parts_before_its_end() {
+    Caller caller = group.new Caller(group.leader(), JournalClientSettings.of(TIMEOUT, 1 << 20));
+    caller.call(c -> c.open("long|first"));
+    caller.traffic.commands.clear();
+
+    var written =
+        caller.start(c -> all(25, n -> c.write("long|" + n, 0, event(1, 10_000), end -> {})));
+    assertThat(operationsOfEachCommand(caller)).containsExactly(10, 10);
+    group.await(written);
+  }
+
+  @Test
+  void a_burst_does_not_fill_the_room_for_waiting_writes_while_the_group_keeps_up() {
+    var settings = new JournalClientSettings(TIMEOUT, 1 << 20, 1 << 20, 2, true);
+    Caller caller = group.new Caller(group.leader(), settings);
+    for (int n = 0; n < 5; n++) {
+      String id = "room|" + n;
+      var written = caller.start(c -> c.write(id, 0, event(1, 300_000), end -> {}));
+      cluster.elapse(Duration.ofMillis(15));
+      assertThat(written).isNotCompletedExceptionally();
+    }
+  }
+
+  @Test
+  void a_write_is_stored_although_its_burst_never_ends() {
+    Caller caller = in(group.leader());
+    var written = caller.start(c -> c.write("blocked", 0, event(1, 9), end -> {}));
+    cluster.elapse(Duration.ofMillis(200));
+
+    assertThat(written).isCompleted();
+    assertThat(numbers(caller, "blocked")).containsExactly(1L);
+  }
+
+  @Test
+  void a_write_is_sent_at_once_if_the_callers_executor_has_stopped() {
+    Caller caller = in(group.leader());
+    Executor stopped =
+        end -> {
+          throw new RejectedExecutionException();
+        };
+    var written = caller.start(c -> c.write("stopped", 0, event(1, 9), stopped));
+
+    assertThat(operationsOfEachCommand(caller)).containsExactly(1);
+    group.await(written);
+    assertThat(numbers(caller, "stopped")).containsExactly(1L);
+  }
+
+  private static List<Integer> operationsOfEachCommand(Caller caller) {
+    return caller.traffic.commands.stream()
+        .map(command -> JournalBatch.decode(command).operations().size())
+        .toList();
   }
 
   @Test
