@@ -78,6 +78,17 @@ class ProductSwarmTest {
     assertThat(result.violated()).as(result.report()).isNull();
   }
 
+  /** In this run a read is answered from that store before any command is applied to it. */
+  @Test
+  @Tag("sweep")
+  void a_group_that_is_recovered_from_several_directories_begins_with_the_survivors_store() {
+    Mix mix = Draw.of(34783359608L);
+    assertThat(mix.features()).contains("DURABLE_STATE", "reads");
+    Run.Result result = Run.of(mix);
+    assertThat(result.report()).contains("recover from [c, d, b]");
+    assertThat(result.violated()).as(result.report()).isNull();
+  }
+
   @Test
   @Tag("extended")
   @Tag("seeds")

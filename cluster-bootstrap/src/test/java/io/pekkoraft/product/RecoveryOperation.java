@@ -97,7 +97,7 @@ final class RecoveryOperation implements Operation {
     run.files.install(recovered, first);
     // Another survivor's log may begin after the last entry of this store. The manual then has the
     // operator replace the store.
-    first.store.isForeign = survivors.size() > 1 && run.mix.has(Mix.Feature.DURABLE_STATE);
+    first.store.mayBeTooOld = survivors.size() > 1 && run.mix.has(Mix.Feature.DURABLE_STATE);
     return true;
   }
 

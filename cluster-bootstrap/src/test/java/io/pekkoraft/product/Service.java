@@ -46,7 +46,7 @@ final class Service {
                 + PlacementWorkload.describe(run));
       }
     }
-    run.deployment.present().forEach(node -> node.store.isForeign = false);
+    run.deployment.present().forEach(node -> node.store.markAccepted());
     run.deployment.present().forEach(node -> node.hasSecondPartitions = false);
     checkBegan = -1;
     isDisturbed = false;
@@ -70,10 +70,10 @@ final class Service {
     return missing;
   }
 
-  /** The manual has the operator restart a member that has stopped beside a foreign store. */
+  /** The manual has the operator restart a member that has refused its store. */
   private void supervise(Node node) {
     AppProcess process = node.process();
-    if (node.kind == Node.Kind.CLIENT || !node.store.isForeign) {
+    if (node.kind == Node.Kind.CLIENT || !node.store.mayBeRefused()) {
       return;
     }
     for (Group group : run.mix.groupsAndPartitions()) {

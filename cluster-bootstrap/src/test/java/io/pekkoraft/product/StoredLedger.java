@@ -13,6 +13,18 @@ final class StoredLedger extends Ledger implements DurableState {
 
     /** Left over from a group that was replaced: its member may refuse to run with it. */
     boolean isForeign;
+
+    /** Has a state of this group, but its member may refuse it because the log begins later. */
+    boolean mayBeTooOld;
+
+    boolean mayBeRefused() {
+      return isForeign || mayBeTooOld;
+    }
+
+    void markAccepted() {
+      isForeign = false;
+      mayBeTooOld = false;
+    }
   }
 
   /** Above the size from which members keep their log for an absent one. */
