@@ -119,11 +119,11 @@ public final class ClusterBenchmark {
       }
       case JGROUPS -> {
         describeMachine();
-        new Comparisons(options).withJGroups();
+        new CoreComparison(options).run();
       }
-      case POSTGRESQL -> {
+      case POSTGRESQL, POSTGRESQL_UNSHARDED -> {
         describeMachine();
-        new Comparisons(options).withPostgresql();
+        new JournalComparison(options, what == Options.Large.POSTGRESQL).run();
       }
     }
   }

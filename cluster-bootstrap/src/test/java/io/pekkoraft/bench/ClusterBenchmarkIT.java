@@ -47,6 +47,15 @@ class ClusterBenchmarkIT {
         .containsPattern("(?s)" + COMPARED + ".*After another 2 s.*" + COMPARED);
   }
 
+  /** The second run of each side finds neither the servers nor the files of the first. */
+  @Test
+  void entities_without_sharding_are_compared_over_several_runs() throws IOException {
+    Files.setPosixFilePermissions(temp, PosixFilePermissions.fromString("rwxr-xr-x"));
+    assertThat(run("--postgresql-unsharded", 2, "--seconds", 1, "--outstanding", 8))
+        .contains("Entities in one process, which does not lead, after 1 s", "medians of 6 turns")
+        .containsPattern("(?s)" + COMPARED + ".*After another 2 s.*" + COMPARED);
+  }
+
   @Test
   void idle_clients_are_measured() {
     assertThat(run("--idle-clients", 3, "--seconds", 1))

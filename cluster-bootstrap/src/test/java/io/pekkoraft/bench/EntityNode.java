@@ -1,18 +1,18 @@
 package io.pekkoraft.bench;
 
-import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.pekkoraft.api.RaftStatus;
+import io.pekkoraft.cluster.RaftMember;
+import io.pekkoraft.journal.RaftJournal;
 import io.pekkoraft.testing.Waiting;
 import java.time.Duration;
-import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.MemberStatus;
@@ -22,95 +22,56 @@ import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
 import org.apache.pekko.cluster.typed.Cluster;
-import org.apache.pekko.persistence.typed.PersistenceId;
-import org.apache.pekko.persistence.typed.javadsl.CommandHandler;
-import org.apache.pekko.persistence.typed.javadsl.EventHandler;
-import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
 
-/**
- * A Cluster node with sharded, event-sourced entities, on whichever journal its settings name. It
- * sends commands only to the entities that Sharding has placed here, so that the traffic between
- * the nodes is the journal's.
- */
+/** An actor system that starts {@link Writers} on whichever journal its settings name. */
 final class EntityNode {
   static final String SYSTEM = "benchmark";
 
   /** The setting for the number of entities that this node needs. */
   static final String ENTITIES = "benchmark.entities";
 
-  /** A command is the time at which it was sent. */
   private static final EntityTypeKey<Long> WRITER = EntityTypeKey.create(Long.class, "Writer");
 
-  /** Starts an entity, and persists nothing. */
-  private static final long START = Long.MIN_VALUE;
-
-  private static final long PATIENCE_MILLIS = 30_000;
-
-  private final ClusterSharding sharding;
-  private final Set<String> recovered = ConcurrentHashMap.newKeySet();
-  private final List<String> writers;
-  private volatile Round round = new Round(Load.forMillis(0, 0, 0));
-
-  private static final class Round {
-    final long startNanos = System.nanoTime();
-    final LatencyHistogram latency = new LatencyHistogram();
-    final AtomicLong writes = new AtomicLong();
-    final CountDownLatch writing;
-    final Load load;
-
-    Round(Load load) {
-      this.load = load;
-      this.writing = new CountDownLatch(load.outstanding());
-    }
-  }
-
-  private final class Writer extends EventSourcedBehavior<Long, byte[], Long> {
-    private final String id;
-
-    Writer(String id) {
-      super(PersistenceId.of(WRITER.name(), id));
-      this.id = id;
-    }
-
-    @Override
-    public Long emptyState() {
-      return 0L;
-    }
-
-    @Override
-    public CommandHandler<Long, byte[], Long> commandHandler() {
-      return (count, sentNanos) -> {
-        if (sentNanos == START) {
-          recovered.add(id);
-          return Effect().none();
-        }
-        byte[] event = new byte[round.load.payloadBytes()];
-        ThreadLocalRandom.current().nextBytes(event); // so that no store can compress it
-        return Effect().persist(event).thenRun(() -> persisted(id, sentNanos));
-      };
-    }
-
-    @Override
-    public EventHandler<Long, byte[]> eventHandler() {
-      return (count, event) -> count + 1;
-    }
-  }
+  private final ActorSystem<Void> system;
+  private final int wanted;
 
   EntityNode(String settings) {
-    Config config = ConfigFactory.load(ConfigFactory.parseString(settings));
-    ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), SYSTEM, config);
-    sharding = ClusterSharding.get(system);
-    sharding.init(Entity.of(WRITER, context -> new Writer(context.getEntityId())));
+    system =
+        ActorSystem.create(
+            Behaviors.empty(), SYSTEM, ConfigFactory.load(ConfigFactory.parseString(settings)));
+    wanted = system.settings().config().getInt(ENTITIES);
+  }
+
+  /**
+   * Starts entities in a Cluster. The load goes only to those that Sharding has placed here, so
+   * that the traffic between the nodes is the journal's.
+   */
+  Writers startSharded() {
+    ClusterSharding sharding = ClusterSharding.get(system);
+    Writers writers = new Writers(id -> sharding.entityRefFor(WRITER, id));
+    sharding.init(Entity.of(WRITER, context -> writers.behavior(context.getEntityId())));
     Waiting.await("the Cluster has formed")
         .until(() -> Cluster.get(system).selfMember().status().equals(MemberStatus.up()));
     // Sharding logs warnings while messages wait for its coordinator.
+    int nodes = system.settings().config().getInt("pekko.cluster.min-nr-of-members");
     Waiting.await("the shard coordinator knows all nodes")
         .ignoreExceptions()
-        .until(() -> regions(system) == config.getInt("pekko.cluster.min-nr-of-members"));
-    writers = startEntities(config.getInt(ENTITIES));
+        .until(() -> regions(sharding) == nodes);
+    // All nodes start the same ids. Each gets about a third of them, so there are some to spare.
+    Waiting.await("this node has " + wanted + " entities")
+        .pollInterval(Duration.ofSeconds(2))
+        .until(
+            () -> {
+              boolean enough = writers.started().size() >= wanted;
+              for (int id = 0; !enough && id < 4 * wanted + 100; id++) {
+                writers.start("writer-" + id); // repeated, because Sharding may lose a message
+              }
+              return enough;
+            });
+    return writers;
   }
 
-  private int regions(ActorSystem<Void> system) {
+  private int regions(ClusterSharding sharding) {
     Duration timeout = Duration.ofSeconds(1);
     CompletionStage<ClusterShardingStats> stats =
         AskPattern.ask(
@@ -121,45 +82,32 @@ final class EntityNode {
     return stats.toCompletableFuture().join().getRegions().size();
   }
 
-  /** All nodes start the same ids. Each gets about a third of them, so there are some to spare. */
-  private List<String> startEntities(int wanted) {
-    Waiting.await("this node has " + wanted + " entities")
-        .pollInterval(Duration.ofSeconds(2))
+  /** Starts entities as plain actors of this process. */
+  Writers startLocal() {
+    if (wanted > 0 && system.settings().config().getBoolean("pekko-raft.journal.enabled")) {
+      RaftJournal journal = RaftJournal.get(system);
+      journal.whenReady(Duration.ofMinutes(2)).toCompletableFuture().join();
+      follow(journal.member().orElseThrow());
+    }
+    Map<String, ActorRef<Long>> actors = new ConcurrentHashMap<>();
+    Writers writers = new Writers(id -> Objects.requireNonNull(actors.get(id)));
+    for (int i = 0; i < wanted; i++) {
+      String id = "writer-" + i;
+      actors.put(id, system.systemActorOf(writers.behavior(id), id, Props.empty()));
+      writers.start(id);
+    }
+    Waiting.await("all entities have started").until(() -> writers.started().size() == wanted);
+    return writers;
+  }
+
+  /** The leader's process would save a round trip, so runs would differ by who won the election. */
+  private static void follow(RaftMember member) {
+    Waiting.await("another process leads the journal")
         .until(
             () -> {
-              boolean enough = recovered.size() >= wanted;
-              for (int id = 0; !enough && id < 4 * wanted + 100; id++) {
-                send("writer-" + id, START); // repeated, because Sharding may lose a message
-              }
-              return enough;
+              member.transferLeadership(null, Duration.ofSeconds(5)).toCompletableFuture().join();
+              RaftStatus status = member.status().toCompletableFuture().join();
+              return status.role() == RaftStatus.Role.FOLLOWER && status.leader() != null;
             });
-    return List.copyOf(recovered);
-  }
-
-  LoadResult run(Load load) throws InterruptedException {
-    Round next = new Round(load);
-    round = next;
-    writers.subList(0, load.outstanding()).forEach(id -> send(id, System.nanoTime()));
-    if (!next.writing.await(load.millis() + PATIENCE_MILLIS, TimeUnit.MILLISECONDS)) {
-      throw new IllegalStateException(next.writing.getCount() + " entities have failed or moved");
-    }
-    return LoadResult.of(
-        next.writes.get(), 0, (System.nanoTime() - next.startNanos) / 1e9, next.latency);
-  }
-
-  private void persisted(String id, long sentNanos) {
-    Round present = round;
-    long now = System.nanoTime();
-    present.latency.record(now - sentNanos);
-    present.writes.incrementAndGet();
-    if (now - present.startNanos < TimeUnit.MILLISECONDS.toNanos(present.load.millis())) {
-      send(id, now);
-    } else {
-      present.writing.countDown();
-    }
-  }
-
-  private void send(String id, long command) {
-    sharding.entityRefFor(WRITER, id).tell(command);
   }
 }

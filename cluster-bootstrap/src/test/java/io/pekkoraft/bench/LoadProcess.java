@@ -15,7 +15,9 @@ final class LoadProcess {
   enum Kind {
     RAFT_GROUP,
     JGROUPS_GROUP,
-    ENTITY_NODE
+    SHARDED_ENTITIES,
+    /** Only the first of several processes has entities. The others are members of its journal. */
+    LOCAL_ENTITIES
   }
 
   private interface Target {
@@ -44,7 +46,8 @@ final class LoadProcess {
     return switch (kind) {
       case RAFT_GROUP -> new OneProcess(directory, settings)::run;
       case JGROUPS_GROUP -> new JGroupsRaft(directory)::run;
-      case ENTITY_NODE -> new EntityNode(settings)::run;
+      case SHARDED_ENTITIES -> new EntityNode(settings).startSharded()::run;
+      case LOCAL_ENTITIES -> new EntityNode(settings).startLocal()::run;
     };
   }
 

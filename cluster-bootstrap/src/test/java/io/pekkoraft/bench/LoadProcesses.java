@@ -8,10 +8,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Some {@link LoadProcess}es, which share each load evenly. */
+/** Some {@link LoadProcess}es. Those that write share each load evenly. */
 final class LoadProcesses implements Contender, AutoCloseable {
   private final List<MemberHandle> processes = new ArrayList<>();
   private final List<ProcessHandle> servers;
+  private final int writing;
 
   /** Counts the loads of each size, so that a single writer visits each process in turn. */
   private final Map<Integer, Integer> loads = new HashMap<>();
@@ -28,6 +29,7 @@ final class LoadProcesses implements Contender, AutoCloseable {
       List<String> settings,
       List<ProcessHandle> servers) {
     this.servers = servers;
+    this.writing = kind == LoadProcess.Kind.LOCAL_ENTITIES ? 1 : settings.size();
     for (String each : settings) {
       processes.add(
           new MemberHandle(MemberHandle.java(LoadProcess.class, heap).with(kind, directory, each)));
@@ -37,11 +39,10 @@ final class LoadProcesses implements Contender, AutoCloseable {
 
   @Override
   public LoadResult run(Load load) {
-    int size = processes.size();
     int rotation = loads.merge(load.outstanding(), 1, Integer::sum);
     List<CompletableFuture<String>> results = new ArrayList<>();
-    for (int i = 0; i < size; i++) {
-      int share = (load.outstanding() + (i + rotation) % size) / size;
+    for (int i = 0; i < writing; i++) {
+      int share = (load.outstanding() + (i + rotation) % writing) / writing;
       if (share > 0) {
         Load part = Load.forMillis(share, load.payloadBytes(), load.millis());
         results.add(processes.get(i).ask("load " + part.toLine()));

@@ -23,7 +23,8 @@ final class Options {
     KEYS,
     TENFOLD,
     JGROUPS,
-    POSTGRESQL
+    POSTGRESQL,
+    POSTGRESQL_UNSHARDED
   }
 
   private @Nullable Large large;
@@ -59,7 +60,7 @@ final class Options {
   static Options parse(String[] arguments) {
     List<String> rest = new ArrayList<>(List.of(arguments));
     Options options = new Options(rest.remove("--long"));
-    if (rest.contains("--jgroups") || rest.contains("--postgresql")) {
+    if (Stream.of("--jgroups", "--postgresql", "--postgresql-unsharded").anyMatch(rest::contains)) {
       options.seconds = 2;
       options.warmUpSeconds = 40;
     }
@@ -105,6 +106,8 @@ final class Options {
       case "--tenfold" -> measure(Large.TENFOLD, number(name, value, 100, 100_000));
       case "--jgroups" -> measure(Large.JGROUPS, number(name, value, 1, 1000));
       case "--postgresql" -> measure(Large.POSTGRESQL, number(name, value, 1, 1000));
+      case "--postgresql-unsharded" ->
+          measure(Large.POSTGRESQL_UNSHARDED, number(name, value, 1, 1000));
       case "--other-disk" -> otherDisk = Path.of(given(name, value));
       case "--directory" -> directory = Path.of(given(name, value));
       case "--set" -> settings.add(given(name, value));

@@ -2,70 +2,58 @@ package io.pekkoraft.bench;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 
-/** Measures two systems in turns, because the speed of a machine changes from minute to minute. */
+/** The measurements of one system in a comparison: some turns for each row of the table. */
 final class Turns {
-  private static final long WARM_UP_STEP_MILLIS = 1000;
+  private record Turn(double rate, double p99Millis, double cpuMicros) {}
 
-  private record Turn(double rate, double p99Millis, double cpuMicros, double restingCores) {}
+  private final int seconds;
+  private final Map<Load, List<Turn>> rows = new LinkedHashMap<>();
 
-  private final Contender ours;
-  private final Contender theirs;
-  private final List<Load> rows;
-
-  Turns(Contender ours, Contender theirs, List<Load> rows) {
-    this.ours = ours;
-    this.theirs = theirs;
-    this.rows = rows;
+  /**
+   * @param seconds the length of a turn
+   */
+  Turns(int seconds) {
+    this.seconds = seconds;
   }
 
-  /** Loads each system for so long, with all rows, so that the JIT compiles the code of each. */
-  void warmUp(int seconds) {
-    for (Contender contender : List.of(theirs, ours)) {
-      for (int i = 0; i < seconds; i++) {
-        contender.run(rows.get(i % rows.size()).lasting(WARM_UP_STEP_MILLIS));
-      }
+  /** Measures one more turn of a row. */
+  void take(Contender contender, Load row) {
+    long before = contender.cpuNanos();
+    LoadResult result = contender.run(row.lasting(TimeUnit.SECONDS.toMillis(seconds)));
+    if (result.failures() > 0 || result.writes() == 0) {
+      throw new IllegalStateException(
+          "%d writes failed and %d were confirmed, so the turn cannot be compared. Repeat the run on an idle machine"
+              .formatted(result.failures(), result.writes()));
     }
+    double cpuMicros = (contender.cpuNanos() - before) / 1e3 / result.writes();
+    rows.computeIfAbsent(row, any -> new ArrayList<>())
+        .add(new Turn(result.writesPerSecond(), result.p99Millis(), cpuMicros));
   }
 
-  /** Returns a table of medians. The ratio is the median of the turns' ratios. */
-  String measure(String other, int turns, int seconds) {
+  /**
+   * Returns a caption and a table of medians. Each turn is compared with the same turn of the other
+   * system, and the table has the median of those ratios.
+   */
+  String beside(String other, Turns theirs) {
     StringBuilder table = new StringBuilder();
+    table.append(
+        "medians of %d turns of %d s:\n\n"
+            .formatted(rows.values().iterator().next().size(), seconds));
     table.append(
         "| bytes | outstanding | writes/s | %1$s | ratio (range) | p99 ms | %1$s | CPU µs/write | %1$s |\n"
             .formatted(other));
     table.append("|---:".repeat(9)).append("|\n");
-    List<List<Turn>> our = new ArrayList<>();
-    List<List<Turn>> their = new ArrayList<>();
-    for (int row = 0; row < rows.size(); row++) {
-      our.add(new ArrayList<>());
-      their.add(new ArrayList<>());
-    }
-    // The rows take turns too, so that all are measured at the same stage of the warm-up.
-    for (int i = 0; i < turns * rows.size(); i++) {
-      int row = i % rows.size();
-      Load load = rows.get(row).lasting(TimeUnit.SECONDS.toMillis(seconds));
-      our.get(row).add(turn(ours, theirs, load));
-      their.get(row).add(turn(theirs, ours, load));
-    }
-    for (int row = 0; row < rows.size(); row++) {
-      table.append(line(rows.get(row), our.get(row), their.get(row)));
-    }
-    return table
-        + String.format(
-            Locale.ROOT,
-            "\nDuring the other's turns, pekko-raft took %.2f cores and %s %.2f.\n",
-            restingCores(their),
-            other,
-            restingCores(our));
-  }
-
-  private static double restingCores(List<List<Turn>> turns) {
-    return median(turns.stream().flatMap(List::stream).toList(), Turn::restingCores);
+    rows.forEach(
+        (row, our) -> table.append(line(row, our, Objects.requireNonNull(theirs.rows.get(row)))));
+    return table.toString();
   }
 
   private static String line(Load load, List<Turn> our, List<Turn> their) {
@@ -87,20 +75,6 @@ final class Turns {
         median(their, Turn::p99Millis),
         median(our, Turn::cpuMicros),
         median(their, Turn::cpuMicros));
-  }
-
-  private static Turn turn(Contender contender, Contender resting, Load load) {
-    long restingBefore = resting.cpuNanos();
-    long before = contender.cpuNanos();
-    LoadResult result = contender.run(load);
-    if (result.failures() > 0 || result.writes() == 0) {
-      throw new IllegalStateException(
-          "%d writes failed and %d were confirmed, so the turn cannot be compared. Repeat the run on an idle machine"
-              .formatted(result.failures(), result.writes()));
-    }
-    double cpuMicros = (contender.cpuNanos() - before) / 1e3 / result.writes();
-    double restingCores = (resting.cpuNanos() - restingBefore) / 1e9 / result.seconds();
-    return new Turn(result.writesPerSecond(), result.p99Millis(), cpuMicros, restingCores);
   }
 
   private static double median(List<Turn> turns, ToDoubleFunction<Turn> figure) {

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class TurnsTest {
-  private static final List<Load> ROW = List.of(Load.forMillis(64, 256, 0));
+  private static final Load ROW = Load.forMillis(64, 256, 0);
 
   /** Confirms the given numbers of writes, each in a second of wall and processor time. */
   private static final class Scripted implements Contender {
@@ -34,21 +34,25 @@ class TurnsTest {
 
   @Test
   void the_ratio_is_the_median_of_the_turns_and_not_the_ratio_of_the_medians() {
-    Turns turns =
-        new Turns(
-            new Scripted(0, List.of(300, 400, 800)), new Scripted(0, List.of(100, 800, 400)), ROW);
-
-    assertThat(turns.measure("other", 3, 1))
+    assertThat(turnsOf(300, 400, 800).beside("other", turnsOf(100, 800, 400)))
+        .startsWith("medians of 3 turns of 1 s")
         .contains(
             "| 256 | 64 | 400 | 400 | 2.00 (0.50 to 3.00) | 2.0 | 2.0 | 2,500.0 | 2,500.0 |\n");
   }
 
   @Test
   void a_turn_with_failed_writes_gives_no_figure() {
-    Turns turns = new Turns(new Scripted(0, List.of(100)), new Scripted(3, List.of(100)), ROW);
-
     assertThatIllegalStateException()
-        .isThrownBy(() -> turns.measure("other", 1, 1))
+        .isThrownBy(() -> new Turns(1).take(new Scripted(3, List.of(100)), ROW))
         .withMessageStartingWith("3 writes failed");
+  }
+
+  private static Turns turnsOf(Integer... writes) {
+    Contender contender = new Scripted(0, List.of(writes));
+    Turns turns = new Turns(1);
+    for (int i = 0; i < writes.length; i++) {
+      turns.take(contender, ROW);
+    }
+    return turns;
   }
 }
