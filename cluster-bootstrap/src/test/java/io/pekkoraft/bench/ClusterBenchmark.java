@@ -47,6 +47,9 @@ public final class ClusterBenchmark {
   private static final String ROW = "| %s | %s | %s | %s | %s | %s | %s | %s | %s |%n";
   private static final PrintStream OUT = System.out;
 
+  /** True while a comparison may start further processes. It fails when one of them is killed. */
+  private static volatile boolean startsProcesses;
+
   private final Options options;
   private final List<String> spoilt = new ArrayList<>();
 
@@ -85,13 +88,21 @@ public final class ClusterBenchmark {
         .addShutdownHook(
             new Thread(
                 () -> {
-                  List<ProcessHandle> members = ProcessHandle.current().children().toList();
-                  members.forEach(ProcessHandle::destroyForcibly);
-                  members.forEach(member -> member.onExit().join());
+                  killChildren();
                   Postgresql.abortIn(directory);
                   delete(directory);
                 },
                 "delete"));
+  }
+
+  private static void killChildren() {
+    boolean more;
+    do {
+      more = startsProcesses;
+      List<ProcessHandle> children = ProcessHandle.current().children().toList();
+      children.forEach(ProcessHandle::destroyForcibly);
+      children.forEach(child -> child.onExit().join());
+    } while (more);
   }
 
   private void measureLarge(Options.Large what) throws Exception {
@@ -123,7 +134,12 @@ public final class ClusterBenchmark {
       }
       case POSTGRESQL, POSTGRESQL_UNSHARDED -> {
         describeMachine();
-        new JournalComparison(options, what == Options.Large.POSTGRESQL).run();
+        startsProcesses = true;
+        try {
+          new JournalComparison(options, what == Options.Large.POSTGRESQL).run();
+        } finally {
+          startsProcesses = false;
+        }
       }
     }
   }

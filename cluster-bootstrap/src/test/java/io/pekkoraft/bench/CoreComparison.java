@@ -19,9 +19,8 @@ final class CoreComparison {
   }
 
   void run() {
-    int seconds = Math.max(1, options.seconds());
-    Turns our = new Turns(seconds);
-    Turns their = new Turns(seconds);
+    Turns ourTurns = new Turns(options.turnSeconds());
+    Turns theirTurns = new Turns(options.turnSeconds());
     DoubleSummaryStatistics ourRest = new DoubleSummaryStatistics();
     DoubleSummaryStatistics theirRest = new DoubleSummaryStatistics();
     try (LoadProcesses ours = group(LoadProcess.Kind.RAFT_GROUP);
@@ -30,8 +29,8 @@ final class CoreComparison {
       ours.warmUp(options.rows(), options.warmUpSeconds());
       for (int turn = 0; turn < options.size(); turn++) {
         for (Load row : options.rows()) {
-          theirRest.accept(coresOf(theirs, () -> our.take(ours, row)));
-          ourRest.accept(coresOf(ours, () -> their.take(theirs, row)));
+          theirRest.accept(coresOf(theirs, () -> ourTurns.take(ours, row)));
+          ourRest.accept(coresOf(ours, () -> theirTurns.take(theirs, row)));
         }
       }
     }
@@ -40,7 +39,7 @@ final class CoreComparison {
         "%nThree members in one JVM, after %d s of load, %s"
             + "%nDuring the other's turns, pekko-raft took %.2f cores and jgroups-raft %.2f.%n",
         options.warmUpSeconds(),
-        our.beside("jgroups-raft", their),
+        ourTurns.beside("jgroups-raft", theirTurns),
         ourRest.getAverage(),
         theirRest.getAverage());
   }

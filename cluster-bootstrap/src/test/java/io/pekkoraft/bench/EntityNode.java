@@ -6,6 +6,7 @@ import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.journal.RaftJournal;
 import io.pekkoraft.testing.Waiting;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
@@ -46,7 +47,7 @@ final class EntityNode {
    * Starts entities in a Cluster. The load goes only to those that Sharding has placed here, so
    * that the traffic between the nodes is the journal's.
    */
-  Writers startSharded() {
+  LoadProcess.Target startSharded() {
     ClusterSharding sharding = ClusterSharding.get(system);
     Writers writers = new Writers(id -> sharding.entityRefFor(WRITER, id));
     sharding.init(Entity.of(WRITER, context -> writers.behavior(context.getEntityId())));
@@ -68,7 +69,7 @@ final class EntityNode {
               }
               return enough;
             });
-    return writers;
+    return writers::run;
   }
 
   private int regions(ClusterSharding sharding) {
@@ -83,12 +84,8 @@ final class EntityNode {
   }
 
   /** Starts entities as plain actors of this process. */
-  Writers startLocal() {
-    if (wanted > 0 && system.settings().config().getBoolean("pekko-raft.journal.enabled")) {
-      RaftJournal journal = RaftJournal.get(system);
-      journal.whenReady(Duration.ofMinutes(2)).toCompletableFuture().join();
-      follow(journal.member().orElseThrow());
-    }
+  LoadProcess.Target startLocal() {
+    List<RaftMember> members = membersOfTheJournal();
     Map<String, ActorRef<Long>> actors = new ConcurrentHashMap<>();
     Writers writers = new Writers(id -> Objects.requireNonNull(actors.get(id)));
     for (int i = 0; i < wanted; i++) {
@@ -97,7 +94,19 @@ final class EntityNode {
       writers.start(id);
     }
     Waiting.await("all entities have started").until(() -> writers.started().size() == wanted);
-    return writers;
+    return load -> {
+      members.forEach(EntityNode::follow);
+      return writers.run(load);
+    };
+  }
+
+  private List<RaftMember> membersOfTheJournal() {
+    if (!system.settings().config().getBoolean("pekko-raft.journal.enabled")) {
+      return List.of();
+    }
+    RaftJournal journal = RaftJournal.get(system);
+    journal.whenReady(Duration.ofMinutes(2)).toCompletableFuture().join();
+    return journal.members();
   }
 
   /** The leader's process would save a round trip, so runs would differ by who won the election. */

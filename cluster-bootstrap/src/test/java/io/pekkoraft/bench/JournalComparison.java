@@ -49,23 +49,24 @@ final class JournalComparison {
   }
 
   void run() throws IOException {
-    Stages ours = new Stages(Math.max(1, options.seconds()));
-    Stages theirs = new Stages(Math.max(1, options.seconds()));
+    Stages ours = new Stages(options.turnSeconds());
+    Stages theirs = new Stages(options.turnSeconds());
     for (int run = 1; run <= options.size(); run++) {
-      System.out.printf("run %d of %d: the journal%n", run, options.size());
       runOnRaft(ours);
-      System.out.printf("run %d of %d: PostgreSQL%n", run, options.size());
       runOnPostgresql(theirs);
+      System.out.printf(
+          "%nRuns so far: %d of %d on each side.%n%n%s, after %d s of load, %s"
+              + "%nAfter another %d s of load, %s",
+          run,
+          options.size(),
+          sharded
+              ? "Sharded entities on three nodes"
+              : "Entities in one process, which does not lead",
+          options.warmUpSeconds(),
+          ours.early().beside("PostgreSQL", theirs.early()),
+          FURTHER_WARM_UPS * options.warmUpSeconds(),
+          ours.warm().beside("PostgreSQL", theirs.warm()));
     }
-    System.out.printf(
-        "%n%s, after %d s of load, %s%nAfter another %d s of load, %s",
-        sharded
-            ? "Sharded entities on three nodes"
-            : "Entities in one process, which does not lead",
-        options.warmUpSeconds(),
-        ours.early().beside("PostgreSQL", theirs.early()),
-        FURTHER_WARM_UPS * options.warmUpSeconds(),
-        ours.warm().beside("PostgreSQL", theirs.warm()));
   }
 
   private void runOnRaft(Stages stages) throws IOException {
@@ -101,12 +102,12 @@ final class JournalComparison {
             .toList();
     try (LoadProcesses nodes =
         new LoadProcesses(kind, options.heap(), directory, settings, servers)) {
-      measure(nodes, options.warmUpSeconds(), stages.early());
-      measure(nodes, FURTHER_WARM_UPS * options.warmUpSeconds(), stages.warm());
+      takeTurns(nodes, options.warmUpSeconds(), stages.early());
+      takeTurns(nodes, FURTHER_WARM_UPS * options.warmUpSeconds(), stages.warm());
     }
   }
 
-  private void measure(Contender nodes, int warmUpSeconds, Turns turns) {
+  private void takeTurns(Contender nodes, int warmUpSeconds, Turns turns) {
     nodes.warmUp(options.givenRows(), warmUpSeconds);
     // The rows take turns, so that all are measured at the same stage of the warm-up.
     for (int turn = 0; turn < TURNS; turn++) {
@@ -190,7 +191,7 @@ final class JournalComparison {
     pekko.persistence.journal.plugin = jdbc-journal
     pekko.persistence.snapshot-store.plugin = jdbc-snapshot-store
     jdbc-journal.use-shared-db = slick
-    jdbc-journal.bufferSize = 4096 # a place for each entity of a node
+    jdbc-journal.bufferSize = 8192 # a place for each entity
     jdbc-snapshot-store.use-shared-db = slick
     pekko-persistence-jdbc.shared-databases.slick {
       profile = "slick.jdbc.PostgresProfile$"

@@ -20,7 +20,8 @@ final class LoadProcess {
     LOCAL_ENTITIES
   }
 
-  private interface Target {
+  /** Takes the loads of a process. */
+  interface Target {
     LoadResult run(Load load) throws InterruptedException;
   }
 
@@ -46,8 +47,8 @@ final class LoadProcess {
     return switch (kind) {
       case RAFT_GROUP -> new OneProcess(directory, settings)::run;
       case JGROUPS_GROUP -> new JGroupsRaft(directory)::run;
-      case SHARDED_ENTITIES -> new EntityNode(settings).startSharded()::run;
-      case LOCAL_ENTITIES -> new EntityNode(settings).startLocal()::run;
+      case SHARDED_ENTITIES -> new EntityNode(settings).startSharded();
+      case LOCAL_ENTITIES -> new EntityNode(settings).startLocal();
     };
   }
 

@@ -173,6 +173,11 @@ final class Options {
     return seconds;
   }
 
+  /** The length of a turn in a comparison. */
+  int turnSeconds() {
+    return Math.max(1, seconds);
+  }
+
   int warmUpSeconds() {
     return warmUpSeconds;
   }
