@@ -29,7 +29,7 @@
     <dependency>
       <groupId>io.pekkoraft</groupId>
       <artifactId>pekko-raft-scala_2.13</artifactId>
-      <version>0.4.0-SNAPSHOT</version>
+      <version>0.5.0-SNAPSHOT</version>
       <type>pom</type>
     </dependency>
     <dependency>
