@@ -433,7 +433,7 @@
           <configuration>
             <cloneProjectsTo>${project.build.directory}/it</cloneProjectsTo>
             <localRepositoryPath>${project.build.directory}/it-repository</localRepositoryPath>
-            <settingsFile>${checkout}/testkit/src/it/settings.xml</settingsFile>
+            <settingsFile>${checkout}/cluster-bootstrap/system-tests/src/it/settings.xml</settingsFile>
             <skipInstallation>${skipTests}</skipInstallation>
             <skipInvocation>${skipTests}</skipInvocation>
             <streamLogsOnFailures>true</streamLogsOnFailures>
@@ -751,8 +751,20 @@
       </properties>
     </profile>
     <profile>
+      <!-- Adds the two modules that the first tier leaves out, as the profiles of the later tiers do. -->
+      <id>all</id>
+      <modules>
+        <module>cluster-bootstrap/system-tests</module>
+        <module>cluster-bootstrap/benchmarks</module>
+      </modules>
+    </profile>
+    <profile>
       <!-- The linter, and the checks of nulls, formatting and compatibility, without tests: mvn -Plint verify -->
       <id>lint</id>
+      <modules>
+        <module>cluster-bootstrap/system-tests</module>
+        <module>cluster-bootstrap/benchmarks</module>
+      </modules>
       <properties>
         <skipTests>true</skipTests>
       </properties>
@@ -865,7 +877,7 @@
                 <configuration>
                   <oldVersion>
                     <file>
-                      <path>${checkout}/cluster-bootstrap/src/test/compatibility/0.1.0/${project.artifactId}.jar</path>
+                      <path>${checkout}/cluster-bootstrap/system-tests/src/test/compatibility/0.1.0/${project.artifactId}.jar</path>
                     </file>
                   </oldVersion>
                 </configuration>
@@ -879,7 +891,7 @@
                 <configuration>
                   <oldVersion>
                     <file>
-                      <path>${checkout}/cluster-bootstrap/src/test/compatibility/0.2.0/${project.artifactId}.jar</path>
+                      <path>${checkout}/cluster-bootstrap/system-tests/src/test/compatibility/0.2.0/${project.artifactId}.jar</path>
                     </file>
                   </oldVersion>
                 </configuration>
@@ -893,7 +905,7 @@
                 <configuration>
                   <oldVersion>
                     <file>
-                      <path>${checkout}/cluster-bootstrap/src/test/compatibility/0.3.0/${project.artifactId}.jar</path>
+                      <path>${checkout}/cluster-bootstrap/system-tests/src/test/compatibility/0.3.0/${project.artifactId}.jar</path>
                     </file>
                   </oldVersion>
                 </configuration>
@@ -918,6 +930,10 @@
     <profile>
       <!-- The second tier, which .ci/run runs after mvn verify: sweeps and slow tests. -->
       <id>ci</id>
+      <modules>
+        <module>cluster-bootstrap/system-tests</module>
+        <module>cluster-bootstrap/benchmarks</module>
+      </modules>
       <properties>
         <test.groups>sweep,slow</test.groups>
         <test.compiler/>
@@ -930,6 +946,10 @@
     <profile>
       <!-- The third tier, which .ci/extended sets up and runs part by part. -->
       <id>extended</id>
+      <modules>
+        <module>cluster-bootstrap/system-tests</module>
+        <module>cluster-bootstrap/benchmarks</module>
+      </modules>
       <properties>
         <test.groups>extended</test.groups>
         <!-- Each of these tests keeps two cores busy by itself. -->
@@ -941,6 +961,10 @@
     <profile>
       <!-- For bin/quality-report: the second tier, and the tests of the third that need no set-up. -->
       <id>sweeps</id>
+      <modules>
+        <module>cluster-bootstrap/system-tests</module>
+        <module>cluster-bootstrap/benchmarks</module>
+      </modules>
       <properties>
         <test.groups>sweep,slow,extended</test.groups>
         <test.compiler/>
@@ -950,6 +974,10 @@
     <profile>
       <!-- Known bugs are put back, and have to be found: mvn -Pmutants -pl testkit -am verify -->
       <id>mutants</id>
+      <modules>
+        <module>cluster-bootstrap/system-tests</module>
+        <module>cluster-bootstrap/benchmarks</module>
+      </modules>
       <properties>
         <test.groups>mutants</test.groups>
         <test.excludedGroups/>
@@ -963,6 +991,10 @@
           <name>test</name>
         </property>
       </activation>
+      <modules>
+        <module>cluster-bootstrap/system-tests</module>
+        <module>cluster-bootstrap/benchmarks</module>
+      </modules>
       <properties>
         <test.compiler/>
         <test.excludedGroups/>
@@ -976,6 +1008,10 @@
           <name>it.test</name>
         </property>
       </activation>
+      <modules>
+        <module>cluster-bootstrap/system-tests</module>
+        <module>cluster-bootstrap/benchmarks</module>
+      </modules>
       <properties>
         <it.excludedGroups/>
       </properties>
@@ -1001,8 +1037,12 @@
       </properties>
     </profile>
     <profile>
-      <!-- How soon members serve after their network was cut, for longer; as root: mvn -Pcuts -pl cluster-bootstrap -am verify -->
+      <!-- How soon members serve after their network was cut, for longer; as root: mvn -Pcuts -pl :system-tests -am verify -->
       <id>cuts</id>
+      <modules>
+        <module>cluster-bootstrap/system-tests</module>
+        <module>cluster-bootstrap/benchmarks</module>
+      </modules>
       <properties>
         <test>None</test>
         <it.test>NetworkCutsIT</it.test>
@@ -1029,6 +1069,10 @@
     <profile>
       <!-- Much more of what is tested at random; modules say of what. Figures go into a column of their own. -->
       <id>soak</id>
+      <modules>
+        <module>cluster-bootstrap/system-tests</module>
+        <module>cluster-bootstrap/benchmarks</module>
+      </modules>
       <properties>
         <test.compiler/>
         <test.excludedGroups>machine,applications</test.excludedGroups>

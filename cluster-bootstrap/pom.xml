@@ -17,7 +17,6 @@
   <properties>
     <java.module.name>io.pekkoraft.bootstrap</java.module.name>
     <flatten.mode>ossrh</flatten.mode>
-    <it.bom.phase>pre-integration-test</it.bom.phase>
   </properties>
 
   <!--
@@ -116,16 +115,6 @@
       <optional>true</optional>
     </dependency>
     <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-cluster-sharding-typed_${scala.binary.version}</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-serialization-jackson_${scala.binary.version}</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <!-- Brought by applications that measure with it. -->
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
@@ -159,30 +148,6 @@
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-projection-eventsourced_${scala.binary.version}</artifactId>
-      <version>${pekko.projection.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
-      <artifactId>pekko-projection-jdbc_${scala.binary.version}</artifactId>
-      <version>${pekko.projection.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.postgresql</groupId>
-      <artifactId>postgresql</artifactId>
-      <version>${postgresql.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.zaxxer</groupId>
-      <artifactId>HikariCP</artifactId>
-      <version>${hikari.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-persistence-jdbc_${scala.binary.version}</artifactId>
       <version>${pekko.persistence.jdbc.version}</version>
       <scope>provided</scope>
@@ -195,27 +160,8 @@
       </exclusions>
     </dependency>
     <dependency>
-      <groupId>com.h2database</groupId>
-      <artifactId>h2</artifactId>
-      <version>${h2.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <!-- The benchmark compares the core with it. -->
-      <groupId>org.jgroups</groupId>
-      <artifactId>jgroups-raft</artifactId>
-      <version>${jgroups-raft.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit-junit5</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <!-- Runs the tests that a mutant names. -->
-      <groupId>org.junit.platform</groupId>
-      <artifactId>junit-platform-launcher</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -254,24 +200,6 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- The code that runs mutants is shared by the tests of testkit and cluster-bootstrap. -->
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>build-helper-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>mutant-sources</id>
-            <goals>
-              <goal>add-test-source</goal>
-            </goals>
-            <configuration>
-              <sources>
-                <source>../testkit/src/mutants/java</source>
-              </sources>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <!-- The runnable node is the jars of target/lib. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -288,90 +216,12 @@
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
             </configuration>
           </execution>
-          <execution>
-            <!-- The programs among the tests need these too: see bin/class-path. -->
-            <id>test-programs</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeArtifactIds>
-                awaitility,hamcrest,rocksdbjni,jgroups,jgroups-raft,
-                pekko-persistence-jdbc_${scala.binary.version},slick_${scala.binary.version},slick-hikaricp_${scala.binary.version},
-                scala-reflect,HikariCP,postgresql,
-                pekko-cluster-sharding_${scala.binary.version},pekko-cluster-sharding-typed_${scala.binary.version},
-                pekko-projection-core_${scala.binary.version},pekko-projection-eventsourced_${scala.binary.version}
-              </includeArtifactIds>
-              <outputDirectory>${project.build.directory}/test-lib</outputDirectory>
-            </configuration>
-          </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <!-- Named here, so that it installs the BOM before a profile's invoker plugin builds src/it. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-install-plugin</artifactId>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
-    <profile>
-      <!-- The modules share the helpers of their tests as jars, which a build without tests does not have. -->
-      <id>with-tests</id>
-      <activation>
-        <property>
-          <name>maven.test.skip</name>
-          <value>!true</value>
-        </property>
-      </activation>
-      <dependencies>
-        <dependency>
-          <groupId>io.pekkoraft</groupId>
-          <artifactId>pekko-raft-core</artifactId>
-          <version>${project.version}</version>
-          <type>test-jar</type>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-        <dependency>
-          <groupId>io.pekkoraft</groupId>
-          <artifactId>pekko-raft-journal-plugin</artifactId>
-          <version>${project.version}</version>
-          <type>test-jar</type>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-        <dependency>
-          <groupId>io.pekkoraft</groupId>
-          <artifactId>pekko-raft-server-app</artifactId>
-          <version>${project.version}</version>
-          <type>test-jar</type>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-      </dependencies>
-    </profile>
     <profile>
       <!-- The three jars together are compared with the one jar of earlier releases. -->
       <id>lint</id>
@@ -506,114 +356,6 @@
                 </configuration>
               </execution>
             </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <!-- An hour of faults for three real processes, and for five: mvn -Psoak -pl cluster-bootstrap -am verify -->
-      <id>soak</id>
-      <properties>
-        <raft.processes.seconds>3600</raft.processes.seconds>
-        <raft.processes.members>3,5</raft.processes.members>
-        <raft.processes.clients>32</raft.processes.clients>
-        <raft.processes.progress>4000</raft.processes.progress>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <systemPropertyVariables>
-                <raft.processes.seconds>${raft.processes.seconds}</raft.processes.seconds>
-                <raft.processes.members>${raft.processes.members}</raft.processes.members>
-                <raft.processes.clients>${raft.processes.clients}</raft.processes.clients>
-                <raft.processes.progress>${raft.processes.progress}</raft.processes.progress>
-              </systemPropertyVariables>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <!-- The second tier also builds the tutorial and the shopping carts, which TutorialIT and CartsIT then run. -->
-      <id>ci</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-invoker-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>build-examples</id>
-                <phase>pre-integration-test</phase>
-                <goals>
-                  <goal>install</goal>
-                  <goal>run</goal>
-                </goals>
-                <configuration>
-                  <pomIncludes>
-                    <pomInclude>tutorial/pom.xml</pomInclude>
-                    <pomInclude>carts/pom.xml</pomInclude>
-                  </pomIncludes>
-                  <goals>
-                    <goal>package</goal>
-                  </goals>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <systemPropertyVariables>
-                <raft.tutorial>${project.build.directory}/it/tutorial</raft.tutorial>
-                <raft.carts>${project.build.directory}/it/carts</raft.carts>
-              </systemPropertyVariables>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <!-- Applications with a member in them, built from src/it and run as jars: see ApplicationsIT. -->
-      <id>applications</id>
-      <properties>
-        <!-- Further Java commands to run them by, with commas between them. -->
-        <applications.java/>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-invoker-plugin</artifactId>
-            <configuration>
-              <goals>
-                <goal>package</goal>
-              </goals>
-            </configuration>
-            <executions>
-              <execution>
-                <id>build-applications</id>
-                <phase>pre-integration-test</phase>
-                <goals>
-                  <goal>install</goal>
-                  <goal>run</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <systemPropertyVariables>
-                <raft.applications>${project.build.directory}/it</raft.applications>
-                <raft.applications.java>${applications.java}</raft.applications.java>
-              </systemPropertyVariables>
-            </configuration>
           </plugin>
         </plugins>
       </build>

@@ -17,7 +17,6 @@
   <properties>
     <java.module.name>io.pekkoraft.testkit</java.module.name>
     <flatten.mode>ossrh</flatten.mode>
-    <it.bom.phase>pre-integration-test</it.bom.phase>
   </properties>
 
   <dependencies>
@@ -69,7 +68,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- The code that runs mutants is shared by the tests of testkit and cluster-bootstrap. -->
+        <!-- The code that runs mutants is shared by the tests of testkit and system-tests. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
         <executions>
@@ -94,31 +93,6 @@
   </build>
 
   <profiles>
-    <profile>
-      <id>ci</id>
-      <build>
-        <plugins>
-          <plugin>
-            <!-- An application's project, built with nothing but what is published: src/it. -->
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-invoker-plugin</artifactId>
-            <configuration>
-              <goals>
-                <goal>test</goal>
-              </goals>
-            </configuration>
-            <executions>
-              <execution>
-                <goals>
-                  <goal>install</goal>
-                  <goal>run</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
     <profile>
       <!-- Much more of what is tested at random: mvn -Psoak -pl testkit -am verify; each number can be given. -->
       <id>soak</id>
@@ -151,90 +125,6 @@
                 <raft.directed>true</raft.directed>
               </systemPropertyVariables>
             </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <!--
-        Benchmarks, in src/jmh/java: mvn -B -ntp -Pjmh -pl testkit -am -DskipTests package
-        and then: java @testkit/target/jmh.args [JMH options]
-        or:       java @testkit/target/log-benchmark.args [directory [rounds]]
-      -->
-      <id>jmh</id>
-      <dependencies>
-        <dependency>
-          <groupId>org.openjdk.jmh</groupId>
-          <artifactId>jmh-core</artifactId>
-          <version>${jmh.version}</version>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <!-- To compare the write-ahead log with. -->
-          <groupId>org.rocksdb</groupId>
-          <artifactId>rocksdbjni</artifactId>
-          <version>${rocksdb.version}</version>
-          <scope>test</scope>
-        </dependency>
-      </dependencies>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>build-helper-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>add-jmh-source</id>
-                <phase>generate-test-sources</phase>
-                <goals>
-                  <goal>add-test-source</goal>
-                </goals>
-                <configuration>
-                  <sources>
-                    <source>src/jmh/java</source>
-                  </sources>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <annotationProcessorPaths combine.children="append">
-                <path>
-                  <groupId>org.openjdk.jmh</groupId>
-                  <artifactId>jmh-generator-annprocess</artifactId>
-                  <version>${jmh.version}</version>
-                </path>
-              </annotationProcessorPaths>
-            </configuration>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-antrun-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>write-jmh-args</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>run</goal>
-                </goals>
-                <configuration>
-                  <target>
-                    <pathconvert property="jmh.classpath" refid="maven.test.classpath"/>
-                    <echo file="${project.build.directory}/jmh.args">-cp "${jmh.classpath}"
-org.openjdk.jmh.Main
-</echo>
-                    <!-- A heap that is there from the start, so that the first use of its pages is not measured. -->
-                    <echo file="${project.build.directory}/log-benchmark.args">-Xms1g -Xmx1g -XX:+AlwaysPreTouch
--cp "${jmh.classpath}"
-io.pekkoraft.persistence.wal.LogBenchmark
-</echo>
-                  </target>
-                </configuration>
-              </execution>
-            </executions>
           </plugin>
         </plugins>
       </build>

@@ -98,7 +98,7 @@
           <configuration>
             <cloneProjectsTo>${project.build.directory}/it</cloneProjectsTo>
             <localRepositoryPath>${project.build.directory}/it-repository</localRepositoryPath>
-            <settingsFile>${maven.multiModuleProjectDirectory}/testkit/src/it/settings.xml</settingsFile>
+            <settingsFile>${maven.multiModuleProjectDirectory}/cluster-bootstrap/system-tests/src/it/settings.xml</settingsFile>
             <streamLogsOnFailures>true</streamLogsOnFailures>
           </configuration>
         </plugin>

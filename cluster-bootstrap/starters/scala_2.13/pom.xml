@@ -29,7 +29,7 @@
 
   <profiles>
     <profile>
-      <!-- In the second tier, the Scala application in src/it is compiled and run. -->
+      <!-- In the second tier, the Scala example is compiled and run. -->
       <id>ci</id>
       <build>
         <plugins>
@@ -37,6 +37,10 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-invoker-plugin</artifactId>
             <configuration>
+              <projectsDirectory>../../examples</projectsDirectory>
+              <pomIncludes>
+                <pomInclude>scala-shop/pom.xml</pomInclude>
+              </pomIncludes>
               <goals>
                 <goal>process-classes</goal>
               </goals>

@@ -61,12 +61,16 @@ class DocumentedBlocksTest {
   }
 
   /** What the pattern finds on any page is, but for layout and comments, in one of those files. */
-  private static void assertQuoted(String pattern, String partOfPath) throws IOException {
-    List<String> sources = files(partOfPath).map(DocumentedBlocksTest::withoutLayout).toList();
+  private static void assertQuoted(String pattern, String... partsOfPaths) throws IOException {
+    List<String> sources =
+        Stream.of(partsOfPaths)
+            .flatMap(DocumentedBlocksTest::files)
+            .map(DocumentedBlocksTest::withoutLayout)
+            .toList();
     assertThat(onAllPages(pattern))
         .isNotEmpty()
         .filteredOn(shown -> sources.stream().noneMatch(s -> s.contains(withoutLayout(shown))))
-        .as("shown, but in no file of %s", partOfPath)
+        .as("shown, but in no file of %s", List.of(partsOfPaths))
         .isEmpty();
   }
 
@@ -82,12 +86,12 @@ class DocumentedBlocksTest {
 
   @Test
   void dependencies_are_those_of_projects_that_are_built() throws IOException {
-    assertQuoted("(?s)<dependency>.*?</dependency>", "/src/it/");
+    assertQuoted("(?s)<dependency>.*?</dependency>", "/examples/", "/src/it/");
   }
 
   @Test
   void scala_and_the_lines_for_sbt_and_gradle_are_those_of_example_projects() throws IOException {
-    assertQuoted("(?s)```(?:scala|kotlin)\n(.*?)```", "/src/it/");
+    assertQuoted("(?s)```(?:scala|kotlin)\n(.*?)```", "/examples/");
   }
 
   @Test

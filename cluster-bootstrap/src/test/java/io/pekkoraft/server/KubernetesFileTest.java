@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** The files for Kubernetes set what a node reads. {@code KubernetesIT} has a server check them. */
 class KubernetesFileTest {
   private static final Path FILES = Path.of("../docs/operations");
-  private static final Path CARTS = Path.of("src/it/carts");
+  private static final Path CARTS = Path.of("examples/carts");
   private static final Pattern VARIABLE =
       Pattern.compile("name: ([A-Z_]+), (?:value: \"?([^ }\"]+)|valueFrom: .*fieldPath: (\\S+))");
 

@@ -1,5 +1,6 @@
 package io.pekkoraft.mutants;
 
+import io.pekkoraft.testing.Checkout;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -9,15 +10,13 @@ import java.util.stream.Stream;
 
 /** Finds files in whichever module of the project has them. */
 final class Modules {
-  /** Maven runs the tests in the directory of their module, which is directly below the root. */
-  private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
-
   private static final List<Path> ALL = find();
 
   private Modules() {}
 
   private static List<Path> find() {
-    try (Stream<Path> files = Files.find(ROOT, 3, (file, attributes) -> file.endsWith("pom.xml"))) {
+    try (Stream<Path> files =
+        Files.find(Checkout.ROOT, 3, (file, attributes) -> file.endsWith("pom.xml"))) {
       return files.map(pom -> pom.resolveSibling("")).sorted().toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -19,7 +19,7 @@ public enum Release {
   V0_2_0("f2333219"),
   V0_3_0("26adb3e9");
 
-  private static final String BASELINES = "cluster-bootstrap/src/test/compatibility";
+  private static final String BASELINES = "cluster-bootstrap/system-tests/src/test/compatibility";
 
   private final String commit;
 

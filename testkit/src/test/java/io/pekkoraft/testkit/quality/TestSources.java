@@ -23,6 +23,8 @@ public final class TestSources {
             "node",
             "testkit",
             "cluster-bootstrap",
+            "cluster-bootstrap/system-tests",
+            "cluster-bootstrap/benchmarks",
             "cluster-bootstrap/core",
             "cluster-bootstrap/journal",
             "cluster-bootstrap/server")) {

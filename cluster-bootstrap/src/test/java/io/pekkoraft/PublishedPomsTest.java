@@ -1,0 +1,194 @@
+package io.pekkoraft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.File;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import javax.xml.parsers.DocumentBuilderFactory;
+import javax.xml.xpath.XPathFactory;
+import javax.xml.xpath.XPathNodes;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.w3c.dom.Document;
+
+/**
+ * The POMs in {@code starters} agree with the modules. The build never resolves their dependencies,
+ * so nothing else would notice a difference.
+ */
+class PublishedPomsTest {
+  private static final String ROOT = "..";
+  private static final String POMS = "starters";
+
+  /** Selects the dependencies that Maven passes on to an application. */
+  private static final String PASSED_ON =
+      "/project/dependencies/dependency[not(optional='true' or scope='test' or scope='provided')]";
+
+  /** Returns the text of each element that an XPath expression selects in a directory's POM. */
+  private static List<String> select(String directory, String path) throws Exception {
+    Document pom =
+        DocumentBuilderFactory.newInstance()
+            .newDocumentBuilder()
+            .parse(new File(directory, "pom.xml"));
+    List<String> texts = new ArrayList<>();
+    XPathFactory.newInstance()
+        .newXPath()
+        .evaluateExpression(path, pom, XPathNodes.class)
+        .forEach(node -> texts.add(node.getTextContent()));
+    return texts;
+  }
+
+  /** Returns the directory of each module with a jar, by the name of its artifact. */
+  private static Map<String, String> modules() throws Exception {
+    Map<String, String> modules = new TreeMap<>();
+    for (String module : select(ROOT, "/project/modules/module[not(contains(., 'starters'))]")) {
+      modules.put(select(ROOT + "/" + module, "/project/artifactId").get(0), ROOT + "/" + module);
+    }
+    return modules;
+  }
+
+  /** Returns the artifacts that Maven gives a project which depends on this one of ours. */
+  private static Set<String> brought(String artifact) throws Exception {
+    String directory =
+        modules().getOrDefault(artifact, POMS + "/" + artifact.substring("pekko-raft-".length()));
+    Set<String> all = new TreeSet<>();
+    for (String dependency : select(directory, PASSED_ON + "/artifactId")) {
+      all.add(dependency);
+      if (dependency.startsWith("pekko-raft-")) {
+        Set<String> further = brought(dependency);
+        String excluded = PASSED_ON + "[artifactId='" + dependency + "']//exclusion/artifactId";
+        select(directory, excluded).forEach(further::remove);
+        all.addAll(further);
+      }
+    }
+    return all;
+  }
+
+  /** Returns the Scala libraries that a module brings, with those of the modules below it. */
+  private static Set<String> scala3Libraries(String module) throws Exception {
+    Set<String> libraries = new TreeSet<>();
+    for (String artifact : brought("pekko-raft-" + module)) {
+      if (artifact.contains("_")) {
+        libraries.add(artifact.substring(0, artifact.indexOf('_')) + "_3");
+      }
+    }
+    return libraries;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"scala_3, cluster-bootstrap", "scala-testkit_3, testkit"})
+  void the_pom_for_scala_3_replaces_every_scala_library_of_its_module(String name, String module)
+      throws Exception {
+    String pom = POMS + "/" + name;
+    assertThat(select(pom, PASSED_ON + "[exclusions/exclusion/artifactId='*']/artifactId"))
+        .containsExactly("pekko-raft-" + module);
+    assertThat(select(pom, PASSED_ON + "[groupId=//exclusion/groupId]/artifactId"))
+        .as("the replacements in %s/pom.xml", pom)
+        .containsExactlyInAnyOrderElementsOf(scala3Libraries(module));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "version",
+        "properties/pekko.version",
+        "properties/netty.version",
+        "properties/slf4j.version",
+        "properties/pekko.http.version",
+        "properties/micrometer.version",
+        "properties/logback.version",
+        "properties/rocksdb.version",
+        "properties/project.build.outputTimestamp",
+        "url",
+        "licenses",
+        "developers"
+      })
+  void both_parents_say_the_same(String element) throws Exception {
+    assertThat(select(POMS, "/project/" + element))
+        .isNotEmpty()
+        .isEqualTo(select(ROOT, "/project/" + element));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "journal, cluster-bootstrap",
+    "scala-journal_2.13, cluster-bootstrap",
+    "scala-journal_3, scala_3"
+  })
+  void a_pom_for_the_journal_adds_rocksdb_to_the_library(String name, String library)
+      throws Exception {
+    assertThat(select(POMS + "/" + name, PASSED_ON + "/artifactId"))
+        .containsExactly("pekko-raft-" + library, "rocksdbjni");
+  }
+
+  @Test
+  void an_application_can_do_without_the_server_and_picocli() throws Exception {
+    assertThat(brought("pekko-raft-core"))
+        .noneMatch(name -> name.matches(".*(server|picocli|http|journal|rocksdb|logback).*"));
+    assertThat(brought("pekko-raft-journal-plugin"))
+        .contains("pekko-raft-core", "rocksdbjni")
+        .noneMatch(name -> name.matches(".*(server|picocli|http|logback).*"));
+  }
+
+  /** RocksDB, for one, would add 92 MB to these projects and to the archive of the server. */
+  @Test
+  void the_released_artifact_brings_all_our_classes_and_no_new_library() throws Exception {
+    assertThat(brought("pekko-raft-cluster-bootstrap"))
+        .contains("pekko-raft-core", "pekko-raft-journal-plugin", "pekko-raft-server-app")
+        .contains("picocli", "jackson-core")
+        .noneMatch(name -> name.matches(".*(http|rocksdb|logback|micrometer|testkit).*"));
+  }
+
+  /** Maven keeps the exclusions of whichever way to a jar it meets first. */
+  @ParameterizedTest
+  @CsvSource({"server, server-app", "journal, journal-plugin"})
+  void a_starter_itself_names_the_libraries_that_the_released_artifact_excludes(
+      String starter, String jar) throws Exception {
+    List<String> excluded =
+        select(".", PASSED_ON + "[artifactId='pekko-raft-" + jar + "']//exclusion/artifactId");
+    assertThat(excluded)
+        .isNotEmpty()
+        .map(name -> name.replace("${scala.binary.version}", "2.13"))
+        .isSubsetOf(select(POMS + "/" + starter, PASSED_ON + "/artifactId"));
+  }
+
+  /** If both "x" and "x_3" are resolved, sbt stops with "Conflicting cross-version suffixes". */
+  @Test
+  void no_pom_for_scala_has_the_name_of_a_jar() throws Exception {
+    assertThat(select(POMS, "/project/modules/module[contains(., '_')]"))
+        .isNotEmpty()
+        .map(name -> "pekko-raft-" + name.substring(0, name.indexOf('_')))
+        .doesNotContainAnyElementsOf(modules().keySet());
+  }
+
+  @Test
+  void the_bom_lists_every_artifact_and_the_starters_also_with_their_released_type()
+      throws Exception {
+    List<String> starters =
+        select(POMS, "/project/modules/module[.!='bom']").stream()
+            .map(name -> "pekko-raft-" + name)
+            .toList();
+    List<String> artifacts = new ArrayList<>(modules().keySet());
+    artifacts.addAll(starters);
+    String ours = "//dependency[groupId='io.pekkoraft']";
+
+    assertThat(select(POMS + "/bom", ours + "[not(type)]/artifactId"))
+        .containsExactlyInAnyOrderElementsOf(artifacts);
+    assertThat(select(POMS + "/bom", ours + "[type='pom']/artifactId"))
+        .containsExactlyInAnyOrderElementsOf(starters);
+  }
+
+  /** A project that names a starter with the type {@code pom} does not get its jar. */
+  @Test
+  void no_starter_has_code() throws Exception {
+    assertThat(select(POMS, "/project/modules/module"))
+        .isNotEmpty()
+        .allSatisfy(name -> assertThat(new File(POMS, name + "/src/main")).doesNotExist());
+  }
+}

@@ -1,0 +1,223 @@
+package io.pekkoraft.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.cluster.FreePorts;
+import io.pekkoraft.cluster.config.ProductVersion;
+import io.pekkoraft.testing.Checkout;
+import io.pekkoraft.testing.Program;
+import io.pekkoraft.testing.RunningProgram;
+import io.pekkoraft.testing.Waiting;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The archive that {@code mvn package} has made, unpacked far from the checkout. */
+@Tag("slow")
+class ArchiveIT {
+  private static final String NAME = "pekko-raft-" + ProductVersion.get();
+  private static final HttpClient HTTP = HttpClient.newHttpClient();
+
+  @TempDir static Path temp;
+
+  private final List<RunningProgram> nodes = new ArrayList<>();
+
+  private static Path home() {
+    return temp.resolve("my programs").resolve(NAME);
+  }
+
+  private static String raft() {
+    return temp.resolve("raft").toString();
+  }
+
+  @BeforeAll
+  static void unpack() throws Exception {
+    Path archive = Checkout.file("cluster-bootstrap/target/" + NAME + ".tar.gz");
+    assertThat(archive).as("made by mvn package, without -DskipArchive").exists();
+    Path directory = Files.createDirectory(temp.resolve("my programs"));
+    run("tar", "-xzf", archive.toString(), "-C", directory.toString());
+    Files.createSymbolicLink(Path.of(raft()), home().resolve("bin/raft"));
+  }
+
+  @AfterEach
+  void endNodes() {
+    nodes.forEach(RunningProgram::close);
+  }
+
+  private static Program program(String... command) {
+    return Program.of(List.of(command))
+        .in(temp)
+        .variable("JAVA_HOME", System.getProperty("java.home"))
+        .variable("CACHE_DIRECTORY", "/dev/null/cannot be created")
+        // On one processor, the JVM's own choice would be the serial collector.
+        .variable("JAVA_OPTS", "-Xmx160m -XX:TieredStopAtLevel=1 -XX:ActiveProcessorCount=1");
+  }
+
+  private static String run(String... command) {
+    return program(command).output();
+  }
+
+  /** The sample configuration, with addresses on this machine. */
+  private static String configuration(String id, List<Integer> ports) throws IOException {
+    String text = Files.readString(home().resolve("conf/node.conf"));
+    for (int i = 0; i < 3; i++) {
+      text =
+          text.replace(
+              "host = 10.0.0.%d, port = 2551, http-port = 8080".formatted(i + 1),
+              "host = 127.0.0.1, port = %d, http-port = %d"
+                  .formatted(ports.get(3 + i), ports.get(i)));
+    }
+    assertThat(text).doesNotContain("10.0.0.");
+    text =
+        text.replace("  id = a\n", "  id = " + id + "\n")
+            .replace("/var/lib/pekko-raft", "\"" + temp.resolve("data of " + id) + "\"");
+    return Files.writeString(temp.resolve("node " + id + ".conf"), text).toString();
+  }
+
+  private static HttpRequest.Builder request(int port, String path) {
+    return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+        .timeout(Duration.ofMinutes(1));
+  }
+
+  /** Repeats a request until it succeeds, and returns the body. */
+  private String send(HttpRequest.Builder request) {
+    List<String> bodies = new ArrayList<>();
+    Waiting.until(
+        request.build() + " succeeds",
+        () ->
+            HTTP.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
+                .handle(
+                    (answer, failure) ->
+                        failure == null && answer.statusCode() < 300 && bodies.add(answer.body()))
+                .join(),
+        () -> nodes.stream().map(RunningProgram::output).toList());
+    return bodies.get(0);
+  }
+
+  @Test
+  void three_nodes_run_with_the_sample_configuration_and_tell_their_version() throws Exception {
+    List<Integer> ports = FreePorts.take(6);
+    for (String id : List.of("a", "b", "c")) {
+      nodes.add(program(raft(), "server", "--config", configuration(id, ports)).start());
+    }
+    for (RunningProgram node : nodes) {
+      node.awaitOutput("HTTP at");
+      node.awaitOutput("raft init --member");
+    }
+    assertThat(run(raft(), "init", "--yes", "--member", "127.0.0.1:" + ports.get(3)))
+        .contains("formed: kv");
+    send(request(ports.get(0), "/kv/greeting").PUT(HttpRequest.BodyPublishers.ofString("hello")));
+    assertThat(send(request(ports.get(1), "/kv/greeting"))).isEqualTo("hello");
+    assertThat(run(raft(), "get", "greeting", "--node", "127.0.0.1:" + ports.get(2)))
+        .isEqualTo("hello");
+
+    String version = ProductVersion.get();
+    assertThat(nodes.get(0).output().lines().findFirst().orElseThrow()).contains(version);
+    assertThat(send(request(ports.get(0), "/status"))).contains("\"version\":\"" + version + "\"");
+    assertThat(send(request(ports.get(0), "/metrics")))
+        .containsPattern("pekko_raft_build_info\\{.*version=\"" + version + "\"")
+        .contains("G1 Old Gen");
+
+    for (RunningProgram node : nodes) {
+      node.terminate();
+      assertThat(node.awaitEnd()).as(node.output()).isZero();
+    }
+  }
+
+  @Test
+  void a_server_restarts_with_an_archive_of_its_classes_unless_that_is_damaged() throws Exception {
+    run("cp", "-R", home().toString(), "plain"); // Java 17 archives no jar whose path has a space
+    Path cache = Files.createDirectory(temp.resolve("own cache"));
+    List<Integer> ports = FreePorts.take(2);
+    String member =
+        "{ id = a, host = 127.0.0.1, http-port = %d, port = %d }"
+            .formatted(ports.get(0), ports.get(1));
+    Files.writeString(
+        temp.resolve("sole.conf"),
+        "pekko-raft.node { id = a, data-dir = sole, members = [" + member + "] }");
+    Program server =
+        program(temp + "/plain/bin/raft", "server", "--config", "sole.conf")
+            .variable("CACHE_DIRECTORY", cache)
+            .variable("JDK_JAVA_OPTIONS", "-Xlog:class+load:loaded");
+
+    assertThat(restart(server, ports.get(0))).endsWith(".jar");
+    Waiting.until(
+        "only the archive is left",
+        () -> filesIn(cache).matches("raft-classes-\\d+\\.jsa"),
+        () -> filesIn(cache));
+    assertThat(restart(server, ports.get(0))).endsWith("shared objects file");
+
+    endNodes();
+    Path archive = cache.resolve(filesIn(cache));
+    assertThat(archive.toFile().setWritable(true)).isTrue();
+    try (RandomAccessFile file = new RandomAccessFile(archive.toFile(), "rw")) {
+      file.seek(1 << 20);
+      file.write(new byte[8 << 20]);
+    }
+    assertThat(restart(server, ports.get(0))).endsWith(".jar");
+  }
+
+  /** Kills the server, starts it, and returns from where it has loaded a class once it serves. */
+  private String restart(Program server, int port) throws IOException {
+    endNodes();
+    nodes.add(server.start());
+    send(request(port, "/kv/key").PUT(HttpRequest.BodyPublishers.ofString("value")));
+    return Files.readAllLines(temp.resolve("loaded")).stream()
+        .filter(line -> line.contains(" io.pekkoraft.server.Server source"))
+        .findAny()
+        .orElseThrow();
+  }
+
+  private static String filesIn(Path directory) {
+    return String.join(" ", directory.toFile().list());
+  }
+
+  @Test
+  void the_tool_and_the_server_print_their_version() throws Exception {
+    assertThat(run(raft(), "--version")).contains(ProductVersion.get());
+    assertThat(run(home() + "/bin/java-node", "io.pekkoraft.bootstrap.Main", "--version"))
+        .isEqualTo("pekko-raft " + ProductVersion.get());
+  }
+
+  @Test
+  void the_reference_has_the_defaults_of_the_core_the_journal_and_the_server() throws IOException {
+    StringBuilder defaults = new StringBuilder();
+    for (String module : List.of("core", "journal", "server")) {
+      defaults.append(Files.readString(Path.of("..", module, "src/main/resources/reference.conf")));
+    }
+    assertThat(Files.readString(home().resolve("conf/reference.conf")))
+        .isEqualTo(defaults.toString());
+  }
+
+  @Test
+  void bash_completes_a_command() throws Exception {
+    String complete =
+        """
+        source "$1"
+        COMP_WORDS=(raft mem) COMP_CWORD=1 COMP_LINE='raft mem'
+        _complete_raft
+        echo "${COMPREPLY[@]}"
+        """;
+    assertThat(run("bash", "-c", complete, "bash", home() + "/completion/raft.bash"))
+        .isEqualTo("members");
+  }
+
+  @Test
+  void the_systemd_unit_runs_the_command_that_is_tested_here() throws IOException {
+    assertThat(Files.readAllLines(home().resolve("systemd/pekko-raft.service")))
+        .contains("ExecStart=/opt/pekko-raft/bin/raft server --config /etc/pekko-raft/node.conf");
+  }
+}

@@ -1,0 +1,59 @@
+package io.pekkoraft.cli;
+
+import io.pekkoraft.testing.Waiting;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.function.IntFunction;
+
+/**
+ * Calls the nodes of the sample {@code examples/carts}. Returns the status and the body, or the
+ * failure.
+ */
+final class CartsClient {
+  private final HttpClient http =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final IntFunction<String> hostAndPort;
+
+  CartsClient(int firstPort) {
+    this(node -> "127.0.0.1:" + (firstPort + node));
+  }
+
+  CartsClient(IntFunction<String> hostAndPort) {
+    this.hostAndPort = hostAndPort;
+  }
+
+  String get(int node, String path) {
+    return send(request(node, path));
+  }
+
+  String put(int node, String path, int quantity) {
+    return send(
+        request(node, path)
+            .header("Content-Type", "application/x-www-form-urlencoded")
+            .PUT(HttpRequest.BodyPublishers.ofString("quantity=" + quantity)));
+  }
+
+  String putUntilConfirmed(int node, String path, int quantity) {
+    return Waiting.await(path)
+        .until(() -> put(node, path, quantity), answer -> answer.startsWith("200"));
+  }
+
+  void awaitAnswer(int node, String path, String answer) {
+    Waiting.await(path + " is " + answer).until(() -> get(node, path), answer::equals);
+  }
+
+  private HttpRequest.Builder request(int node, String path) {
+    return HttpRequest.newBuilder(URI.create("http://" + hostAndPort.apply(node) + path))
+        .timeout(Duration.ofSeconds(30));
+  }
+
+  private String send(HttpRequest.Builder request) {
+    return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
+        .thenApply(response -> response.statusCode() + " " + response.body())
+        .exceptionally(Throwable::toString)
+        .join();
+  }
+}

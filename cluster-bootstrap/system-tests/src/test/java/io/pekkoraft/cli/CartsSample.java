@@ -1,0 +1,65 @@
+package io.pekkoraft.cli;
+
+import static java.util.stream.Collectors.joining;
+
+import io.pekkoraft.testing.Program;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The sample {@code examples/carts} as the profile {@code applications} has built it. */
+final class CartsSample {
+  private CartsSample() {}
+
+  static Path file(String name) {
+    return Path.of(System.getProperty("raft.applications"), "carts", name);
+  }
+
+  private static String classPath(List<String> furtherJars) {
+    return Stream.concat(
+            Stream.of(file("target/*"), file("target/dependency/*")), furtherJars.stream())
+        .map(Object::toString)
+        .collect(joining(":"));
+  }
+
+  /** Returns a small JVM with one node. */
+  static Program node(List<String> furtherJars, List<String> options) {
+    return Program.ofJdk("java")
+        .with("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
+        .with(options)
+        .with("-cp", classPath(furtherJars), "carts.Main");
+  }
+
+  /** Returns a shell with {@code java}, {@code raft} and the sample's class path. */
+  static Program shell(String script) {
+    return Program.of("sh", "-c", "raft() { sh \"$RAFT\" \"$@\"; }\n" + script)
+        .variable("RAFT", file("raft"))
+        .variable(
+            "PATH", Path.of(System.getProperty("java.home"), "bin") + ":" + System.getenv("PATH"))
+        .variable("CLASSPATH", classPath(List.of()))
+        .variable("POD_IP", "")
+        .variable("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1");
+  }
+
+  /** Returns such a shell that answers a question with yes, and ends at the first failure. */
+  static Program typed(String commands) {
+    return shell("set -e; echo yes | {\n" + commands + "\n}");
+  }
+
+  /**
+   * Returns, for each group in the output of {@code raft members}, the ids of the voters that
+   * answer, and the whole rows of all other members.
+   */
+  static List<String> voters(String tables) {
+    return Stream.of(tables.split("\n\n", -1)).map(CartsSample::votersOfGroup).toList();
+  }
+
+  private static String votersOfGroup(String table) {
+    return table
+        .lines()
+        .filter(line -> line.matches("\\S+ +(leads|votes|witness|learns|leaves) .*"))
+        .map(line -> line.replaceFirst(" +(leads|votes) +(has all|lacks) .*", ""))
+        .sorted()
+        .collect(joining(" "));
+  }
+}

@@ -1,0 +1,54 @@
+package io.pekkoraft.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.cluster.FreePorts;
+import io.pekkoraft.testing.Checkout;
+import io.pekkoraft.testing.Program;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The script {@code raft} of the carts' image, in a pod whose application does not run. */
+@Tag("slow")
+class CartsScriptTest {
+  private final int port = FreePorts.take();
+
+  @TempDir Path directory;
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"restore absent --into data --id a", "recover absent", "log verify absent"})
+  void a_command_for_files_looks_for_them(String command) {
+    assertThat(raft(command)).contains("absent").doesNotContain("--member");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--json health", "journal status"})
+  void another_command_asks_the_pod(String command) {
+    assertThat(raft(command)).contains("127.0.0.1:" + port).doesNotContain("unknown option");
+  }
+
+  @Test
+  void the_user_can_name_another_member() {
+    String other = "127.0.0.1:" + FreePorts.take();
+    assertThat(raft("health --member " + other)).contains(other);
+  }
+
+  private String raft(String command) {
+    return Program.of("sh", Checkout.file("cluster-bootstrap/examples/carts/raft"))
+        .with(List.of(command.split(" ", -1)))
+        .in(directory)
+        .variable(
+            "PATH", Path.of(System.getProperty("java.home"), "bin") + ":" + System.getenv("PATH"))
+        .variable("CLASSPATH", Program.CLASS_PATH)
+        .variable("POD_IP", "127.0.0.1")
+        .variable("PORT", port)
+        .run()
+        .output();
+  }
+}

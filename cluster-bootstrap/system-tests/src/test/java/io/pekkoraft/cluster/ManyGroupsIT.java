@@ -1,0 +1,103 @@
+package io.pekkoraft.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.cluster.GroupProcesses.Kind;
+import io.pekkoraft.cluster.GroupProcesses.Running;
+import io.pekkoraft.testing.Waiting;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Many groups of three in three real processes. {@code -Draft.groups} sets their number, which is
+ * 1,000 by default, and must be above 32. {@code ManyGroupsBenchmark} measures what they cost.
+ */
+@Tag("extended")
+@Tag("load")
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+class ManyGroupsIT {
+  private static final int GROUPS = Integer.getInteger("raft.groups", 1000);
+  private static final int BUSY_GROUPS = 64;
+
+  /** About three times what the benchmark measures on two slow cores. */
+  private static final Duration FAILOVER = Duration.ofSeconds(10);
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path directory;
+
+  @ParameterizedTest
+  @EnumSource(names = {"DEFAULT", "GROWN"})
+  void idle_groups_fall_asleep_and_take_little_heap(Kind kind) throws Exception {
+    try (GroupProcesses processes = new GroupProcesses(directory, kind)) {
+      processes.awaitComplete(1);
+      long heapOfOne = processes.sum("heap", 1);
+      processes.awaitComplete(GROUPS);
+      // A few are always awake, because each group wakes once in a sleep cycle.
+      processes
+          .await("nine in ten members sleep")
+          .until(() -> processes.sum("asleep", GROUPS), asleep -> asleep >= GROUPS * 3L * 9 / 10);
+      processes
+          .await("a member takes at most 50 KiB of heap")
+          .until(() -> processes.kibOfEachMember(GROUPS, heapOfOne), kib -> kib <= 50);
+    }
+  }
+
+  @Test
+  void sleeping_groups_notice_a_kill_and_are_all_led_again() throws Exception {
+    try (GroupProcesses processes = new GroupProcesses(directory, Kind.DEFAULT)) {
+      killLeaderOfMost(processes);
+      processes.awaitLeaders(GROUPS, FAILOVER);
+    }
+  }
+
+  @Test
+  void a_burst_of_writes_to_all_sleeping_groups_after_a_kill_is_confirmed() throws Exception {
+    writeToAllAfterKill(Kind.SLEEPING);
+  }
+
+  @Test
+  void groups_that_stay_awake_are_all_led_again_after_a_kill_and_confirm_writes() throws Exception {
+    writeToAllAfterKill(Kind.AWAKE);
+  }
+
+  @Test
+  void busy_groups_serve_8000_outstanding_writes_and_all_go_on_afterwards() throws Exception {
+    try (GroupProcesses processes = new GroupProcesses(directory, Kind.SLEEPING)) {
+      processes.awaitLeaders(BUSY_GROUPS);
+      processes.handOver(BUSY_GROUPS);
+      processes.awaitLeaders(BUSY_GROUPS);
+      Running leader = processes.members().get(0);
+      processes
+          .await("writes are confirmed under load")
+          .until(() -> processes.ask(leader, "full-load", BUSY_GROUPS) > 0);
+      processes.awaitLeaders(BUSY_GROUPS);
+      assertThat(processes.sum("write", BUSY_GROUPS)).isEqualTo(BUSY_GROUPS);
+    }
+  }
+
+  private void writeToAllAfterKill(Kind kind) throws Exception {
+    try (GroupProcesses processes = new GroupProcesses(directory, kind)) {
+      killLeaderOfMost(processes);
+      processes.awaitLeaders(GROUPS, FAILOVER);
+      assertThat(processes.sum("write", GROUPS)).isEqualTo(GROUPS);
+    }
+  }
+
+  /** Starts all groups, writes to them and leaves them idle before the kill. */
+  private static void killLeaderOfMost(GroupProcesses processes) throws InterruptedException {
+    processes.awaitLeaders(GROUPS);
+    assertThat(processes.sum("write", GROUPS)).isPositive();
+    Waiting.letPass(GroupProcesses.SLEEP_CYCLE);
+    Running victim = processes.leaderOfMost(GROUPS);
+    assertThat(processes.ask(victim, "led", GROUPS)).isGreaterThanOrEqualTo(GROUPS * 3L / 10);
+    processes.kill(victim);
+  }
+}

@@ -1,0 +1,102 @@
+package io.pekkoraft.largestate;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.largestate.LargeGroup.Member;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Members with 256 MiB of heap have a larger state on disk, and take 5 MB of writes in a second. A
+ * new one catches up, and the leader is killed meanwhile. {@code LargeStateBenchmark} measures how
+ * long the writes take.
+ *
+ * <p>It runs only with {@code -Draft.state.mib=N}, 256 or more, and needs 25 times that on disk.
+ */
+@Tag("extended")
+@Timeout(value = 1, unit = TimeUnit.HOURS) // as large as one asks for
+@EnabledIfSystemProperty(named = "raft.state.mib", matches = "\\d+")
+@Tag("journal")
+class LargeStateIT {
+  private static final int MIB = Integer.getInteger("raft.state.mib", 0);
+
+  private final ExpectedState expected = new ExpectedState();
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path directory;
+
+  @Test
+  void a_newcomer_catches_up_with_a_state_of_which_all_write_snapshots() throws Exception {
+    catchUp(StateKind.CAPTURED);
+  }
+
+  @Test
+  void a_newcomer_catches_up_with_a_state_in_a_store_of_its_own() throws Exception {
+    catchUp(StateKind.DURABLE);
+  }
+
+  @Test
+  void the_leader_writes_a_snapshot_beside_commands() throws Exception {
+    try (LargeGroup group = new LargeGroup(directory, directory, StateKind.CAPTURED, "256m")) {
+      fill(group);
+      Member leader = group.leader();
+      long began = System.nanoTime();
+      leader.snapshot();
+      assertThat(since(began, group, "paused")).as("captures of the state").isPositive();
+      assertThat(since(began, group, "written")).as("writes meanwhile").isPositive();
+    }
+  }
+
+  /** Leaves the group with a cut log, with no snapshot due, and with the writes running. */
+  private void fill(LargeGroup group) throws Exception {
+    group.found(MIB);
+    expected.addBlocks(MIB);
+    group.writeLongLog();
+    group.snapshots();
+    int before = group.reports("written").size();
+    group.write(true);
+    group.await("writes after the snapshots", () -> group.reports("written").size() > before + 500);
+  }
+
+  private void catchUp(StateKind kind) throws Exception {
+    try (LargeGroup group = new LargeGroup(directory, directory, kind, "256m")) {
+      fill(group);
+      Member newcomer = group.newcomer;
+      long began = System.nanoTime();
+      newcomer.start();
+      group.write(true); // answered when its JVM has started
+      group.killLeaderDuringFetch(MIB);
+      assertThat(newcomer.status().applied()).as("when the leader was killed").isZero();
+      group.awaitVotes(newcomer);
+      assertThat(since(began, group, "written")).as("writes meanwhile").isPositive();
+      if (kind == StateKind.DURABLE) {
+        assertThat(since(began, group, "paused")).as("captures by the sender").isPositive();
+      }
+
+      group.write(false);
+      newcomer.kill();
+      newcomer.start();
+      group.awaitAllApplied();
+      requireAllWrites(group);
+      assertThat(newcomer.fetches()).as("snapshots that were begun").isEqualTo(1);
+    }
+  }
+
+  private static int since(long nanos, LargeGroup group, String kind) {
+    return new Durations(group.reports(kind)).since(nanos).count();
+  }
+
+  private void requireAllWrites(LargeGroup group) throws InterruptedException {
+    expected.addWritesUpTo(group.newcomer.content().length());
+    assertThat(expected.writes()).isGreaterThanOrEqualTo(group.reports("written").size());
+    for (Member member : group.running()) {
+      assertThat(member.content()).isEqualTo(expected.content());
+    }
+  }
+}
