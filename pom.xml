@@ -649,7 +649,7 @@
                   <exportAntProperties>true</exportAntProperties>
                   <target>
                     <fileset id="types" dir="src/main/java" erroronmissingdir="false">
-                      <containsregexp expression="^@(DoNotInherit|ApiMayChange)"/>
+                      <containsregexp expression="^@StableApi"/>
                     </fileset>
                     <pathconvert property="packages" refid="types" dirsep="/" pathsep=",">
                       <regexpmapper from="^.*/src/main/java/(.*)/[^/]*$" to="\1/package-info.java"/>

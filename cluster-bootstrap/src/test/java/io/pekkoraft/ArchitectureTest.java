@@ -27,6 +27,7 @@ import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.log.Configuration;
 import java.io.ObjectInputStream;
 import java.util.List;
@@ -40,8 +41,6 @@ import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.Signal;
 import org.apache.pekko.actor.typed.TypedActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.annotation.ApiMayChange;
-import org.apache.pekko.annotation.DoNotInherit;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.NullMarked;
 
@@ -145,7 +144,8 @@ final class ArchitectureTest {
           "persistence.snapshot",
           "persistence.file",
           "layout",
-          "log");
+          "log",
+          "annotation");
 
   /**
    * The types for users, with their nested types and their superclasses, which are part of their
@@ -269,7 +269,9 @@ final class ArchitectureTest {
           .resideInAPackage(LEASE_CONTRACT)
           .should()
           .dependOnClassesThat(
-              resideInAPackage("io.pekkoraft..").and(not(resideInAPackage(LEASE_CONTRACT))));
+              resideInAPackage("io.pekkoraft..")
+                  .and(not(resideInAPackage(LEASE_CONTRACT)))
+                  .and(not(type(StableApi.class))));
 
   // Public and internal types.
 
@@ -292,9 +294,7 @@ final class ArchitectureTest {
                   describe(
                       "are in an @InternalApi package", ArchitectureTest::isInInternalPackage)))
           .should()
-          .beAnnotatedWith(DoNotInherit.class)
-          .orShould()
-          .beAnnotatedWith(ApiMayChange.class)
+          .beAnnotatedWith(StableApi.class)
           .orShould()
           .beAnnotatedWith(InternalApi.class);
 
@@ -327,8 +327,7 @@ final class ArchitectureTest {
                       type -> type.getPackage().isAnnotatedWith(NullMarked.class))));
 
   private static boolean isPublicApi(JavaClass type) {
-    return (type.isAnnotatedWith(DoNotInherit.class) || type.isAnnotatedWith(ApiMayChange.class))
-        && !type.isAnnotatedWith(InternalApi.class);
+    return type.isAnnotatedWith(StableApi.class) && !type.isAnnotatedWith(InternalApi.class);
   }
 
   private static boolean isPublicApiOrItsSuperclass(JavaClass type) {

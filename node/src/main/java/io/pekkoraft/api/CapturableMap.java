@@ -1,5 +1,6 @@
 package io.pekkoraft.api;
 
+import io.pekkoraft.annotation.StableApi;
 import java.lang.invoke.VarHandle;
 import java.util.Arrays;
 import java.util.Collections;
@@ -12,7 +13,6 @@ import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToLongBiFunction;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Only one thread at a time may change the map, and any thread may read it. Do not modify a
  * value after you have put it into the map.
  */
-@ApiMayChange
+@StableApi
 public final class CapturableMap<K extends Comparable<K>, V> {
   private final ConcurrentNavigableMap<K, V> present = new ConcurrentSkipListMap<>();
   private volatile View<K, V>[] open = none();

@@ -1,15 +1,15 @@
 package io.pekkoraft.api;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.persistence.file.StateFile;
 import java.io.IOException;
 import java.util.List;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /**
  * The immutable files that held a {@link FileBackedState} at one point in time. They are used by a
  * single thread, which is not the thread of the state machine.
  */
-@ApiMayChange
+@StableApi
 public interface CapturedFiles extends AutoCloseable {
 
   /** Returns the files, which must exist until {@link #close}. Put the longest-lived ones first. */

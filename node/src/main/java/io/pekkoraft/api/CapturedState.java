@@ -1,15 +1,15 @@
 package io.pekkoraft.api;
 
+import io.pekkoraft.annotation.StableApi;
 import java.io.IOException;
 import java.io.OutputStream;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /**
  * A point-in-time view of a state machine's state, taken between two commands by {@link
  * StateMachine#capture}. Later commands must not change it. It is used by a single thread, which is
  * not the thread of the state machine.
  */
-@ApiMayChange
+@StableApi
 public interface CapturedState extends AutoCloseable {
 
   /**

@@ -2,15 +2,15 @@ package io.pekkoraft.api;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.pekkoraft.annotation.StableApi;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /**
  * Converts values to bytes and back. An implementation must be thread-safe. Either method may throw
  * if it cannot convert its argument.
  */
-@ApiMayChange
+@StableApi
 public interface Codec<T> {
 
   byte[] toBytes(T value);

@@ -1,8 +1,8 @@
 package io.pekkoraft.api;
 
+import io.pekkoraft.annotation.StableApi;
 import java.util.NoSuchElementException;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /**
  * The codecs for the commands, queries and answers of a group. The group's {@link
@@ -12,7 +12,7 @@ import org.apache.pekko.annotation.ApiMayChange;
  * @param queries the codec for queries
  * @param answers the codec for the answers to both commands and queries
  */
-@ApiMayChange
+@StableApi
 public record Codecs<C, Q, A>(Codec<C> commands, Codec<Q> queries, Codec<A> answers) {
 
   /**

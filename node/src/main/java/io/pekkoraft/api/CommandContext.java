@@ -1,5 +1,6 @@
 package io.pekkoraft.api;
 
+import io.pekkoraft.annotation.StableApi;
 import java.time.Duration;
 import org.apache.pekko.annotation.DoNotInherit;
 
@@ -8,6 +9,7 @@ import org.apache.pekko.annotation.DoNotInherit;
  * request side effects. The values are the same on all members. A context is valid only during the
  * call that receives it, and only on that thread.
  */
+@StableApi
 @DoNotInherit
 public interface CommandContext {
 

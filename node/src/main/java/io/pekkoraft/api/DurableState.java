@@ -1,7 +1,7 @@
 package io.pekkoraft.api;
 
+import io.pekkoraft.annotation.StableApi;
 import java.io.IOException;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * the store untouched, since it may hold the only copy of later writes. Move the store aside, and
  * start the member with an empty one.
  */
-@ApiMayChange
+@StableApi
 public interface DurableState {
 
   /**

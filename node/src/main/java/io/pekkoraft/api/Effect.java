@@ -1,6 +1,6 @@
 package io.pekkoraft.api;
 
-import org.apache.pekko.annotation.ApiMayChange;
+import io.pekkoraft.annotation.StableApi;
 
 /**
  * A side effect that a state machine has requested with {@link CommandContext#effect}, such as
@@ -14,7 +14,7 @@ import org.apache.pekko.annotation.ApiMayChange;
  * @param origin a hash of the {@linkplain RaftClient#epoch epoch} and the term in which the effect
  *     was requested, or 0 if not all members were known to support epochs at that time
  */
-@ApiMayChange
+@StableApi
 @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
 public record Effect(long index, int number, byte[] content, long origin) {
 

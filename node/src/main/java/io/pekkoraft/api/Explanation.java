@@ -1,8 +1,8 @@
 package io.pekkoraft.api;
 
+import io.pekkoraft.annotation.StableApi;
 import java.time.Duration;
 import java.util.List;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /**
  * A human-readable diagnosis of a member, as returned by {@link RaftGroup#why}.
@@ -16,7 +16,7 @@ import org.apache.pekko.annotation.ApiMayChange;
  * @param votes the votes that this member recently refused or was refused, newest last
  * @param changes the changes that this member has recently seen, newest last
  */
-@ApiMayChange
+@StableApi
 public record Explanation(
     RaftStatus status,
     List<String> members,

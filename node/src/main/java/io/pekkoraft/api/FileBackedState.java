@@ -1,10 +1,10 @@
 package io.pekkoraft.api;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.persistence.file.StateFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Keep the store on the file system of the member's data directory. Otherwise the files are
  * copied.
  */
-@ApiMayChange
+@StableApi
 public interface FileBackedState extends DurableState {
 
   /**

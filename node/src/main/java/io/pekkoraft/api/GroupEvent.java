@@ -1,5 +1,6 @@
 package io.pekkoraft.api;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
 import org.apache.pekko.annotation.DoNotInherit;
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * An event about a member or its group, delivered to the listeners of {@link RaftGroup#subscribe}.
  * Later releases may add events, so a {@code switch} needs a default branch.
  */
+@StableApi
 @DoNotInherit
 public interface GroupEvent {
 

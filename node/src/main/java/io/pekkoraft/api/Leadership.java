@@ -1,7 +1,7 @@
 package io.pekkoraft.api;
 
+import io.pekkoraft.annotation.StableApi;
 import java.util.function.LongSupplier;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <p>All times are readings of this process's monotonic clock, which is {@link System#nanoTime} in
  * production.
  */
-@ApiMayChange
+@StableApi
 public final class Leadership {
   private final long term;
   private final long electedNanos;

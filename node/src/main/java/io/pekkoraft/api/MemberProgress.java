@@ -1,8 +1,8 @@
 package io.pekkoraft.api;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.log.NodeId;
 import java.time.Duration;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /**
  * The replication progress of one member, as the leader knows it.
@@ -20,7 +20,7 @@ import org.apache.pekko.annotation.ApiMayChange;
  * @param silence how long it has not answered, counted at most from this leader's election; zero
  *     while it answers
  */
-@ApiMayChange
+@StableApi
 public record MemberProgress(
     NodeId member,
     boolean answers,

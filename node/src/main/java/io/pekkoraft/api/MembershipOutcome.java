@@ -1,5 +1,6 @@
 package io.pekkoraft.api;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.log.Configuration;
 import org.apache.pekko.annotation.DoNotInherit;
 
@@ -10,6 +11,7 @@ import org.apache.pekko.annotation.DoNotInherit;
  * <p>After any outcome it is safe to repeat the request with the same two configurations. The group
  * continues from the point that it has reached.
  */
+@StableApi
 @DoNotInherit
 public interface MembershipOutcome {
 

@@ -1,5 +1,6 @@
 package io.pekkoraft.api;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.log.NodeId;
 import java.time.Duration;
 import java.util.function.Function;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  */
+@StableApi
 @DoNotInherit
 public sealed interface Outcome {
 

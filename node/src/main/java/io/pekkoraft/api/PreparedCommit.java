@@ -1,10 +1,10 @@
 package io.pekkoraft.api;
 
+import io.pekkoraft.annotation.StableApi;
 import java.io.IOException;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /** The slow part of a commit, which {@link DurableState#prepareCommit} has left to be done. */
-@ApiMayChange
+@StableApi
 @FunctionalInterface
 public interface PreparedCommit {
 

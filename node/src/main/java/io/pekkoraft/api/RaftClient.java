@@ -1,5 +1,6 @@
 package io.pekkoraft.api;
 
+import io.pekkoraft.annotation.StableApi;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +33,7 @@ import org.apache.pekko.annotation.DoNotInherit;
  * pekko-raft.direct-completion = on} they run on the library's own threads instead, and must not
  * block.
  */
+@StableApi
 @DoNotInherit
 public interface RaftClient {
 

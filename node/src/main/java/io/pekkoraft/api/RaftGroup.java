@@ -1,5 +1,6 @@
 package io.pekkoraft.api;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
 import java.io.InputStream;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * io.pekkoraft.replicated.Replicated} state waits by itself, and returns this interface from {@link
  * io.pekkoraft.replicated.ReplicatedRef#member}.
  */
+@StableApi
 @DoNotInherit
 public interface RaftGroup extends RaftClient {
 

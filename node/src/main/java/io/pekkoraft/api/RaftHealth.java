@@ -1,7 +1,7 @@
 package io.pekkoraft.api;
 
+import io.pekkoraft.annotation.StableApi;
 import java.time.Duration;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param reason why the member is not ready. If it is ready, this is empty unless its state cannot
  *     be written to a snapshot, so that its log is filling up
  */
-@ApiMayChange
+@StableApi
 public record RaftHealth(boolean alive, boolean ready, String reason) {
 
   /** A member whose state may be older is not ready. */

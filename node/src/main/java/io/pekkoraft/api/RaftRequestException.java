@@ -1,5 +1,6 @@
 package io.pekkoraft.api;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.message.Refusal;
 import org.apache.pekko.annotation.DoNotInherit;
 
@@ -15,6 +16,7 @@ import org.apache.pekko.annotation.DoNotInherit;
  * });
  * }</pre>
  */
+@StableApi
 @DoNotInherit
 public final class RaftRequestException extends RuntimeException {
   private static final long serialVersionUID = 1;

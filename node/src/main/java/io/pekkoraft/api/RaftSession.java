@@ -1,5 +1,6 @@
 package io.pekkoraft.api;
 
+import io.pekkoraft.annotation.StableApi;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -22,6 +23,7 @@ import org.apache.pekko.annotation.InternalApi;
  * session also ends with its {@linkplain RaftClient#epoch epoch}, and when the member that opened
  * it has to rejoin as a new member. A session that has ended never continues under another id.
  */
+@StableApi
 @DoNotInherit
 public interface RaftSession extends AutoCloseable {
 

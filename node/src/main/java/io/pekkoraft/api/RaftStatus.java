@@ -1,12 +1,12 @@
 package io.pekkoraft.api;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  *     has slept, and the delay of the order to sleep beyond a second
  * @param version the version of the state machine that is active at {@code appliedIndex}
  */
-@ApiMayChange
+@StableApi
 public record RaftStatus(
     GroupIdentity group,
     NodeId node,

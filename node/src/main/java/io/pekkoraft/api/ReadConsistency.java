@@ -1,5 +1,6 @@
 package io.pekkoraft.api;
 
+import io.pekkoraft.annotation.StableApi;
 import java.time.Duration;
 import org.apache.pekko.annotation.DoNotInherit;
 
@@ -9,6 +10,7 @@ import org.apache.pekko.annotation.DoNotInherit;
  *
  * <p>Create values with the static methods.
  */
+@StableApi
 @DoNotInherit
 public sealed interface ReadConsistency {
 

@@ -1,5 +1,6 @@
 package io.pekkoraft.api;
 
+import io.pekkoraft.annotation.StableApi;
 import java.util.function.Function;
 import org.apache.pekko.annotation.DoNotInherit;
 
@@ -11,6 +12,7 @@ import org.apache.pekko.annotation.DoNotInherit;
  * TypedOutcome<String> text = outcome.map(bytes -> new String(bytes, UTF_8));
  * }</pre>
  */
+@StableApi
 @DoNotInherit
 public sealed interface ReadOutcome {
 

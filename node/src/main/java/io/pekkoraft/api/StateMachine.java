@@ -1,10 +1,10 @@
 package io.pekkoraft.api;
 
+import io.pekkoraft.annotation.StableApi;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * machine that can apply the command. The same holds for checked exceptions and errors, except
  * those that end the JVM, such as {@link OutOfMemoryError}.
  */
-@ApiMayChange
+@StableApi
 public interface StateMachine {
 
   /**

@@ -1,7 +1,7 @@
 package io.pekkoraft.api;
 
+import io.pekkoraft.annotation.StableApi;
 import java.util.HexFormat;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /**
  * Describes why a member has stopped applying commands. The member still votes and replicates, and
@@ -13,7 +13,7 @@ import org.apache.pekko.annotation.ApiMayChange;
  * @param cause what the state machine threw at that entry, or what the member is waiting for
  * @param remedy what the operator should do
  */
-@ApiMayChange
+@StableApi
 public record StoppedApplying(long index, long chainHash, String cause, String remedy) {
 
   /** Returns the chain hash as 16 hexadecimal digits, the form that the command line takes. */

@@ -1,10 +1,12 @@
 package io.pekkoraft.api;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.log.NodeId;
 import org.apache.pekko.annotation.DoNotInherit;
 import org.jspecify.annotations.Nullable;
 
 /** How the attempt of a leader to hand its leadership to another member ended. */
+@StableApi
 @DoNotInherit
 public sealed interface TransferOutcome {
 

@@ -1,5 +1,6 @@
 package io.pekkoraft.api;
 
+import io.pekkoraft.annotation.StableApi;
 import java.util.NoSuchElementException;
 import java.util.function.Function;
 import org.apache.pekko.annotation.DoNotInherit;
@@ -21,6 +22,7 @@ import org.apache.pekko.annotation.DoNotInherit;
  *
  * @param <A> the type of the answer
  */
+@StableApi
 @DoNotInherit
 public sealed interface TypedOutcome<A> {
 

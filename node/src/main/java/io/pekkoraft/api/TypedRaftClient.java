@@ -1,12 +1,12 @@
 package io.pekkoraft.api;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.callback.UserCode;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /**
  * Wraps the {@link RaftClient} of a group that runs a {@link TypedStateMachine}, so that commands,
@@ -26,7 +26,7 @@ import org.apache.pekko.annotation.ApiMayChange;
  * RaftClient#whenReady()}. For a new state, prefer {@link io.pekkoraft.replicated.Replicated},
  * whose handle waits and retries by itself.
  */
-@ApiMayChange
+@StableApi
 public final class TypedRaftClient<C, Q, A> {
   private final RaftClient client;
   private final Codecs<C, Q, A> codecs;

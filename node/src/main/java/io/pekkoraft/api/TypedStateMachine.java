@@ -1,10 +1,10 @@
 package io.pekkoraft.api;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.callback.UserCode;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * process, so that member stops applying instead, as if {@link #onCommand} had thrown the error. If
  * an answer cannot be encoded, the command still takes effect, and its client is told so.
  */
-@ApiMayChange
+@StableApi
 public abstract class TypedStateMachine<C, Q, A> implements StateMachine {
   private static final Logger LOG = LoggerFactory.getLogger(TypedStateMachine.class);
 

@@ -1,6 +1,6 @@
 package io.pekkoraft.coordination;
 
-import org.apache.pekko.annotation.ApiMayChange;
+import io.pekkoraft.annotation.StableApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +12,6 @@ import org.jspecify.annotations.Nullable;
  * @param wishes all wishes of the session, or null if the leader has confirmed that it knows this
  *     revision
  */
-@ApiMayChange
+@StableApi
 public record Ping(SessionId session, long sentNanos, long revision, @Nullable Wishes wishes)
     implements CoordinationMessage {}

@@ -1,6 +1,6 @@
 package io.pekkoraft.coordination;
 
-import org.apache.pekko.annotation.ApiMayChange;
+import io.pekkoraft.annotation.StableApi;
 
 /**
  * Identifies one run of a process that may hold singletons and leases. After a restart, the process
@@ -9,7 +9,7 @@ import org.apache.pekko.annotation.ApiMayChange;
  * @param name the address of the process, in the form {@code pekko://system@host:port}
  * @param life the boot id, which is drawn at random when the process starts and is never 0
  */
-@ApiMayChange
+@StableApi
 public record SessionId(String name, long life) implements Comparable<SessionId> {
   public SessionId {
     if (name.isEmpty() || life == 0) {

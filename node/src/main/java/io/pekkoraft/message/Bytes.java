@@ -1,7 +1,7 @@
 package io.pekkoraft.message;
 
+import io.pekkoraft.annotation.StableApi;
 import java.util.Arrays;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /**
  * A byte array that is compared by its content.
@@ -9,7 +9,7 @@ import org.apache.pekko.annotation.ApiMayChange;
  * @param array the bytes. The array is shared, so do not modify it
  */
 @SuppressWarnings("ArrayRecordComponent") // equality by content is what this type adds
-@ApiMayChange
+@StableApi
 public record Bytes(byte[] array) {
 
   public int length() {

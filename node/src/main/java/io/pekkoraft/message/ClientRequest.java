@@ -1,5 +1,6 @@
 package io.pekkoraft.message;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.log.LogEntry;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * A client's request that is waiting for its outcome. It is completed once, by whichever comes
  * first: its result, a refusal or its deadline.
  */
+@StableApi
 @DoNotInherit
 public interface ClientRequest {
 

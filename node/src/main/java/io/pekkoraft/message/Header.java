@@ -1,8 +1,8 @@
 package io.pekkoraft.message;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /**
  * Names the sender and the receiver of a message. The receiver checks the header before it trusts
@@ -22,7 +22,7 @@ import org.apache.pekko.annotation.ApiMayChange;
  * @param features one bit for each {@link Feature} that the sender supports, including those that
  *     this version does not know
  */
-@ApiMayChange
+@StableApi
 public record Header(
     GroupIdentity group,
     NodeId from,

@@ -1,5 +1,6 @@
 package io.pekkoraft.message;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.Explanation;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.TransferOutcome;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Any message that a member's actor can receive: a message from a peer, a timeout, a reply from one
  * of the member's own helpers, or a client request.
  */
+@StableApi
 @DoNotInherit
 public sealed interface NodeCommand extends DeadLetterSuppression {
 

@@ -1,5 +1,6 @@
 package io.pekkoraft.message;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.log.EntrySlice;
 import io.pekkoraft.log.LogEntry;
@@ -20,6 +21,7 @@ import org.apache.pekko.annotation.DoNotInherit;
  * <p>A {@code sentNanos} in a request is a reading of the sender's monotonic clock. The receiver
  * echoes it in its reply, and only the sender interprets it.
  */
+@StableApi
 @DoNotInherit
 public sealed interface PeerMessage extends Carried {
 

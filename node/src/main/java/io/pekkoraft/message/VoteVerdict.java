@@ -1,11 +1,11 @@
 package io.pekkoraft.message;
 
-import org.apache.pekko.annotation.ApiMayChange;
+import io.pekkoraft.annotation.StableApi;
 
 /**
  * Says whether a vote or pre-vote is granted, and if not, why. The code is part of the wire format.
  */
-@ApiMayChange
+@StableApi
 public enum VoteVerdict {
   GRANT(0),
   /**

@@ -1,5 +1,6 @@
 package io.pekkoraft.node;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftStatus;
@@ -30,7 +31,6 @@ import org.apache.pekko.actor.setup.Setup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  *     BootstrapSetup.create(config).and(new NodeObservers((identity, self) -> observer)));
  * }</pre>
  */
-@ApiMayChange
+@StableApi
 public final class NodeObservers extends Setup {
   private final BiFunction<GroupIdentity, NodeId, NodeObserver> observers;
 

@@ -1,6 +1,6 @@
 package io.pekkoraft.replicated;
 
-import org.apache.pekko.annotation.ApiMayChange;
+import io.pekkoraft.annotation.StableApi;
 
 /**
  * A request to change a {@link Replicated} state. Each command names the type of its reply:
@@ -14,5 +14,5 @@ import org.apache.pekko.annotation.ApiMayChange;
  *
  * @param <R> the type of the reply; {@link org.apache.pekko.Done} if there is nothing to say
  */
-@ApiMayChange
+@StableApi
 public interface Command<R> {}

@@ -1,6 +1,6 @@
 package io.pekkoraft.replicated;
 
-import org.apache.pekko.annotation.ApiMayChange;
+import io.pekkoraft.annotation.StableApi;
 
 /**
  * A question about a {@link Replicated} state, which changes nothing and is not stored in the log.
@@ -14,5 +14,5 @@ import org.apache.pekko.annotation.ApiMayChange;
  *
  * @param <R> the type of the reply
  */
-@ApiMayChange
+@StableApi
 public interface Query<R> {}

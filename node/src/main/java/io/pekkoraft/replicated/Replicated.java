@@ -1,11 +1,11 @@
 package io.pekkoraft.replicated;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.log.NameRules;
 import java.util.function.BiFunction;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /**
  * Defines a state that all members of a group keep: the empty state, and what each command does to
@@ -42,7 +42,7 @@ import org.apache.pekko.annotation.ApiMayChange;
  *
  * @param <S> the type of the state
  */
-@ApiMayChange
+@StableApi
 public abstract class Replicated<S> {
   private final String name;
 

@@ -1,5 +1,6 @@
 package io.pekkoraft.replicated;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftRequestException;
 import io.pekkoraft.time.TimeAndChance;
@@ -40,6 +41,7 @@ import org.apache.pekko.annotation.DoNotInherit;
  * from {@code PekkoRaft.connect}. When the member stops or the handle is closed, the actor keeps
  * running and answers with errors. Stopping the actor does not close the handle.
  */
+@StableApi
 @DoNotInherit
 public final class ReplicatedActor {
 

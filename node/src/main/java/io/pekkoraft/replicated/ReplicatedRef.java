@@ -1,5 +1,6 @@
 package io.pekkoraft.replicated;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftRequestException;
@@ -27,6 +28,7 @@ import org.apache.pekko.annotation.DoNotInherit;
  *
  * @param <S> the type of the state
  */
+@StableApi
 @DoNotInherit
 public interface ReplicatedRef<S> extends AutoCloseable {
 

@@ -2,6 +2,7 @@ package io.pekkoraft.replicated;
 
 import static java.util.Objects.requireNonNull;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftRequestException;
 import io.pekkoraft.api.ReadConsistency;
@@ -29,6 +30,7 @@ import org.apache.pekko.pattern.StatusReply;
  *
  * @param <S> the type of the state
  */
+@StableApi
 @DoNotInherit
 public final class ReplicatedRequest<S> implements NoSerializationVerificationNeeded {
   private final Class<?> type;

@@ -1,11 +1,11 @@
 package io.pekkoraft.replicated;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.RaftClient;
 import java.lang.invoke.MethodType;
 import java.util.Objects;
 import java.util.function.BiFunction;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /**
  * A state that is defined by one function, and replies to each command with the new state. {@link
@@ -14,7 +14,7 @@ import org.apache.pekko.annotation.ApiMayChange;
  * @param <C> the type of the commands
  * @param <S> the type of the state
  */
-@ApiMayChange
+@StableApi
 public final class ReplicatedValue<C, S> extends Replicated<S> {
   private final S emptyState;
   private final Handlers<S> handlers;

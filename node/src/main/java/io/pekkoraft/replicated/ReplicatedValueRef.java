@@ -1,5 +1,6 @@
 package io.pekkoraft.replicated;
 
+import io.pekkoraft.annotation.StableApi;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.annotation.DoNotInherit;
@@ -10,6 +11,7 @@ import org.apache.pekko.annotation.DoNotInherit;
  * @param <C> the type of the commands
  * @param <S> the type of the state
  */
+@StableApi
 @DoNotInherit
 public interface ReplicatedValueRef<C, S> extends ReplicatedRef<S> {
 

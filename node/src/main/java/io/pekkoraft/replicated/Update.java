@@ -1,7 +1,7 @@
 package io.pekkoraft.replicated;
 
+import io.pekkoraft.annotation.StableApi;
 import java.util.Objects;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /**
  * What a command handler returns: the new state, and the reply to the caller.
@@ -9,7 +9,7 @@ import org.apache.pekko.annotation.ApiMayChange;
  * @param <S> the type of the state
  * @param <R> the type of the reply
  */
-@ApiMayChange
+@StableApi
 public final class Update<S, R> {
   private final S state;
   private final R reply;

@@ -1,6 +1,6 @@
 package io.pekkoraft.role;
 
-import org.apache.pekko.annotation.ApiMayChange;
+import io.pekkoraft.annotation.StableApi;
 
 /**
  * The time that one command spent in each stage on the leader. The leader and the followers write
@@ -14,7 +14,7 @@ import org.apache.pekko.annotation.ApiMayChange;
  * @param committedNanos from the append until a majority had it on disk
  * @param appliedNanos from the append until the state machine had applied it
  */
-@ApiMayChange
+@StableApi
 public record CommandTimes(
     long waitedNanos,
     long durableNanos,

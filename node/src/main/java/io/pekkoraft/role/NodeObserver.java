@@ -1,5 +1,6 @@
 package io.pekkoraft.role;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftStatus;
@@ -13,7 +14,6 @@ import io.pekkoraft.message.VoteVerdict;
 import io.pekkoraft.rules.AutopilotRule;
 import io.pekkoraft.rules.IdentityRule;
 import java.util.List;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * io.pekkoraft.node.NodeObservers}. Unless a method says otherwise, it is called in the member's
  * actor. No method may block or throw.
  */
-@ApiMayChange
+@StableApi
 public interface NodeObserver {
 
   /** Called when the member changes its role. */

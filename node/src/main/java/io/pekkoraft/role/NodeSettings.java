@@ -1,9 +1,9 @@
 package io.pekkoraft.role;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.rules.AutopilotSettings;
 import io.pekkoraft.rules.LeaderLease;
 import java.time.Duration;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
@@ -26,7 +26,7 @@ import org.apache.pekko.annotation.InternalApi;
  * @param autopilot the membership changes that a leader makes automatically
  * @param snapshots when to take a snapshot before the log reaches {@code retainedLogBytes}
  */
-@ApiMayChange
+@StableApi
 public record NodeSettings(
     Duration heartbeatInterval,
     Duration electionTimeout,

@@ -1,7 +1,7 @@
 package io.pekkoraft.role;
 
+import io.pekkoraft.annotation.StableApi;
 import java.time.Duration;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param keptLogBytes the maximum size of the log that is kept on disk for members that are absent
  *     or receiving a snapshot
  */
-@ApiMayChange
+@StableApi
 public record SnapshotSettings(
     @Nullable Long everyEntries, @Nullable Duration every, int kept, long keptLogBytes) {
 

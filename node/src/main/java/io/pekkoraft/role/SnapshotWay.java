@@ -1,9 +1,9 @@
 package io.pekkoraft.role;
 
-import org.apache.pekko.annotation.ApiMayChange;
+import io.pekkoraft.annotation.StableApi;
 
 /** What happened to a snapshot, as reported to {@link NodeObserver#snapshotMoved}. */
-@ApiMayChange
+@StableApi
 public enum SnapshotWay {
   /** This member wrote its state to a file. */
   TAKEN,

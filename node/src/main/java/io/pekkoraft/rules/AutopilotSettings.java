@@ -1,10 +1,10 @@
 package io.pekkoraft.rules;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.log.NodeId;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param demoteExtraVoters whether, with {@code replaceAfter}, voters become standbys while there
  *     are more than {@code voters}
  */
-@ApiMayChange
+@StableApi
 public record AutopilotSettings(
     @Nullable Duration replaceAfter,
     @Nullable Duration removeAfter,

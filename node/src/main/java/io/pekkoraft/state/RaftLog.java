@@ -1,5 +1,6 @@
 package io.pekkoraft.state;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.layout.SharedRun;
 import io.pekkoraft.log.ChainHash;
 import io.pekkoraft.log.EntrySlice;
@@ -7,7 +8,6 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.LogPosition;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /**
  * The part of the log that is retained in memory, which is the entries after {@link #base()}. It
@@ -17,7 +17,7 @@ import org.apache.pekko.annotation.ApiMayChange;
  *
  * <p>The class is not thread-safe. Only {@link NodeState} changes it.
  */
-@ApiMayChange
+@StableApi
 public final class RaftLog {
   /** So many of the newest pages stay as they are: their entries are still written and applied. */
   private static final int LOOSE_PAGES = 8;

@@ -1,5 +1,6 @@
 package io.pekkoraft.structures;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.TypedOutcome;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.message.Refusal;
@@ -8,7 +9,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.DoNotInherit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,6 +30,7 @@ import org.slf4j.LoggerFactory;
  * of the queue again after it has lost or released the leadership, and after every ten minutes of
  * waiting. So do not rely on which candidate is next. This class is thread-safe.
  */
+@StableApi
 @DoNotInherit
 public final class LeaderLatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderLatch.class);
@@ -42,7 +43,6 @@ public final class LeaderLatch implements AutoCloseable {
    * returned. If {@link #elected} throws, the latch calls {@link #lost}, gives the leadership up,
    * and joins the queue again after a pause.
    */
-  @ApiMayChange
   public interface Listener {
 
     /**

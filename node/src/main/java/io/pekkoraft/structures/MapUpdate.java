@@ -1,5 +1,6 @@
 package io.pekkoraft.structures;
 
+import io.pekkoraft.annotation.StableApi;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -9,6 +10,7 @@ import org.apache.pekko.annotation.DoNotInherit;
  * One element of {@link RaftMap#watch(String)}: a page of the entries, or the next changes. A
  * consumer that {@linkplain #applyTo applies} each update in turn has a copy of the watched keys.
  */
+@StableApi
 @DoNotInherit
 public final class MapUpdate<V> {
   private final List<RaftEntry<V>> entries;

@@ -1,5 +1,6 @@
 package io.pekkoraft.structures;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.TypedOutcome;
 import io.pekkoraft.structures.Command.Change;
 import io.pekkoraft.structures.Command.Update;
@@ -17,6 +18,7 @@ import org.apache.pekko.annotation.DoNotInherit;
  * shared.counter("invoices").add(1).thenAccept(number -> System.out.println(number.answer()));
  * }</pre>
  */
+@StableApi
 @DoNotInherit
 public final class RaftCounter {
   private final RaftStructures structures;

@@ -1,5 +1,6 @@
 package io.pekkoraft.structures;
 
+import io.pekkoraft.annotation.StableApi;
 import org.apache.pekko.annotation.DoNotInherit;
 import org.jspecify.annotations.Nullable;
 
@@ -11,5 +12,6 @@ import org.jspecify.annotations.Nullable;
  * @param revision the position in the group's log of the key's last change. It is 0 for an absent
  *     key, except in a watch, where it is the position of the removal
  */
+@StableApi
 @DoNotInherit
 public record RaftEntry<V>(String key, @Nullable V value, long revision) {}

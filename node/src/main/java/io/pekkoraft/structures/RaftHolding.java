@@ -1,5 +1,6 @@
 package io.pekkoraft.structures;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.TypedOutcome;
 import io.pekkoraft.message.Refusal;
@@ -20,6 +21,7 @@ import org.apache.pekko.annotation.DoNotInherit;
  * job.run(holding.token()).whenComplete((result, failure) -> holding.release());
  * }</pre>
  */
+@StableApi
 @DoNotInherit
 public final class RaftHolding {
   private final RaftStructures structures;

@@ -1,5 +1,6 @@
 package io.pekkoraft.structures;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.TypedOutcome;
 import io.pekkoraft.structures.Answer.Item;
@@ -32,6 +33,7 @@ import org.apache.pekko.annotation.DoNotInherit;
  * queue, and if the lock was granted in the meantime, it is released. A stage that you derived from
  * the returned one does not pass a cancellation on.
  */
+@StableApi
 @DoNotInherit
 public final class RaftLock {
   private static final String SESSION_ENDED =

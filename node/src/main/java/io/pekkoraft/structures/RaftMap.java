@@ -1,5 +1,6 @@
 package io.pekkoraft.structures;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.Codec;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.ReadConsistency;
@@ -18,7 +19,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.NotUsed;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.DoNotInherit;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <V> the type of the values
  */
+@StableApi
 @DoNotInherit
 public final class RaftMap<V> {
   private static final byte[] NO_BYTES = {};
@@ -350,7 +351,6 @@ public final class RaftMap<V> {
    * Receives the changes of a map. Its methods are called one at a time, and may block. A watch
    * that is not cancelled ends with {@link #forgotten} or {@link #failed}.
    */
-  @ApiMayChange
   public interface Watcher<V> {
 
     /**

@@ -1,5 +1,6 @@
 package io.pekkoraft.structures;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.TypedOutcome;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <V> the type of the value
  */
+@StableApi
 @DoNotInherit
 public final class RaftReference<V> {
   private final RaftMap<V> map;

@@ -1,5 +1,6 @@
 package io.pekkoraft.structures;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.Codec;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftClient;
@@ -55,6 +56,7 @@ import org.jspecify.annotations.Nullable;
  * fails with an exception only if a function that you passed in has failed. This class is
  * thread-safe. Callbacks of its stages may block, as those of a {@link RaftClient} may.
  */
+@StableApi
 @DoNotInherit
 public final class RaftStructures implements AutoCloseable {
   private static final Duration LONGEST = Duration.ofDays(30);

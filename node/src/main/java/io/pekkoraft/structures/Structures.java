@@ -1,5 +1,6 @@
 package io.pekkoraft.structures;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.CapturableMap;
 import io.pekkoraft.api.CapturedState;
 import io.pekkoraft.api.CommandContext;
@@ -38,6 +39,7 @@ import org.apache.pekko.annotation.InternalApi;
  * reads exactly the bytes that {@link #writeSnapshot} wrote. The contained instance stays at
  * version 1 until you call {@link #useVersion}.
  */
+@StableApi
 @DoNotInherit
 public final class Structures implements StateMachine {
   private static final String TIMER = "pekko-raft.structures";

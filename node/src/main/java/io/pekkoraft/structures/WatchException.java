@@ -1,9 +1,11 @@
 package io.pekkoraft.structures;
 
+import io.pekkoraft.annotation.StableApi;
 import org.apache.pekko.annotation.DoNotInherit;
 import org.jspecify.annotations.Nullable;
 
 /** The failure of a stream from {@link RaftMap#watch(String)} or {@link RaftMap#changes}. */
+@StableApi
 @DoNotInherit
 public final class WatchException extends RuntimeException {
   private static final long serialVersionUID = 1;

@@ -1,5 +1,6 @@
 package io.pekkoraft.structures;
 
+import io.pekkoraft.annotation.StableApi;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.annotation.DoNotInherit;
 import org.jspecify.annotations.Nullable;
@@ -8,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * Says why a watch has ended, and where it can be resumed without losing a change. It is passed to
  * {@link RaftMap.Watcher#failed}.
  */
+@StableApi
 @DoNotInherit
 public final class WatchFailure {
 

@@ -1,5 +1,6 @@
 package io.pekkoraft.log;
 
+import io.pekkoraft.annotation.StableApi;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -8,7 +9,6 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param outgoing the old voters of a joint configuration, and otherwise empty
  * @param learners the members that receive the log but do not count towards a majority
  */
-@ApiMayChange
+@StableApi
 public record Configuration(List<Member> voters, List<Member> outgoing, List<Member> learners) {
 
   /**

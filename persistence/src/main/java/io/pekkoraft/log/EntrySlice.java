@@ -1,7 +1,7 @@
 package io.pekkoraft.log;
 
+import io.pekkoraft.annotation.StableApi;
 import java.util.List;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /**
  * A sequence of consecutive log entries, together with the entry before them. The indexes follow
@@ -12,7 +12,7 @@ import org.apache.pekko.annotation.ApiMayChange;
  * @param previousHash the chain hash of that entry
  * @param entries the entries, possibly none. The list is shared, not copied
  */
-@ApiMayChange
+@StableApi
 public record EntrySlice(LogPosition previous, long previousHash, List<LogEntry> entries) {
 
   /**

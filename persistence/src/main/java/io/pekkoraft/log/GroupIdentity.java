@@ -1,7 +1,7 @@
 package io.pekkoraft.log;
 
+import io.pekkoraft.annotation.StableApi;
 import java.time.Instant;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
@@ -14,7 +14,7 @@ import org.apache.pekko.annotation.InternalApi;
  *     the loss of its majority, the lower 32 bits stay and the upper 32 bits grow with the time of
  *     day
  */
-@ApiMayChange
+@StableApi
 public record GroupIdentity(String cluster, String group, long incarnation) {
   /** A group that takes the place of another begins at the next multiple of so many terms. */
   @InternalApi public static final long TERMS = 1_000_000_000;

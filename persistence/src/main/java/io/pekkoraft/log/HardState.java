@@ -1,8 +1,8 @@
 package io.pekkoraft.log;
 
+import io.pekkoraft.annotation.StableApi;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param starts the latest known start of this member and of each other member, for those that have
  *     restarted since the group was formed
  */
-@ApiMayChange
+@StableApi
 public record HardState(
     long term,
     @Nullable NodeId votedFor,

@@ -1,5 +1,6 @@
 package io.pekkoraft.log;
 
+import io.pekkoraft.annotation.StableApi;
 import java.util.List;
 import org.apache.pekko.annotation.DoNotInherit;
 import org.jspecify.annotations.Nullable;
@@ -8,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * An event that a member persists in its journal. At startup, the member replays these events to
  * rebuild its log.
  */
+@StableApi
 @DoNotInherit
 public sealed interface JournalEvent {
 

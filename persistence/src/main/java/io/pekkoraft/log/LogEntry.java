@@ -1,7 +1,7 @@
 package io.pekkoraft.log;
 
+import io.pekkoraft.annotation.StableApi;
 import java.util.Arrays;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
@@ -11,7 +11,7 @@ import org.apache.pekko.annotation.InternalApi;
  * <p>The protocol does not interpret a command's payload. The array is shared, not copied, so it
  * must not be modified once the entry exists.
  */
-@ApiMayChange
+@StableApi
 public final class LogEntry {
 
   /** The purpose of an entry. Its code is part of the wire and disk formats. */

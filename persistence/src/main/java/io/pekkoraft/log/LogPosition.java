@@ -1,13 +1,13 @@
 package io.pekkoraft.log;
 
-import org.apache.pekko.annotation.ApiMayChange;
+import io.pekkoraft.annotation.StableApi;
 
 /**
  * The term and index of an entry, or of the end of a log. Positions are ordered as logs are
  * compared in an election: the later term is greater, and within one term the greater index (Raft
  * 5.4.1).
  */
-@ApiMayChange
+@StableApi
 public record LogPosition(long term, long index) implements Comparable<LogPosition> {
 
   /** The position before the first entry. */

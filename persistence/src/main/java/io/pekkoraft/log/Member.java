@@ -1,6 +1,6 @@
 package io.pekkoraft.log;
 
-import org.apache.pekko.annotation.ApiMayChange;
+import io.pekkoraft.annotation.StableApi;
 
 /**
  * A member of a group, as a {@link Configuration} lists it.
@@ -14,7 +14,7 @@ import org.apache.pekko.annotation.ApiMayChange;
  * @param onlyLearns true for a permanent learner, which the group never promotes automatically. It
  *     is false for a learner that is catching up to become a voter, and for a standby
  */
-@ApiMayChange
+@StableApi
 public record Member(
     NodeId id, long incarnation, String address, boolean witness, boolean onlyLearns) {
 

@@ -1,6 +1,6 @@
 package io.pekkoraft.log;
 
-import org.apache.pekko.annotation.ApiMayChange;
+import io.pekkoraft.annotation.StableApi;
 
 /**
  * The latest known start of a member.
@@ -10,5 +10,5 @@ import org.apache.pekko.annotation.ApiMayChange;
  * @param number a number that is greater than that of any earlier start on the same disk. Two
  *     starts on copies of one disk have different numbers
  */
-@ApiMayChange
+@StableApi
 public record MemberStart(NodeId member, long incarnation, long number) {}

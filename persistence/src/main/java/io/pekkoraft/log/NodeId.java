@@ -1,6 +1,6 @@
 package io.pekkoraft.log;
 
-import org.apache.pekko.annotation.ApiMayChange;
+import io.pekkoraft.annotation.StableApi;
 
 /**
  * The name of a member. The operator chooses it; it is unique in the cluster and independent of the
@@ -8,7 +8,7 @@ import org.apache.pekko.annotation.ApiMayChange;
  *
  * @param value 1 to 64 of the characters {@code A-Z a-z 0-9 . _ -}
  */
-@ApiMayChange
+@StableApi
 public record NodeId(String value) implements Comparable<NodeId> {
 
   /**

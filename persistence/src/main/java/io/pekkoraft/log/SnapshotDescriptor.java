@@ -1,6 +1,6 @@
 package io.pekkoraft.log;
 
-import org.apache.pekko.annotation.ApiMayChange;
+import io.pekkoraft.annotation.StableApi;
 
 /**
  * Describes a snapshot of the state machine: the part of the log that it covers, and the file that
@@ -15,7 +15,7 @@ import org.apache.pekko.annotation.ApiMayChange;
  * @param length the size of the snapshot in bytes
  * @param contentHash the hash of its bytes in hexadecimal, which is equal for equal content
  */
-@ApiMayChange
+@StableApi
 public record SnapshotDescriptor(
     LogPosition position,
     long chainHash,

@@ -1,5 +1,6 @@
 package io.pekkoraft.testkit;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.Bytes;
@@ -11,6 +12,7 @@ import org.apache.pekko.annotation.DoNotInherit;
  * A request that a {@link NodeUnderTest} has made to its state machine or its storage. The test may
  * answer it by passing the command that each record names to {@link NodeUnderTest#deliver}.
  */
+@StableApi
 @DoNotInherit
 public sealed interface Asked {
 

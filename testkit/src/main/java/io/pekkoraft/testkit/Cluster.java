@@ -1,5 +1,6 @@
 package io.pekkoraft.testkit;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.Codecs;
 import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.Outcome;
@@ -46,7 +47,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
@@ -76,7 +76,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Virtual time passes only in {@link #elapse(Duration)} and in the methods that wait, so nothing
  * happens between your calls. Use a cluster from one thread only.
  */
-@ApiMayChange
+@StableApi
 public final class Cluster extends MessagesInHand {
   /**
    * The settings of {@link #of(int)} and of the scenarios: a heartbeat every 100 ms and an election

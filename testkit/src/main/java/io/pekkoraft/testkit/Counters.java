@@ -1,18 +1,18 @@
 package io.pekkoraft.testkit;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.testkit.fault.StepKind;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Counts the faults and protocol events of a run. Use it to check that a random test really
  * exercised what it was meant to.
  */
-@ApiMayChange
+@StableApi
 public final class Counters {
 
   /** The kinds of faults and protocol events that are counted. */

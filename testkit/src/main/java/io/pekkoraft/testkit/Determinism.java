@@ -1,5 +1,6 @@
 package io.pekkoraft.testkit;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.CapturedState;
 import io.pekkoraft.api.CommandContext;
 import io.pekkoraft.api.StateMachine;
@@ -22,7 +23,6 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
@@ -57,7 +57,7 @@ import org.apache.pekko.annotation.InternalApi;
  * to find what differs only in another JVM, such as the order of {@code Set.of} or of a hash map
  * with enum keys. Neither method finds behaviour that differs only on another day.
  */
-@ApiMayChange
+@StableApi
 public final class Determinism {
   private static final int RESTORES = 8;
   private static final long CLOCKS_MOVE_NANOS = 3_000_000;

@@ -1,13 +1,13 @@
 package io.pekkoraft.testkit;
 
-import org.apache.pekko.annotation.ApiMayChange;
+import io.pekkoraft.annotation.StableApi;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown when a state machine gave different results or states for the same commands. It is also
  * thrown when the state machine threw, and then has that exception as its cause.
  */
-@ApiMayChange
+@StableApi
 public final class DeterminismViolation extends AssertionError {
   private static final long serialVersionUID = 1L;
   private final long index;

@@ -1,17 +1,17 @@
 package io.pekkoraft.testkit;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.testkit.engine.EventQueue;
 import io.pekkoraft.testkit.engine.Simulator;
 import java.time.Duration;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /**
  * A message that a {@link Hold} has kept back. The test can release it, discard it, or deliver any
  * number of copies.
  */
-@ApiMayChange
+@StableApi
 public final class HeldMessage<M extends PeerMessage> {
   private final Simulator simulation;
   private final Envelope envelope;

@@ -1,18 +1,18 @@
 package io.pekkoraft.testkit;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.testkit.engine.Simulator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /**
  * Keeps back the messages of one kind, from its creation until {@link #end}. The messages are kept
  * in the order in which they were sent, and the test can release them in any order.
  */
-@ApiMayChange
+@StableApi
 public final class Hold<M extends PeerMessage> {
   private final Simulator simulation;
   private final Class<M> kind;

@@ -1,13 +1,13 @@
 package io.pekkoraft.testkit;
 
-import org.apache.pekko.annotation.ApiMayChange;
+import io.pekkoraft.annotation.StableApi;
 
 /**
  * Thrown when something happened that must never happen, whatever the network, the disks and the
  * clocks do. It is an error and not an exception, so that a member's exception handling does not
  * swallow it.
  */
-@ApiMayChange
+@StableApi
 public final class InvariantViolation extends AssertionError {
   private static final long serialVersionUID = 1L;
   private final String invariant;

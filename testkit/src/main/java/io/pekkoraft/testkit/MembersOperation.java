@@ -1,5 +1,6 @@
 package io.pekkoraft.testkit;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.MembershipOutcome;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.layout.WantedMembers;
@@ -7,12 +8,11 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.message.OutcomeEncoding;
 import io.pekkoraft.testkit.engine.Simulator;
 import java.util.function.Consumer;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /** A membership change that a test has requested, with its outcome. */
-@ApiMayChange
+@StableApi
 public final class MembersOperation extends OperatorRequest {
   private final WantedMembers members;
   private final Simulator simulation;

@@ -1,5 +1,6 @@
 package io.pekkoraft.testkit;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftStatus;
@@ -39,7 +40,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,7 +59,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The member is always named {@code a}. {@link #crash} ends its process, and {@link #recover}
  * starts it again with exactly the data that was durable. Use it from one thread only.
  */
-@ApiMayChange
+@StableApi
 public final class NodeUnderTest {
   private static final NodeId ITSELF = NodeId.of("a");
   private static final long PEERS_BOOT_ID = 100;

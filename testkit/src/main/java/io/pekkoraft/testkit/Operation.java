@@ -1,5 +1,6 @@
 package io.pekkoraft.testkit;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.log.LogEntry;
@@ -9,12 +10,11 @@ import io.pekkoraft.testkit.engine.Simulator;
 import io.pekkoraft.testkit.workload.CommandNumbers;
 import java.time.Duration;
 import java.util.function.Consumer;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /** A command that a test has proposed, with its outcome. */
-@ApiMayChange
+@StableApi
 public final class Operation implements ClientRequest {
   private final Simulator simulation;
   private final long id;

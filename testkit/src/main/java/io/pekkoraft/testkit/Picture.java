@@ -1,11 +1,11 @@
 package io.pekkoraft.testkit;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.testkit.engine.SimulatorRecorder;
 import io.pekkoraft.testkit.picture.Page;
 import io.pekkoraft.testkit.picture.Recorder;
 import io.pekkoraft.testkit.picture.Recording;
 import java.nio.file.Path;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /**
  * A diagram of a run, as a single HTML file. It shows each message, what happened to it, and the
@@ -17,7 +17,7 @@ import org.apache.pekko.annotation.ApiMayChange;
  * picture.writeTo(Path.of("target/pictures/run.html"));
  * }</pre>
  */
-@ApiMayChange
+@StableApi
 public final class Picture {
   /** The number of steps that a picture keeps by default. It keeps the last steps of the run. */
   public static final int MAX_STEPS = Integer.getInteger("raft.picture.steps", 20_000);

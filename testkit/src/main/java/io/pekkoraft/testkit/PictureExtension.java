@@ -1,8 +1,8 @@
 package io.pekkoraft.testkit;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.testkit.Pictures.Wanted;
 import java.util.Optional;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
  * ApplicationCluster} that the test created, in a field initializer or later. Add
  * {@code @ExtendWith(PictureExtension.class)} to a class of plain tests.
  */
-@ApiMayChange
+@StableApi
 public final class PictureExtension
     implements TestInstancePreConstructCallback, BeforeEachCallback, AfterEachCallback {
 

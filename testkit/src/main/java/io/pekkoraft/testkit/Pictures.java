@@ -1,12 +1,12 @@
 package io.pekkoraft.testkit;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.testkit.engine.Simulator;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * {@code -Draft.picture=failed}, the default, each failed run gets one. With {@code all} every run
  * gets one, and with {@code none} no run does.
  */
-@ApiMayChange
+@StableApi
 public final class Pictures {
   private static final Path DIRECTORY = Path.of("target", "pictures");
 

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValue;
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.host.SettingsReader;
 import io.pekkoraft.replicated.Replicated;
@@ -22,7 +23,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * snapshots are compared at equal indexes. A state machine that is not deterministic therefore
  * fails the test. {@link Determinism} checks that property without a cluster.
  */
-@ApiMayChange
+@StableApi
 public final class RaftTestKit {
   /**
    * The default settings of the members: a heartbeat every 100 ms, an election timeout of 1 s, and

@@ -1,15 +1,15 @@
 package io.pekkoraft.testkit;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.testkit.engine.SimulatedLinks;
 import java.util.function.UnaryOperator;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /**
  * The network of a {@link Simulation}. To cut links or delay messages, use the methods of {@link
  * Cluster}.
  */
-@ApiMayChange
+@StableApi
 public final class SimulatedNetwork {
   private final SimulatedLinks links;
 

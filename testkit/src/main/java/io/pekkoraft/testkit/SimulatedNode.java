@@ -1,16 +1,16 @@
 package io.pekkoraft.testkit;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.state.NodeState;
 import io.pekkoraft.testkit.engine.SimulatedMember;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /**
  * A member of a {@link Simulation} on its simulated machine. The machine's disk and clock survive a
  * crash. The process, with the production code and a state machine, does not.
  */
-@ApiMayChange
+@StableApi
 public final class SimulatedNode {
   private final SimulatedMember member;
 

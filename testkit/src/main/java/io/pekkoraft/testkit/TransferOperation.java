@@ -1,15 +1,15 @@
 package io.pekkoraft.testkit;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.TransferOutcome;
 import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
 import java.util.function.Consumer;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /** A leadership transfer that a test has requested, with its outcome. */
-@ApiMayChange
+@StableApi
 public final class TransferOperation {
   private final Simulator simulation;
   private final SimulatedMember node;

@@ -1,10 +1,10 @@
 package io.pekkoraft.testkit;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.Outcome;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.function.Function;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param <C> the type of the commands
  * @param <R> the type of the results
  */
-@ApiMayChange
+@StableApi
 public final class TypedClient<C, R> {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final Duration PATIENCE = Duration.ofSeconds(30);

@@ -1,5 +1,6 @@
 package io.pekkoraft.cluster;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.cluster.backup.ChosenBackups;
 import io.pekkoraft.cluster.directory.DirectoryRewrite;
 import io.pekkoraft.cluster.directory.LocalDirectory;
@@ -27,7 +28,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
@@ -43,7 +43,7 @@ import org.apache.pekko.annotation.InternalApi;
  *
  * <p>The methods of this class block.
  */
-@ApiMayChange
+@StableApi
 public final class BackedUpGroups {
   private final ChosenBackups backups;
 

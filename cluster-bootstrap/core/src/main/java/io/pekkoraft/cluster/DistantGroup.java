@@ -1,5 +1,6 @@
 package io.pekkoraft.cluster;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftClient;
 import io.pekkoraft.api.RaftSession;
@@ -24,7 +25,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /**
  * A client of a group whose members run in other processes. This process does not need a member of
@@ -47,7 +47,7 @@ import org.apache.pekko.annotation.ApiMayChange;
  * in turn. A {@code local} read may therefore see an older state than the previous read. To prevent
  * that, use {@code notBefore} with the index of the previous read.
  */
-@ApiMayChange
+@StableApi
 public final class DistantGroup implements RaftClient, AutoCloseable {
   private static final Duration SESSION = Duration.ofMinutes(1);
   private static final Pattern PROCESS = Pattern.compile("pekko://[^@/:]+@[^@/]+:\\d{1,5}");

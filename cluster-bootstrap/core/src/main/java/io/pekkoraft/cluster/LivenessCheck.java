@@ -1,5 +1,6 @@
 package io.pekkoraft.cluster;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.RaftHealth;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -15,6 +16,7 @@ import org.apache.pekko.annotation.DoNotInherit;
  * pekko.management.health-checks.liveness-checks.pekko-raft = "io.pekkoraft.cluster.LivenessCheck"
  * }</pre>
  */
+@StableApi
 @DoNotInherit
 public final class LivenessCheck implements Supplier<CompletionStage<Boolean>> {
   private final ActorSystem system;

@@ -1,5 +1,6 @@
 package io.pekkoraft.cluster;
 
+import io.pekkoraft.annotation.StableApi;
 import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
@@ -14,6 +15,7 @@ import org.apache.pekko.annotation.DoNotInherit;
  *
  * @see PekkoRaft#promoteMember(String)
  */
+@StableApi
 @DoNotInherit
 public final class MembershipReport {
 

@@ -1,12 +1,12 @@
 package io.pekkoraft.cluster;
 
-import org.apache.pekko.annotation.ApiMayChange;
+import io.pekkoraft.annotation.StableApi;
 
 /**
  * A problem that only the operator can fix. The message says what is wrong and what to do, so the
  * exception has no stack trace.
  */
-@ApiMayChange
+@StableApi
 public final class OperatorException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -1,6 +1,7 @@
 package io.pekkoraft.cluster;
 
 import com.typesafe.config.ConfigFactory;
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.RaftHealth;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.replicated.Replicated;
@@ -51,6 +52,7 @@ import org.apache.pekko.annotation.DoNotInherit;
  * <p>The class is abstract so that tests can replace it with a stand-in through {@link
  * PekkoRaftSetup}. Do not extend it for any other purpose.
  */
+@StableApi
 @DoNotInherit
 public abstract class PekkoRaft implements Extension {
 

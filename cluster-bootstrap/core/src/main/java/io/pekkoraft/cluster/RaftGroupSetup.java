@@ -1,5 +1,6 @@
 package io.pekkoraft.cluster;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.cluster.member.Participation;
 import io.pekkoraft.log.NodeId;
@@ -20,6 +21,7 @@ import org.apache.pekko.annotation.DoNotInherit;
  * RaftMember counter = PekkoRaft.get(system).start(setup);
  * }</pre>
  */
+@StableApi
 @DoNotInherit
 public final class RaftGroupSetup {
   private final String name;

@@ -1,5 +1,6 @@
 package io.pekkoraft.cluster;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.cluster.formation.Identity;
 import org.apache.pekko.annotation.DoNotInherit;
@@ -8,6 +9,7 @@ import org.apache.pekko.annotation.DoNotInherit;
  * This process's member of a group, as returned by {@link PekkoRaft#start}. Until the group has
  * formed, requests are refused with a reason that says what is missing. It is thread-safe.
  */
+@StableApi
 @DoNotInherit
 public interface RaftMember extends RaftGroup {
 

@@ -1,5 +1,6 @@
 package io.pekkoraft.cluster;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.RaftHealth;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -17,6 +18,7 @@ import org.apache.pekko.annotation.DoNotInherit;
  * pekko.management.health-checks.readiness-checks.pekko-raft = "io.pekkoraft.cluster.ReadinessCheck"
  * }</pre>
  */
+@StableApi
 @DoNotInherit
 public final class ReadinessCheck implements Supplier<CompletionStage<Boolean>> {
   private final ActorSystem system;

@@ -1,5 +1,6 @@
 package io.pekkoraft.lease;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.callback.Completions;
 import io.pekkoraft.callback.UserCode;
 import io.pekkoraft.coordination.CoordinationLimits;
@@ -20,7 +21,6 @@ import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.coordination.lease.LeaseException;
 import org.apache.pekko.coordination.lease.LeaseSettings;
 import org.apache.pekko.coordination.lease.LeaseTimeoutException;
@@ -49,7 +49,7 @@ import scala.concurrent.ExecutionContextExecutor;
  * another, in the order of the calls, and each ends within the operation timeout, counted from its
  * own call. Callbacks run on {@code pekko-raft.callback-dispatcher} and may block.
  */
-@ApiMayChange
+@StableApi
 public final class RaftLease extends Lease {
   private static final Logger LOG = LoggerFactory.getLogger(RaftLease.class);
 

@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.FunctionTimer;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.RaftMember;
 import io.pekkoraft.cluster.SystemService;
@@ -45,6 +46,7 @@ import org.jspecify.annotations.Nullable;
  * RaftGroup counter = PekkoRaft.get(system).start("counter", new Counter());
  * }</pre>
  */
+@StableApi
 @DoNotInherit
 public final class RaftMetrics {
   static final String CLUSTER = "cluster";

@@ -1,5 +1,6 @@
 package io.pekkoraft.session;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.coordination.SessionId;
 import java.time.Duration;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import org.apache.pekko.annotation.DoNotInherit;
  * method blocks. Callbacks are called one at a time, in the order of the events, so a callback that
  * blocks delays the later ones. It does not delay stages, singletons or the renewal of leases.
  */
+@StableApi
 @DoNotInherit
 public interface Session {
 

@@ -1,16 +1,16 @@
 package io.pekkoraft.singleton;
 
+import io.pekkoraft.annotation.StableApi;
 import java.sql.SQLException;
 import javax.sql.DataSource;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.japi.function.Function;
 
 /**
  * Lets a PostgreSQL or H2 database refuse the transactions of a singleton, a sharded entity or a
  * projection that has been replaced. {@code docs/fenced-database.md} has an example and the limits.
  */
-@ApiMayChange
+@StableApi
 public final class Fenced {
   private Fenced() {}
 

@@ -1,6 +1,6 @@
 package io.pekkoraft.singleton;
 
-import org.apache.pekko.annotation.ApiMayChange;
+import io.pekkoraft.annotation.StableApi;
 
 /**
  * A number that identifies one instance of a singleton, or of an actor that uses {@link Fenced}. A
@@ -13,7 +13,7 @@ import org.apache.pekko.annotation.ApiMayChange;
  *
  * <p>Tokens are not consecutive. Comparing the tokens of different singletons has no meaning.
  */
-@ApiMayChange
+@StableApi
 public record FencingToken(long value) implements Comparable<FencingToken> {
   @Override
   public int compareTo(FencingToken other) {

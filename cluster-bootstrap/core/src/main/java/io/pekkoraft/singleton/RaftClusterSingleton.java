@@ -1,9 +1,9 @@
 package io.pekkoraft.singleton;
 
+import io.pekkoraft.annotation.StableApi;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.cluster.typed.ClusterSingleton;
 import org.apache.pekko.cluster.typed.ClusterSingletonSettings;
 import org.apache.pekko.cluster.typed.ClusterSingletonSetup;
@@ -27,7 +27,7 @@ import scala.jdk.javaapi.OptionConverters;
  * <p>This does not replace Pekko's classic {@code ClusterSingletonManager}, which Cluster Sharding
  * uses.
  */
-@ApiMayChange
+@StableApi
 public final class RaftClusterSingleton extends ClusterSingleton {
   private static final Logger LOG = LoggerFactory.getLogger(RaftClusterSingleton.class);
 

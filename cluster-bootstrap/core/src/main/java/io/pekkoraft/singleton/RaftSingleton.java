@@ -1,5 +1,6 @@
 package io.pekkoraft.singleton;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.coordination.actor.ApplicationSession;
@@ -13,7 +14,6 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /**
  * Runs actors of which only one instance is active at a time among all processes that use a
@@ -34,7 +34,7 @@ import org.apache.pekko.annotation.ApiMayChange;
  * FencingToken} to protect external resources from an instance that was frozen in the middle of a
  * message. {@code docs/singleton.md} lists the guarantees and their limits.
  */
-@ApiMayChange
+@StableApi
 public final class RaftSingleton implements Extension {
   private static final String INTERNAL_DISPATCHER = "pekko.actor.internal-dispatcher";
 

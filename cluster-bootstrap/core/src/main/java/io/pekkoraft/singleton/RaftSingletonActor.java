@@ -1,5 +1,6 @@
 package io.pekkoraft.singleton;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.callback.UserCode;
 import java.util.Optional;
 import java.util.function.Function;
@@ -7,13 +8,12 @@ import org.apache.pekko.actor.ActorPaths;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /**
  * Describes a singleton for {@link RaftSingleton#init}: its behaviour, and a name that is the same
  * on all nodes. The class is immutable.
  */
-@ApiMayChange
+@StableApi
 public final class RaftSingletonActor<M> {
   /** The name is part of actor paths and travels with every heartbeat. */
   static final int LONGEST_NAME = 200;

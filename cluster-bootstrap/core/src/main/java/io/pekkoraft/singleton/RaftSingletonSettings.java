@@ -1,11 +1,11 @@
 package io.pekkoraft.singleton;
 
+import io.pekkoraft.annotation.StableApi;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /** The settings with which this process hosts and reaches one singleton. The class is immutable. */
-@ApiMayChange
+@StableApi
 public final class RaftSingletonSettings {
   private final Optional<String> role;
   private final int bufferSize;

@@ -1,8 +1,8 @@
 package io.pekkoraft.singleton;
 
+import io.pekkoraft.annotation.StableApi;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /**
  * One process's view of a singleton.
@@ -19,7 +19,7 @@ import org.apache.pekko.annotation.ApiMayChange;
  *     buffer was full
  * @param pauses how often an instance in this process has paused since the process started
  */
-@ApiMayChange
+@StableApi
 public record SingletonStatus(
     String name,
     boolean offered,

@@ -1,10 +1,10 @@
 package io.pekkoraft.singleton;
 
+import io.pekkoraft.annotation.StableApi;
 import java.sql.SQLNonTransientException;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /** A later instance has begun, so the transaction was rolled back. See {@link Fenced}. */
-@ApiMayChange
+@StableApi
 public final class StaleTokenException extends SQLNonTransientException {
   private static final long serialVersionUID = 1;
 

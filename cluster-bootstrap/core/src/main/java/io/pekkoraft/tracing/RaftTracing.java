@@ -2,6 +2,7 @@ package io.pekkoraft.tracing;
 
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.api.trace.Tracer;
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.observe.RequestTracers;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.DoNotInherit;
@@ -16,6 +17,7 @@ import org.apache.pekko.annotation.DoNotInherit;
  * RaftGroup counter = PekkoRaft.get(system).start("counter", new Counter());
  * }</pre>
  */
+@StableApi
 @DoNotInherit
 public final class RaftTracing {
   private RaftTracing() {}

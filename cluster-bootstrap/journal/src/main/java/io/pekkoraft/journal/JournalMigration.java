@@ -1,5 +1,6 @@
 package io.pekkoraft.journal;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.journal.migration.ListedIds;
 import io.pekkoraft.journal.migration.MigrationPlan;
 import io.pekkoraft.journal.migration.MigrationRun;
@@ -10,7 +11,6 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *     .importAll();
  * }</pre>
  */
-@ApiMayChange
+@StableApi
 public final class JournalMigration {
   /** Stands in place of the id of a plug-in that the application does not use. */
   public static final String NONE = "none";

@@ -1,5 +1,6 @@
 package io.pekkoraft.journal;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.journal.placement.PlacementRule;
 import io.pekkoraft.journal.placement.PlacementTable;
 import io.pekkoraft.log.NodeId;
@@ -10,14 +11,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /**
  * Where the journal's partitions are stored, as their leaders last reported it. {@link
  * RaftJournal#placement} returns it, and {@link #toString} describes it for people. It is
  * immutable.
  */
-@ApiMayChange
+@StableApi
 public final class JournalPlacement {
 
   /**
@@ -26,7 +26,6 @@ public final class JournalPlacement {
    * @param zone its {@code pekko-raft.journal.zone}, which may be empty
    * @param partitions the names of the partitions of which it has a replica
    */
-  @ApiMayChange
   public record StorageNode(String id, String zone, boolean isRetired, List<String> partitions) {}
 
   /**
@@ -37,7 +36,6 @@ public final class JournalPlacement {
    * @param entriesLeft how many log entries the new replica lacks; empty while it does not answer
    * @param snapshotBytesLeft how much of a snapshot it still has to fetch
    */
-  @ApiMayChange
   public record ReplicaMove(
       String partition,
       Optional<String> from,

@@ -1,5 +1,6 @@
 package io.pekkoraft.journal;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.journal.protocol.ItemPlace;
 import java.util.Optional;
 import org.apache.pekko.annotation.DoNotInherit;
@@ -8,6 +9,7 @@ import org.apache.pekko.persistence.query.Offset;
 import org.jspecify.annotations.Nullable;
 
 /** The failure of a query of the replicated journal. Elections and restarts do not cause one. */
+@StableApi
 @DoNotInherit
 public final class JournalQueryException extends RuntimeException {
   private static final long serialVersionUID = 1;

@@ -1,5 +1,6 @@
 package io.pekkoraft.journal;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.callback.Completions;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.cluster.RaftMember;
@@ -31,6 +32,7 @@ import org.apache.pekko.annotation.DoNotInherit;
  * RaftJournal.get(system).whenReady(Duration.ofMinutes(2)).thenRun(() -> startHttpServer(system));
  * }</pre>
  */
+@StableApi
 @DoNotInherit
 public final class RaftJournal implements Extension {
   /** The plug-in id of the journal, for {@code journalPluginId}. */

@@ -1,5 +1,6 @@
 package io.pekkoraft.journal;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.journal.projection.OffsetRecord;
 import io.pekkoraft.journal.projection.ProjectionActor;
 import io.pekkoraft.journal.projection.ProjectionPlan;
@@ -14,7 +15,6 @@ import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.projection.ProjectionBehavior;
 import org.apache.pekko.projection.ProjectionId;
 import org.apache.pekko.projection.javadsl.Handler;
@@ -40,7 +40,7 @@ import scala.Function0;
  * @param <O> the type of the offsets, for which the actor system must have a serializer
  * @param <E> the type of the envelopes
  */
-@ApiMayChange
+@StableApi
 public final class RaftProjection<O, E> {
   private final ProjectionPlan<O, E> plan;
 

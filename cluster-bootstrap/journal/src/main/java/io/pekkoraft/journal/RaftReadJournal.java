@@ -3,6 +3,7 @@ package io.pekkoraft.journal;
 import static io.pekkoraft.journal.query.QueryMode.CURRENT;
 import static io.pekkoraft.journal.query.QueryMode.LIVE;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.journal.query.EventQueries;
 import java.time.Instant;
 import java.util.List;
@@ -50,6 +51,7 @@ import org.apache.pekko.stream.javadsl.Source;
  * IllegalArgumentException} for an offset of an unknown type, an invalid range of slices, or a name
  * that the journal cannot store.
  */
+@StableApi
 @DoNotInherit
 public final class RaftReadJournal
     implements EventsByPersistenceIdQuery,

@@ -1,15 +1,15 @@
 package io.pekkoraft.persistence.file;
 
+import io.pekkoraft.annotation.StableApi;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /** One file of a snapshot that is a list of files. Its content must never change. */
-@ApiMayChange
+@StableApi
 public interface StateFile {
 
   /**

@@ -1,5 +1,6 @@
 package io.pekkoraft.persistence.file;
 
+import io.pekkoraft.annotation.StableApi;
 import java.io.IOException;
 import java.util.List;
 import org.apache.pekko.annotation.DoNotInherit;
@@ -11,6 +12,7 @@ import org.apache.pekko.annotation.DoNotInherit;
  * <p>Several threads may call the methods. The effect of {@link #create}, {@link #rename} and
  * {@link #delete} on the directory is durable only after {@link #syncDirectory} has returned.
  */
+@StableApi
 @DoNotInherit
 public interface Storage extends AutoCloseable {
 

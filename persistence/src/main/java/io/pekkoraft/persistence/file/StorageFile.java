@@ -1,5 +1,6 @@
 package io.pekkoraft.persistence.file;
 
+import io.pekkoraft.annotation.StableApi;
 import java.io.IOException;
 import org.apache.pekko.annotation.DoNotInherit;
 
@@ -7,6 +8,7 @@ import org.apache.pekko.annotation.DoNotInherit;
  * An open file, to be used by one thread at a time. Interrupting that thread neither fails a call
  * nor closes the file.
  */
+@StableApi
 @DoNotInherit
 public interface StorageFile extends AutoCloseable {
 

@@ -3,6 +3,7 @@ package io.pekkoraft.testkit.fullstack;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.testkit.fullstack.process.MachineBoot;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,7 +20,6 @@ import java.util.function.Predicate;
 import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /**
  * The simulated processes of an application, as created by {@link ApplicationTestKit}. They are
@@ -36,7 +36,7 @@ import org.apache.pekko.annotation.ApiMayChange;
  *
  * <p>Virtual time passes only in the methods that wait. Use a cluster from one thread only.
  */
-@ApiMayChange
+@StableApi
 public final class ApplicationCluster implements AutoCloseable {
   private static final String SYSTEM = "application";
   private static final String DATA = "/data";

@@ -2,6 +2,7 @@ package io.pekkoraft.testkit.fullstack;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.replicated.StrictStates;
 import java.util.HashMap;
 import java.util.Map;
@@ -11,7 +12,6 @@ import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /**
  * Builds an {@link ApplicationCluster}, which runs several processes of an application on virtual
@@ -32,7 +32,7 @@ import org.apache.pekko.annotation.ApiMayChange;
  * determines the whole run. The same seed gives exactly the same run, provided that the application
  * uses no randomness of its own and starts no threads.
  */
-@ApiMayChange
+@StableApi
 public final class ApplicationTestKit {
   private final Function<String, ? extends Behavior<?>> guardian;
   private final Consumer<ActorSystem<?>> started;

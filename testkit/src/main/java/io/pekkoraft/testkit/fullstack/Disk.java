@@ -1,5 +1,6 @@
 package io.pekkoraft.testkit.fullstack;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.persistence.file.DirectoryInUseException;
 import io.pekkoraft.persistence.file.Storage;
 import io.pekkoraft.persistence.file.StorageFile;
@@ -23,7 +24,6 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
@@ -31,7 +31,7 @@ import org.apache.pekko.annotation.InternalApi;
  * durable only after a flush; {@link Machine#losePower} may lose the rest. A test can make any
  * storage call fail, or cut the power during it.
  */
-@ApiMayChange
+@StableApi
 public final class Disk {
   private final Machine machine;
   private final SplittableRandom random;

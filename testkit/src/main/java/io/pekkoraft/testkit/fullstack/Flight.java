@@ -1,17 +1,17 @@
 package io.pekkoraft.testkit.fullstack;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.testkit.engine.Wires;
 import io.pekkoraft.testkit.fullstack.process.Parcel;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A message in transit from one machine to another. Each duplicate of a message is a separate
  * flight.
  */
-@ApiMayChange
+@StableApi
 public final class Flight {
   private final long number;
   private final Machine from;

@@ -1,5 +1,6 @@
 package io.pekkoraft.testkit.fullstack;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.testkit.fullstack.process.MachineBoot;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -12,7 +13,6 @@ import org.apache.pekko.actor.typed.PreRestart;
 import org.apache.pekko.actor.typed.Signal;
 import org.apache.pekko.actor.typed.TypedActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /**
  * Observes the instances of one singleton in all processes of an {@link ApplicationCluster}, and
@@ -32,7 +32,7 @@ import org.apache.pekko.annotation.ApiMayChange;
  * is the instance's start, a message, or a signal other than {@code PostStop} and {@code
  * PreRestart}.
  */
-@ApiMayChange
+@StableApi
 public final class Instances {
   private static final String INVARIANT = "one instance acts at a time";
 

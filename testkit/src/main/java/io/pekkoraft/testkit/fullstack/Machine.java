@@ -1,6 +1,7 @@
 package io.pekkoraft.testkit.fullstack;
 
 import com.typesafe.config.Config;
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.node.NodeObservers;
 import io.pekkoraft.role.NodeObserver;
@@ -20,7 +21,6 @@ import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.setup.ActorSystemSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.dispatch.ExecutionContexts;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * A simulated machine with an address, a clock and a disk. It runs at most one process, which has
  * one actor system. The address, the clock and the disk outlive the process.
  */
-@ApiMayChange
+@StableApi
 public final class Machine {
   private static final int PORT = 2551;
   private static final int FIRST_TRANSPORT_PORT = 20_000;

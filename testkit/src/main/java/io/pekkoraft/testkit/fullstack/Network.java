@@ -1,5 +1,6 @@
 package io.pekkoraft.testkit.fullstack;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.testkit.engine.Wires;
 import io.pekkoraft.testkit.fullstack.process.MachineBoot;
@@ -22,7 +23,6 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.ActorRef;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * and any of them may be lost. Messages from one machine to another keep their order unless the
  * test enables reordering. By default, every message arrives after 0.1 to 0.5 ms.
  */
-@ApiMayChange
+@StableApi
 public final class Network {
   /** Artery takes no smaller {@code maximum-frame-size}. */
   private static final int SMALLEST_FRAME = 32 * 1024;

@@ -1,5 +1,6 @@
 package io.pekkoraft.testkit.fullstack;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.testkit.InvariantViolation;
 import io.pekkoraft.testkit.Picture;
 import io.pekkoraft.testkit.Pictures;
@@ -20,7 +21,6 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.apache.pekko.actor.Address;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * world.elapse(Duration.ofMinutes(1));
  * }</pre>
  */
-@ApiMayChange
+@StableApi
 public final class VirtualWorld {
   private final long seed;
   private final String replay;

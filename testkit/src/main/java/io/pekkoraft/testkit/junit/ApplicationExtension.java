@@ -1,10 +1,10 @@
 package io.pekkoraft.testkit.junit;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import java.lang.reflect.Method;
 import java.util.stream.LongStream;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * fails, the last events and the way to repeat the run are printed to standard error and attached
  * to the failure.
  */
-@ApiMayChange
+@StableApi
 public final class ApplicationExtension extends ClusterExtension {
   private static final Kind KIND =
       new Kind(

@@ -1,11 +1,11 @@
 package io.pekkoraft.testkit.junit;
 
+import io.pekkoraft.annotation.StableApi;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.junit.jupiter.api.TestTemplate;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -35,7 +35,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
-@ApiMayChange
+@StableApi
 public @interface ApplicationTest {
 
   /** The number of seeds for which the test runs. */

@@ -1,10 +1,10 @@
 package io.pekkoraft.testkit.junit;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.testkit.Cluster;
 import io.pekkoraft.testkit.RaftTestKit;
 import java.lang.reflect.Method;
 import java.util.stream.LongStream;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * the last events and the way to repeat the run are printed to standard error and attached to the
  * failure.
  */
-@ApiMayChange
+@StableApi
 public final class RaftExtension extends ClusterExtension {
   private static final Kind KIND =
       new Kind(Cluster.class, RaftTest.class, RaftExtension::seeds, DeclaredKit::ofRaftTest);

@@ -1,5 +1,6 @@
 package io.pekkoraft.testkit.junit;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.replicated.Replicated;
 import java.lang.annotation.Documented;
@@ -7,7 +8,6 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.junit.jupiter.api.TestTemplate;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -37,7 +37,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
-@ApiMayChange
+@StableApi
 public @interface RaftTest {
 
   /**

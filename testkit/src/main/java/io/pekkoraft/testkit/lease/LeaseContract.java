@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.testkit.lease.LeaseHarness.Side;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,7 +23,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.coordination.lease.LeaseException;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
 import org.junit.jupiter.api.AfterEach;
@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
  * certainly held. The callback for a lost lease is called only after the acquisition has completed.
  */
 @SuppressWarnings("MemberName") // the sentences of a test
-@ApiMayChange
+@StableApi
 public abstract class LeaseContract {
   private static final AtomicInteger NAMES = new AtomicInteger();
   private static final CountDownLatch NEVER = new CountDownLatch(1);

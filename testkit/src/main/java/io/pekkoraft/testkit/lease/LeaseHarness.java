@@ -1,7 +1,7 @@
 package io.pekkoraft.testkit.lease;
 
+import io.pekkoraft.annotation.StableApi;
 import java.time.Duration;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
 
 /**
@@ -9,7 +9,7 @@ import org.apache.pekko.coordination.lease.javadsl.Lease;
  * leases from one backend, and it can cut each of them off from that backend. The test's threads
  * call all methods, which may block.
  */
-@ApiMayChange
+@StableApi
 public interface LeaseHarness {
 
   /** One of the two actor systems. */

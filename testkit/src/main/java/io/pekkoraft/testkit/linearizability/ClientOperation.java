@@ -1,6 +1,6 @@
 package io.pekkoraft.testkit.linearizability;
 
-import org.apache.pekko.annotation.ApiMayChange;
+import io.pekkoraft.annotation.StableApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param returned a tick from after the response arrived, or {@link #NEVER} if the operation may
  *     take effect at any later time
  */
-@ApiMayChange
+@StableApi
 public record ClientOperation<I, O>(
     String client, I input, Outcome outcome, @Nullable O output, long invoked, long returned) {
 

@@ -1,11 +1,11 @@
 package io.pekkoraft.testkit.linearizability;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.testkit.linearizability.ClientOperation.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param <I> the type of the requests
  * @param <O> the type of the responses
  */
-@ApiMayChange
+@StableApi
 public final class History<I, O> {
   private final AtomicLong ticks = new AtomicLong();
   private final ConcurrentLinkedQueue<Call<I, O>> calls = new ConcurrentLinkedQueue<>();

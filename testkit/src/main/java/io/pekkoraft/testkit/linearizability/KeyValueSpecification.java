@@ -1,18 +1,18 @@
 package io.pekkoraft.testkit.linearizability;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.testkit.linearizability.KeyValueRequest.Append;
 import io.pekkoraft.testkit.linearizability.KeyValueRequest.CompareAndSet;
 import io.pekkoraft.testkit.linearizability.KeyValueRequest.Delete;
 import io.pekkoraft.testkit.linearizability.KeyValueRequest.Get;
 import io.pekkoraft.testkit.linearizability.KeyValueRequest.Put;
 import java.util.Optional;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /**
  * The specification of a key-value store that is empty at first. Each key is a partition of its
  * own. Give every write a unique value, because two equal values can hide a fault.
  */
-@ApiMayChange
+@StableApi
 public final class KeyValueSpecification
     implements Specification<Optional<String>, KeyValueRequest, KeyValueReply> {
   private static final KeyValueReply DONE = new KeyValueReply.Done();

@@ -1,12 +1,12 @@
 package io.pekkoraft.testkit.linearizability;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.testkit.linearizability.ClientOperation.Outcome;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /**
  * Decides whether a history is linearizable. That is the case if each operation can have taken
@@ -31,7 +31,7 @@ import org.apache.pekko.annotation.ApiMayChange;
  * @param <I> the type of the requests
  * @param <O> the type of the responses
  */
-@ApiMayChange
+@StableApi
 public final class LinearizabilityChecker<S, I, O> {
 
   /** The default number of search configurations per partition. It needs about 200 MB of memory. */

@@ -1,10 +1,10 @@
 package io.pekkoraft.testkit.linearizability;
 
+import io.pekkoraft.annotation.StableApi;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /**
  * Chooses the keys for a workload so that its history stays cheap to check. Only a few keys are in
@@ -12,7 +12,7 @@ import org.apache.pekko.annotation.ApiMayChange;
  * of its operations are pending or have an unknown outcome. In the worst case, each such operation
  * doubles the work of the search. The class is thread-safe.
  */
-@ApiMayChange
+@StableApi
 public final class RotatingKeys {
   private final String prefix;
   private final int maxOperations;

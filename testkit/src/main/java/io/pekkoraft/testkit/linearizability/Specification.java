@@ -1,6 +1,6 @@
 package io.pekkoraft.testkit.linearizability;
 
-import org.apache.pekko.annotation.ApiMayChange;
+import io.pekkoraft.annotation.StableApi;
 
 /**
  * Describes the correct behaviour of a system, as a single process that performs one operation
@@ -12,7 +12,7 @@ import org.apache.pekko.annotation.ApiMayChange;
  * @param <I> the type of the requests
  * @param <O> the type of the responses
  */
-@ApiMayChange
+@StableApi
 public interface Specification<S, I, O> {
 
   /** The state after an operation, and the response to its client. */

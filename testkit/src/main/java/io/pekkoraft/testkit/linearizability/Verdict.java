@@ -1,8 +1,10 @@
 package io.pekkoraft.testkit.linearizability;
 
+import io.pekkoraft.annotation.StableApi;
 import org.apache.pekko.annotation.DoNotInherit;
 
 /** The result of a {@link LinearizabilityChecker}. */
+@StableApi
 @DoNotInherit
 public sealed interface Verdict {
 

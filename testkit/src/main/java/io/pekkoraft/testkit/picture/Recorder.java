@@ -1,8 +1,10 @@
 package io.pekkoraft.testkit.picture;
 
+import io.pekkoraft.annotation.StableApi;
 import org.apache.pekko.annotation.DoNotInherit;
 
 /** Fills a {@link Recording} during a run, on the thread of that run. */
+@StableApi
 @DoNotInherit
 public interface Recorder {
 

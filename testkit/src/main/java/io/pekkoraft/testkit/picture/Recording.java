@@ -1,5 +1,6 @@
 package io.pekkoraft.testkit.picture;
 
+import io.pekkoraft.annotation.StableApi;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -9,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Its size is bounded: only the latest steps are kept, and older ones are merged into the state
  * with which the picture begins. Only the thread of the run may use a recording.
  */
-@ApiMayChange
+@StableApi
 public final class Recording {
   /** The lane number for a step that concerns the whole run and not one lane. */
   public static final int WORLD = -1;

@@ -1,12 +1,12 @@
 package io.pekkoraft.testkit.scenario;
 
+import io.pekkoraft.annotation.StableApi;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.junit.jupiter.api.DynamicContainer;
 import org.junit.jupiter.api.DynamicNode;
 import org.junit.jupiter.api.DynamicTest;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.DynamicTest;
  * }
  * }</pre>
  */
-@ApiMayChange
+@StableApi
 public final class ScenarioTests {
   /**
    * The name of a system property. If it is set, only the files whose path contains its value are

@@ -1,7 +1,7 @@
 package io.pekkoraft.cluster.formation;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.log.NodeId;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /**
  * Identifies a node and the group that it belongs to.
@@ -11,7 +11,7 @@ import org.apache.pekko.annotation.ApiMayChange;
  * @param node the id of the node
  * @param incarnation the identity of the node's data directory
  */
-@ApiMayChange
+@StableApi
 public record Identity(String cluster, String group, NodeId node, long incarnation) {
 
   boolean sameGroup(Identity other) {

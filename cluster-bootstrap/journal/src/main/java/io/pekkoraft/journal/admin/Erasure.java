@@ -1,11 +1,11 @@
 package io.pekkoraft.journal.admin;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.journal.operator.FieldTree;
 import java.util.List;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /** The result of {@link JournalAdmin#erase}. */
-@ApiMayChange
+@StableApi
 public final class Erasure extends JournalValue {
   Erasure(FieldTree tree) {
     super(tree);

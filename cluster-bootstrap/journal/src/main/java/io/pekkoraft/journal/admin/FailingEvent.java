@@ -1,10 +1,10 @@
 package io.pekkoraft.journal.admin;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.journal.operator.FieldTree;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /** The event or change of state at which a projection is stuck. */
-@ApiMayChange
+@StableApi
 public final class FailingEvent extends JournalValue {
   FailingEvent(FieldTree tree) {
     super(tree);

@@ -1,12 +1,12 @@
 package io.pekkoraft.journal.admin;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.journal.operator.FieldTree;
 import java.util.List;
 import java.util.Optional;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /** Some of the ids that have events, snapshots or a durable state. */
-@ApiMayChange
+@StableApi
 public final class IdPage extends JournalValue {
   IdPage(FieldTree tree) {
     super(tree);

@@ -1,12 +1,12 @@
 package io.pekkoraft.journal.admin;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.journal.operator.FieldTree;
 import java.util.List;
 import java.util.Optional;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /** Some of the events or snapshots of an entity. */
-@ApiMayChange
+@StableApi
 public final class ItemPage extends JournalValue {
   ItemPage(FieldTree tree) {
     super(tree);

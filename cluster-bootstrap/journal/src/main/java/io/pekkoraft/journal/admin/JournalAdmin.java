@@ -2,6 +2,7 @@ package io.pekkoraft.journal.admin;
 
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.callback.Completions;
 import io.pekkoraft.journal.group.JournalGroup;
 import io.pekkoraft.journal.operator.FieldTree;
@@ -15,7 +16,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.annotation.ApiMayChange;
 import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.Sequence;
@@ -31,7 +31,7 @@ import org.apache.pekko.persistence.query.Sequence;
  * <p>A stage fails with a {@link JournalAdminException}, also for a wrong argument. There is no
  * further access control: any process that can reach a node over Artery may do all of this.
  */
-@ApiMayChange
+@StableApi
 public final class JournalAdmin {
   private final ActorSystem<?> system;
   private final OperatorEndpoint endpoint;

@@ -1,10 +1,10 @@
 package io.pekkoraft.journal.admin;
 
-import org.apache.pekko.annotation.ApiMayChange;
+import io.pekkoraft.annotation.StableApi;
 import org.apache.pekko.annotation.InternalApi;
 
 /** A request of {@link JournalAdmin} was refused, or has not ended in time. */
-@ApiMayChange
+@StableApi
 public final class JournalAdminException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -1,13 +1,13 @@
 package io.pekkoraft.journal.admin;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.journal.operator.FieldTree;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /** Where the journal is stored, and how much room it has. */
-@ApiMayChange
+@StableApi
 public final class JournalStorage extends JournalValue {
   JournalStorage(FieldTree tree) {
     super(tree);

@@ -1,11 +1,13 @@
 package io.pekkoraft.journal.admin;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.journal.operator.FieldTree;
 import java.util.Map;
 import org.apache.pekko.annotation.DoNotInherit;
 import org.jspecify.annotations.Nullable;
 
 /** An immutable result of {@link JournalAdmin}. Later releases may add fields. */
+@StableApi
 @DoNotInherit
 public abstract class JournalValue {
   final FieldTree tree;

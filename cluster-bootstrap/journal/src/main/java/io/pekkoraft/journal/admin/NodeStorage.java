@@ -1,10 +1,10 @@
 package io.pekkoraft.journal.admin;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.journal.operator.FieldTree;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /** The disk of one node. */
-@ApiMayChange
+@StableApi
 public final class NodeStorage extends JournalValue {
   NodeStorage(FieldTree tree) {
     super(tree);

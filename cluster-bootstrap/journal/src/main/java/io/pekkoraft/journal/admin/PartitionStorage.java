@@ -1,12 +1,12 @@
 package io.pekkoraft.journal.admin;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.journal.operator.FieldTree;
 import java.util.List;
 import java.util.Optional;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /** One partition of the journal. */
-@ApiMayChange
+@StableApi
 public final class PartitionStorage extends JournalValue {
   PartitionStorage(FieldTree tree) {
     super(tree);

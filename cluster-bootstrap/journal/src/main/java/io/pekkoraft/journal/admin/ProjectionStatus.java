@@ -1,12 +1,12 @@
 package io.pekkoraft.journal.admin;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.journal.operator.FieldTree;
 import java.time.Duration;
 import java.util.Optional;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /** A {@code RaftProjection} that runs, or has a stored offset. */
-@ApiMayChange
+@StableApi
 public final class ProjectionStatus extends JournalValue {
   ProjectionStatus(FieldTree tree) {
     super(tree);

@@ -1,13 +1,13 @@
 package io.pekkoraft.journal.admin;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.journal.operator.FieldTree;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /** An event, a snapshot or a durable state as it is stored, before any adapter. */
-@ApiMayChange
+@StableApi
 public final class StoredItem extends JournalValue {
   StoredItem(FieldTree tree) {
     super(tree);

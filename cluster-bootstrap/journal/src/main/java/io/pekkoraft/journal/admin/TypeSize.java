@@ -1,10 +1,10 @@
 package io.pekkoraft.journal.admin;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.journal.operator.FieldTree;
-import org.apache.pekko.annotation.ApiMayChange;
 
 /** What the entities of one type have stored. */
-@ApiMayChange
+@StableApi
 public final class TypeSize extends JournalValue {
   TypeSize(FieldTree tree) {
     super(tree);

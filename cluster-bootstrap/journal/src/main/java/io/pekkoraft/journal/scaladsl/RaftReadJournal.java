@@ -3,6 +3,7 @@ package io.pekkoraft.journal.scaladsl;
 import static io.pekkoraft.journal.query.QueryMode.CURRENT;
 import static io.pekkoraft.journal.query.QueryMode.LIVE;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.journal.plugin.ScalaFutures;
 import io.pekkoraft.journal.query.EventQueries;
 import java.time.Instant;
@@ -40,6 +41,7 @@ import scala.jdk.javaapi.OptionConverters;
  * journal.eventsByTag("orders", NoOffset).runForeach(println)
  * }</pre>
  */
+@StableApi
 @DoNotInherit
 public final class RaftReadJournal
     implements EventsByPersistenceIdQuery,

@@ -2,6 +2,7 @@ package io.pekkoraft.bootstrap.page;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.cluster.SystemServices;
 import io.pekkoraft.server.health.ServerFacts;
@@ -43,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  * ask for it {@link #withStoredData}. It needs the dependency {@code pekko-http}, and loads nothing
  * from other sites.
  */
+@StableApi
 @DoNotInherit
 public final class StatusPage {
   private static final String FILE = "status.html";
