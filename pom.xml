@@ -132,10 +132,10 @@
       -XepOpt:NullAway:HandleTestAssertionLibraries=true
       -XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir
     </errorprone.test.options>
-    <!-- On two cores: some tests wait, for elections, disks and processes, while others compute. -->
-    <test.forks>3</test.forks>
+    <test.forks>2</test.forks>
     <!-- JUnit's tags put tests into the later tiers, the profiles ci and extended: see CONTRIBUTING.md. -->
     <test.groups/>
+    <second.tier>sweep,slow</second.tier>
     <test.excludedGroups>sweep,slow,extended,mutants</test.excludedGroups>
     <it.excludedGroups>${test.excludedGroups}</it.excludedGroups>
     <test.heap>-Xmx1g -XX:+UseSerialGC</test.heap>
@@ -151,7 +151,8 @@
     </test.patience>
     <!-- How long an actor system that ends waits for others that may be gone. -->
     <test.farewell>-Dpekko.remote.artery.advanced.shutdown-flush-timeout=100ms</test.farewell>
-    <!-- A module with projects in src/it sets this to pre-integration-test. -->
+    <test.options>${test.heap} ${test.patience} ${test.farewell} -Dfile.encoding=UTF-8 ${test.jdk.options}</test.options>
+    <!-- A module that builds example projects sets this to pre-integration-test. -->
     <it.bom.phase>none</it.bom.phase>
     <!-- A module whose test helpers other modules use sets this to package. -->
     <test.jar.phase>none</test.jar.phase>
@@ -374,8 +375,6 @@
                 classfile: speaks of class files of others (Scala's), which cannot be changed here.
               -->
               <arg>-Xlint:all,-processing,-classfile</arg>
-              <!-- Javadoc that exists must be well formed and its links must resolve. -->
-              <arg>-Xdoclint:all,-missing</arg>
             </compilerArgs>
           </configuration>
         </plugin>
@@ -386,7 +385,7 @@
           <configuration>
             <runOrder>alphabetical</runOrder>
             <forkCount>${test.forks}</forkCount>
-            <argLine>${test.heap} ${test.compiler} ${test.patience} ${test.farewell} -Dfile.encoding=UTF-8 ${test.jdk.options}</argLine>
+            <argLine>${test.options} ${test.compiler}</argLine>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excludedGroups}</excludedGroups>
             <includes>
@@ -406,7 +405,7 @@
             <!-- The longest are among the first, and so none is alone at the end. -->
             <runOrder>alphabetical</runOrder>
             <forkCount>${test.forks}</forkCount>
-            <argLine>${test.heap} ${test.compiler} ${test.patience} ${test.farewell} -Dfile.encoding=UTF-8 ${test.jdk.options}</argLine>
+            <argLine>${test.options} ${test.compiler}</argLine>
             <groups>${test.groups}</groups>
             <excludedGroups>${it.excludedGroups}</excludedGroups>
             <includes>
@@ -426,7 +425,7 @@
           </executions>
         </plugin>
         <plugin>
-          <!-- Applications' projects in src/it, built with nothing but what is published. -->
+          <!-- Examples and other applications' projects, built with nothing but what is published. -->
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-invoker-plugin</artifactId>
           <version>3.10.1</version>
@@ -461,7 +460,7 @@
           </executions>
         </plugin>
         <plugin>
-          <!-- The projects in src/it need these POMs, which the invoker plugin does not install. See it.bom.phase. -->
+          <!-- The example projects need these POMs, which the invoker plugin does not install. See it.bom.phase. -->
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
           <version>3.1.4</version>
@@ -738,7 +737,7 @@
       </build>
     </profile>
     <profile>
-      <!-- A build without tests also leaves out the projects in src/it. -->
+      <!-- A build without tests also leaves out the example projects. -->
       <id>jars-alone</id>
       <activation>
         <property>
@@ -800,6 +799,8 @@
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
               <compilerArgs combine.children="append">
+                <!-- Javadoc that exists must be well formed and its links must resolve. -->
+                <arg>-Xdoclint:all,-missing</arg>
                 <!-- ErrorProne needs whole compilation units, and all errors at once. -->
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
@@ -935,13 +936,38 @@
         <module>cluster-bootstrap/benchmarks</module>
       </modules>
       <properties>
-        <test.groups>sweep,slow</test.groups>
-        <test.compiler/>
-        <test.excludedGroups>extended,mutants</test.excludedGroups>
+        <test.groups>${second.tier}</test.groups>
+        <test.excludedGroups>sweep,extended,mutants</test.excludedGroups>
+        <it.excludedGroups>extended,mutants</it.excludedGroups>
+        <!-- On two cores, some of these tests wait for elections, disks and processes while others compute. -->
+        <test.forks>3</test.forks>
         <!-- In seconds, for each test JVM. JUnit's timeout cannot end a test that ignores interrupts. -->
         <surefire.timeout>2400</surefire.timeout>
         <failsafe.timeout>2400</failsafe.timeout>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- Sweeps get JVMs of their own, because only they run long enough for the optimizing compiler. -->
+                <id>sweeps</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <groups>sweep</groups>
+                  <excludedGroups>extended,mutants</excludedGroups>
+                  <argLine>${test.options}</argLine>
+                  <reportNameSuffix>sweep</reportNameSuffix>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- The third tier, which .ci/extended sets up and runs part by part. -->
@@ -966,7 +992,7 @@
         <module>cluster-bootstrap/benchmarks</module>
       </modules>
       <properties>
-        <test.groups>sweep,slow,extended</test.groups>
+        <test.groups>${second.tier},extended</test.groups>
         <test.compiler/>
         <test.excludedGroups>mutants,seeds,machine,applications</test.excludedGroups>
       </properties>

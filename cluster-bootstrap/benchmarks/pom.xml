@@ -20,6 +20,8 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <japicmp.skip>true</japicmp.skip>
+    <!-- The first tier leaves this module out, so the second tier runs its tests with any tag or none. -->
+    <second.tier>any(),none()</second.tier>
   </properties>
 
   <dependencies>

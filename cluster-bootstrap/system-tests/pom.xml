@@ -22,6 +22,8 @@
     <japicmp.skip>true</japicmp.skip>
     <test.jar.phase>package</test.jar.phase>
     <it.bom.phase>pre-integration-test</it.bom.phase>
+    <!-- The first tier leaves this module out, so the second tier runs its tests with any tag or none. -->
+    <second.tier>any(),none()</second.tier>
   </properties>
 
   <!-- This module is not published. Its dependencies have the default scope, so that the benchmarks get them too. -->

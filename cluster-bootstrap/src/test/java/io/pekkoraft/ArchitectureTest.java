@@ -25,6 +25,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import io.pekkoraft.annotation.StableApi;
@@ -48,6 +49,7 @@ import org.jspecify.annotations.NullMarked;
  * The structure of the production code of all modules, as {@code ARCHITECTURE.md} describes it. It
  * stands in this module because this one sees all the others.
  */
+@ArchTag("slow")
 @AnalyzeClasses(
     packages = "io.pekkoraft",
     importOptions = {DoNotIncludeTests.class, ArchitectureTest.WithoutTestJars.class})

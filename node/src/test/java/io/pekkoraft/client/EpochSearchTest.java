@@ -23,6 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * comes from a predecessor of a known epoch, and that the journal keeps its formation.
  */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class EpochSearchTest {
   private record Step(String name, Consumer<EpochWorld> action) {
     @Override

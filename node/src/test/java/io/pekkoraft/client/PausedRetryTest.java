@@ -14,8 +14,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.BootstrapSetup;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class PausedRetryTest {
   private final Thread testThread = Thread.currentThread();
   private final CompletableFuture<Void> retryIsPaused = new CompletableFuture<>();

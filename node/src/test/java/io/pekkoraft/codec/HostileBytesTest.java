@@ -28,6 +28,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.Timeout;
  * Bytes that no member would send. One named exception may come of them, nothing else. {@code
  * -Draft.frames=N} reads N mutated frames.
  */
+@Tag("slow")
 class HostileBytesTest {
   private static final int FRAMES = Integer.getInteger("raft.frames", 100_000);
 

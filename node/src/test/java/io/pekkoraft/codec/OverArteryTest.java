@@ -21,9 +21,11 @@ import org.apache.pekko.remote.artery.QuarantinedEvent;
 import org.apache.pekko.remote.artery.ThisActorSystemQuarantinedEvent;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 import org.apache.pekko.testkit.javadsl.TestKit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What cannot be read costs the receiver that message, not the actor and not the connection. */
+@Tag("slow")
 class OverArteryTest {
 
   /** Bytes to be sent as if they were a message. */

@@ -6,9 +6,11 @@ import io.pekkoraft.downing.DowningWorld.Node;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three voters in a Cluster of 50. */
+@Tag("slow")
 class LargeClusterTest {
   private final DowningWorld world = new DowningWorld();
   private final List<Node> all =

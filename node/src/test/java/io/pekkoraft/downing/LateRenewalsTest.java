@@ -10,9 +10,11 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes whose renewals come late or never, while Pekko's failure detector notices nothing. */
+@Tag("slow")
 class LateRenewalsTest {
   private final DowningWorld world = new DowningWorld();
   private final List<Node> all = world.cluster("a", "b", "c", "d", "e");

@@ -9,9 +9,11 @@ import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** No node is expelled while a group needs its running member. The voters are a, b and c. */
+@Tag("slow")
 class NeededNodesTest {
   private final DowningWorld world = DowningWorld.withDefaults();
   private final List<Node> all = world.cluster("a", "b", "c", "d", "e");

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.downing.DowningWorld.Node;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The voters are outside the Cluster, and some nodes can still send but receive nothing. */
+@Tag("slow")
 class OneWayCutTest {
   private DowningWorld world = new DowningWorld();
 

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.downing.DowningWorld.Node;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the nodes and the leader remember across elections and pauses, with the defaults. */
+@Tag("slow")
 class RememberedSilenceTest {
   private final DowningWorld world = DowningWorld.withDefaults();
 

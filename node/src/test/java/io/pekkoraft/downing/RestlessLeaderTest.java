@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.downing.DowningWorld.Node;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The resolver does not notice a pause of 0.6 s, and moves a dead machine's work after 45 s. */
+@Tag("slow")
 class RestlessLeaderTest {
   private final DowningWorld world = DowningWorld.withDefaults();
   private final List<Node> all = world.cluster("a", "b", "c", "d", "e");

@@ -6,11 +6,13 @@ import io.pekkoraft.downing.ArbiterPort.Sign;
 import io.pekkoraft.downing.DowningWorld.Node;
 import io.pekkoraft.downing.NodeAgent.State;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** All round trips take longer than the leader's own lease lasts, but no message is lost. */
+@Tag("slow")
 class SlowNetworkTest {
   private final DowningWorld world = DowningWorld.withDefaults();
   private final List<Node> all = world.cluster("a", "b", "c", "d");

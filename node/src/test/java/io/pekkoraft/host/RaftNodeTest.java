@@ -42,11 +42,13 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.InvalidActorNameException;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a member does through its API, in a real actor system. */
+@Tag("slow")
 class RaftNodeTest extends LoneMember {
   /** Can be asked for the sum; or for the impossible. */
   private static final class AskedSum extends Sum {

@@ -18,9 +18,11 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A captured state is written beside commands. */
+@Tag("slow")
 class SnapshotPaceTest extends LoneMember {
   private static final Map<String, String> SLOW =
       Map.of(

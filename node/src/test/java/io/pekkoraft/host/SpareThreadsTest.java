@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("pekko-internals")
+@Tag("slow")
 class SpareThreadsTest extends LoneMember {
   private static final int STUCK = 12;
 

@@ -8,10 +8,12 @@ import io.pekkoraft.machine.LocalFailure;
 import io.pekkoraft.testing.Waiting;
 import java.io.IOException;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@Tag("slow")
 class UnopenedStoreTest extends LoneMember {
 
   private static final class Unopenable extends Sum implements DurableState {

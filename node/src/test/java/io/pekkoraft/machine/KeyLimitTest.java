@@ -23,9 +23,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How many idempotency keys a group keeps, before and after its log has named a limit. */
+@Tag("slow")
 class KeyLimitTest {
   private static final long SECOND = 1_000_000_000L;
   private static final long MIB = 1 << 20;

@@ -41,9 +41,11 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.testkit.javadsl.TestKit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The largest messages of the largest settings that a start allows, over Artery. */
+@Tag("slow")
 class FramesTest {
   private static final int MOST = Transport.MAX_BYTES;
   private static final int ENTRIES = 4096;

@@ -19,11 +19,13 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every member applies every command, also after a restart: so none may stop a member. */
+@Tag("slow")
 class ExtremeCommandsTest {
   private static final long LARGEST = (1L << 62) - 1;
   private static final int MIB = 1 << 20;

@@ -15,9 +15,11 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.util.WildcardIndex;
 import org.apache.pekko.util.WildcardTree;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import scala.jdk.javaapi.CollectionConverters;
 
+@Tag("slow")
 class RemotingCheckTest {
 
   private static void check(String overrides) {

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Processes that listen for each other on this machine, as they are configured. */
 @Tag("pekko-internals")
+@Tag("slow")
 class TransportExtensionTest {
 
   @TempDir Path temp;

@@ -15,10 +15,12 @@ import java.nio.file.Path;
 import java.util.List;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.testkit.javadsl.TestKit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A journal of which the disk has damaged an event is refused. */
+@Tag("slow")
 class DamagedJournalTest {
   @TempDir Path directory;
 

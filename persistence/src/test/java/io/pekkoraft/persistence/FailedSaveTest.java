@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** An application's own persistent actor, whose snapshot cannot be saved. */
 @Tag("pekko-internals")
+@Tag("slow")
 class FailedSaveTest extends PluginContract {
   private static final String TOO_LARGE = "x".repeat(3 << 20);
 

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** Founding, and writing, over a journal and a snapshot store of Pekko's. */
 @Tag("pekko-internals")
+@Tag("slow")
 class JournalActorTest extends JournalActorFixture {
   @Test
   void an_empty_journal_is_founded_once_when_it_may_be() throws InterruptedException {

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Snapshots, and what of the log they let go of. */
 @Tag("pekko-internals")
+@Tag("slow")
 class JournalCompactionTest extends JournalActorFixture {
   @Test
   void compaction_saves_the_descriptor_below_the_newest_event_and_keeps_the_tail()

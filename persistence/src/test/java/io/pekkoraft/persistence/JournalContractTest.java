@@ -24,6 +24,7 @@ import org.apache.pekko.persistence.PersistentRepr$;
 import org.apache.pekko.persistence.journal.EventAdapter;
 import org.apache.pekko.persistence.journal.EventSeq;
 import org.apache.pekko.persistence.journal.Tagged;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,6 +37,7 @@ import scala.jdk.javaapi.OptionConverters;
  * compatibility tests, which cannot run here as they bring another test engine, and what a Raft log
  * needs besides.
  */
+@Tag("slow")
 class JournalContractTest extends PluginContract {
   private static PersistentRepr event(String id, long number, Object payload) {
     return PersistentRepr$.MODULE$.apply(

@@ -9,9 +9,11 @@ import io.pekkoraft.log.Member;
 import io.pekkoraft.persistence.JournalRefusedException.Reason;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a node must not start with: a journal of somebody else, or one that lost something. */
+@Tag("slow")
 class JournalRefusalTest extends JournalActorFixture {
   @Test
   void another_nodes_journal_is_refused_saying_what_differs() throws InterruptedException {

@@ -14,9 +14,11 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What compaction deletes is never needed; what recovery accepts is whole. */
+@Tag("slow")
 class RetainedBatchesTest {
   private static final String ID = "pekko-raft|shop|orders|a";
 

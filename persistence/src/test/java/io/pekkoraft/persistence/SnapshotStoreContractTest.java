@@ -15,6 +15,7 @@ import org.apache.pekko.persistence.SelectedSnapshot;
 import org.apache.pekko.persistence.SnapshotMetadata;
 import org.apache.pekko.persistence.SnapshotProtocol;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import scala.jdk.javaapi.OptionConverters;
 
@@ -23,6 +24,7 @@ import scala.jdk.javaapi.OptionConverters;
  * compatibility tests, which cannot run here as they bring another test engine, and what a Raft log
  * needs besides.
  */
+@Tag("slow")
 class SnapshotStoreContractTest extends PluginContract {
   private String maxObjectSize = "2 MiB";
 

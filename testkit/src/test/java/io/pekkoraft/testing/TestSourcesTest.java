@@ -9,11 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The tests of all modules start processes with {@link Program}, and wait with {@link Waiting}. */
+@Tag("slow")
 class TestSourcesTest {
   private static final Pattern FORBIDDEN =
       Pattern.compile(

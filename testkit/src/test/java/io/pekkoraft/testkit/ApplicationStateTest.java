@@ -24,9 +24,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An application's own state machine on simulated members: I5, I16 and I27 hold for it too. */
+@Tag("slow")
 class ApplicationStateTest {
   /** So little of the log is kept that snapshots are taken. */
   private static final NodeSettings SETTINGS =

@@ -9,9 +9,11 @@ import io.pekkoraft.rules.AutopilotSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What leaders do with the members by themselves, on the production roles. */
+@Tag("slow")
 class AutopilotTest {
   private static final long GONE = 20_000;
   private static final long STEADY = 10_000;

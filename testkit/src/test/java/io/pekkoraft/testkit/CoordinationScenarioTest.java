@@ -8,9 +8,11 @@ import io.pekkoraft.testkit.engine.Simulator;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Singletons on three members, with the default times of the library. */
+@Tag("slow")
 class CoordinationScenarioTest {
   private static final int SEEDS = 60;
   private static final String NAME = "singleton/0";

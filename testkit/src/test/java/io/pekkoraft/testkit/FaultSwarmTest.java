@@ -19,6 +19,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
  * -Draft.seed.step=8} it runs every eighth, so from 6 on all those in which clients read all the
  * time.
  */
+@Tag("slow")
 class FaultSwarmTest {
   /** So many show each class of faults often enough. */
   private static final int ENOUGH_SEEDS = 600;

@@ -9,9 +9,11 @@ import io.pekkoraft.role.NodeSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A member whose disk or state machine does not answer, while the others are well. */
+@Tag("slow")
 class HungMemberTest {
   private static final Duration GAP = Duration.ofMillis(20);
   private static final Duration TIMEOUT = Duration.ofSeconds(1);

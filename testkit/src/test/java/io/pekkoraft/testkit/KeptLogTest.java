@@ -20,9 +20,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** With a large state, members keep their log for absent ones, and commit at different times. */
+@Tag("slow")
 class KeptLogTest {
   private static final long LARGE = 1L << 30;
   private static final int COMMAND_BYTES = 256;

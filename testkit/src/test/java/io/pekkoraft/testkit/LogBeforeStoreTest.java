@@ -16,11 +16,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A recovery from one member needs that member's log to reach the last commit of its store. */
+@Tag("slow")
 class LogBeforeStoreTest {
   private static final int SNAPSHOT_EVERY = 50;
   private static final NodeSettings SETTINGS =

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
  * Then one that knows of the next step and one that does not stand for election in the same term,
  * and their requests arrive in every order.
  */
+@Tag("slow")
 class MembershipOrdersTest {
   private static final String LEADER = "a";
   private static final List<String> OLD = List.of("a", "b", "c");

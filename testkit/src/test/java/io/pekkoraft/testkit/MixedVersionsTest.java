@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
  * feature. {@code -Draft.versions.seeds=N} runs N random runs, {@code -Draft.seed.first=S} from S
  * on.
  */
+@Tag("slow")
 class MixedVersionsTest {
   private static final int SEEDS = Integer.getInteger("raft.versions.seeds", 4);
   private static final long FIRST = Long.getLong("raft.seed.first", 1);

@@ -7,10 +7,12 @@ import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
+@Tag("slow")
 class PictureExtensionTest {
   /** Not a test of the build: its name ends in neither Test nor IT. */
   @ExtendWith(PictureExtension.class)

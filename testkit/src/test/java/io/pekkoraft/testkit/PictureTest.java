@@ -17,9 +17,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the picture of a simulation shows, against what happened in it. */
+@Tag("slow")
 class PictureTest {
   private static final String WHERE = "picture: ";
 

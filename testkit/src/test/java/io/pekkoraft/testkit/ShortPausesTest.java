@@ -8,9 +8,11 @@ import io.pekkoraft.testkit.engine.Simulator;
 import io.pekkoraft.testkit.invariant.CheckedSimulator;
 import java.time.Duration;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Default timeouts, and members that stand still for 100 to 400 ms again and again. */
+@Tag("slow")
 class ShortPausesTest {
   private static final int SEEDS = Integer.getInteger("raft.pauses.seeds", 20);
   private static final Duration MINUTE = Duration.ofMinutes(1);

@@ -12,11 +12,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Leadership transfers: graceful ones, late ones, and ones that fail (thesis 3.10). */
 @ExtendWith(PictureExtension.class)
+@Tag("slow")
 class TransferScenarioTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
 

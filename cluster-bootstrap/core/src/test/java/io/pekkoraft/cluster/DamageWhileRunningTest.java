@@ -13,10 +13,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A process meets damage in its log while it runs, as it moves old events to the end. */
+@Tag("slow")
 class DamageWhileRunningTest {
   private static final String SMALL =
       """

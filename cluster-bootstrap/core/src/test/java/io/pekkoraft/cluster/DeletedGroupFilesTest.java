@@ -18,10 +18,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a deletion leaves in a real data directory, and what the offline tools make of it. */
+@Tag("slow")
 class DeletedGroupFilesTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 

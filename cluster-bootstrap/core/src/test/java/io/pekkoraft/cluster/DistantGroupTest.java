@@ -25,11 +25,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client of a group in a process without a member, on virtual time. */
+@Tag("slow")
 class DistantGroupTest {
   private static final Duration SOON = Duration.ofSeconds(20);
   private static final String[] MEMBERS = {"a", "b", "c"};

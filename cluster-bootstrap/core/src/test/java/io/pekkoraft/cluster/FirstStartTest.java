@@ -20,11 +20,13 @@ import org.apache.pekko.event.Logging;
 import org.apache.pekko.event.slf4j.Slf4jLogger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** What somebody reads who starts members for the first time: a warning is there to be acted on. */
+@Tag("slow")
 class FirstStartTest {
   private static final String INCLUDE = "include classpath(\"pekko-raft-application.conf\")\n";
   private static final List<Logger> LOGGERS =

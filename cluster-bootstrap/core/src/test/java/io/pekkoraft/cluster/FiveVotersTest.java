@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.message.PeerMessage;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A group that has more voters than {@code pekko-raft.autopilot.voters}, which is 3 by default. */
+@Tag("slow")
 class FiveVotersTest {
   @Test
   void replace_after_alone_does_not_lower_the_number_of_failures_that_the_group_survives() {

@@ -30,11 +30,13 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Stopping a group, starting it again and deleting it, in processes that go on running. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class GroupLifecycleTest {
   private static final String GROUP = "counter";
   private static final Duration SOON = OperatedGroup.SOON;

@@ -25,10 +25,12 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** Processes join a group that exists, by their configuration alone. */
+@Tag("slow")
 class JoiningTest {
   private static final Duration SOON = Duration.ofSeconds(20);
 

@@ -7,9 +7,11 @@ import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.log.NodeId;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The log and the settings disagree about the address of a member. */
+@Tag("slow")
 class MovedMemberTest {
   private static final String AS_C = "pekko-raft.node.id = c\n";
 

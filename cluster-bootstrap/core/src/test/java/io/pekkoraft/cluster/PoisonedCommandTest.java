@@ -17,10 +17,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A command at which the state machine throws, in processes of an application. */
+@Tag("slow")
 class PoisonedCommandTest {
   @TempDir Path temp;
 

@@ -21,6 +21,7 @@ import scala.Option;
 
 /** Both processes report a quarantine by Artery, until one of them has restarted. */
 @Tag("pekko-internals")
+@Tag("slow")
 class QuarantineTest {
   private static final String ARTERY_ONLY = "pekko-raft.lane.enabled = off";
 

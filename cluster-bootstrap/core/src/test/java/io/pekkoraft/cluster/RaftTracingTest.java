@@ -36,9 +36,11 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three members, and a client in a fourth process, on virtual time; all export to one place. */
+@Tag("slow")
 class RaftTracingTest {
   private static final Duration SOON = Duration.ofSeconds(20);
   private static final List<String> MEMBERS = List.of("a", "b", "c");

@@ -8,9 +8,11 @@ import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A process is not ready before the application has started its groups. */
+@Tag("slow")
 class ReadyAfterStartTest {
   private static final Duration SETTLES = Duration.ofSeconds(5);
 

@@ -14,11 +14,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The logs of all groups in a process share {@code pekko-raft.total-retained-log-bytes}. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class SharedLogBudgetTest {
   private static final Duration SOON = OperatedGroup.SOON;
   private static final int TOTAL = 64 << 10;

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Three voters and the standby d; c loses its disk, and is slow to catch up. */
+@Tag("slow")
 class StandbyTest {
   private static final String REPLACED = "a, b, c (learns), d";
   private static final Duration SLOW = Duration.ofMillis(150);
@@ -79,7 +80,6 @@ class StandbyTest {
                     .forEach(id -> group.ask(id, member -> member.snapshot(OperatedGroup.SOON)))));
   }
 
-  @Tag("slow")
   @ParameterizedTest
   @MethodSource("events")
   void the_returned_member_stands_by_whatever_happens_before_it_has_caught_up(
@@ -89,7 +89,6 @@ class StandbyTest {
     assertThatCBecomesTheStandby();
   }
 
-  @Tag("slow")
   @Test
   void a_member_that_is_switched_off_during_its_return_comes_back_as_the_standby() {
     group.cluster.crash("c");
@@ -98,7 +97,6 @@ class StandbyTest {
     assertThatCBecomesTheStandby();
   }
 
-  @Tag("slow")
   @Test
   void a_member_that_catches_up_during_the_promotion_of_the_standby_becomes_the_standby() {
     group.cluster.machine("b").disk().setLatency(SLOW, SLOW);

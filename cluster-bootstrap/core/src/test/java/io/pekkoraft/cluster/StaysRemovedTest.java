@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.PeerMessage;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A removed member stays out, although its settings still say that it is to join. */
+@Tag("slow")
 class StaysRemovedTest {
   private static final NodeId D = NodeId.of("d");
 

@@ -15,9 +15,11 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whole processes: two that have all, {@code a} and {@code b}, and the witness {@code c}. */
+@Tag("slow")
 class WitnessMemberTest {
   private static final Duration SOON = Duration.ofSeconds(20);
   private static final String A_AND_B =

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.PeerMessage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Three voters and the standby d, which is a witness; c loses its disk, and is slow to catch up.
  */
+@Tag("slow")
 class WitnessStandbyTest {
   @Test
   void a_witness_does_not_keep_the_place_of_a_full_member() {

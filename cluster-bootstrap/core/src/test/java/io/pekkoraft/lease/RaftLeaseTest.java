@@ -25,9 +25,11 @@ import org.apache.pekko.coordination.lease.javadsl.LeaseProvider;
 import org.apache.pekko.testkit.javadsl.TestKit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the lease makes of a session's answers, whatever their order. */
+@Tag("slow")
 class RaftLeaseTest {
   private static final String KEYS =
       "heartbeat-timeout = 10s, heartbeat-interval = 1s, lease-operation-timeout = 60s";

@@ -7,9 +7,11 @@ import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** With the default setting, a group sleeps only among many, and only if nobody uses its lease. */
+@Tag("slow")
 final class AutomaticSleepTest extends SleepFixture {
   private static final List<String> ALL = List.of("a", "b", "c");
   private static final int FEW = 32;

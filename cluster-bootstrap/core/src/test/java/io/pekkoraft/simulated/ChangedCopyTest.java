@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replicated state that Jackson does not give back as it was, in whole processes. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 final class ChangedCopyTest {
   private static final List<String> NAMES =
       List.of("zoe", "ann", "max", "bob", "eve", "kim", "joe", "ida");

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.apache.pekko.Done;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What becomes of the requests of a remote client that is closed, or whose actor system ends. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class EndingClientsTest {
   private static final byte[] ADD = Tallies.bytes("add");
 

@@ -16,12 +16,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restores meet other events. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class EpochCrossingTest {
   private static final byte[] ADD = bytes("add");
   private static final Duration SHORT = Duration.ofSeconds(3);

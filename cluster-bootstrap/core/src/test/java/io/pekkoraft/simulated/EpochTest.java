@@ -21,12 +21,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients outlive their group, whose successor uses the same log indexes again. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class EpochTest {
 
   private static final byte[] ADD = bytes("add");

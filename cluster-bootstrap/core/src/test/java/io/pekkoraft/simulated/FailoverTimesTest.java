@@ -7,6 +7,7 @@ import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The waits for slow members must not delay the election after a member that is gone. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class FailoverTimesTest extends SleepFixture {
   private static final String AFTER = "pekko-raft.sleep.after = ";
 

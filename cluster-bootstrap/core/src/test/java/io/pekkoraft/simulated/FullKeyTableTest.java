@@ -12,6 +12,7 @@ import io.pekkoraft.api.RaftRequestException;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The members a, b and c have room for 2, 3 and 4 MiB of keys. A large answer takes 1 MiB. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class FullKeyTableTest {
   private static final Duration KEPT = Duration.ofSeconds(40);
   private static final Duration SECOND = Duration.ofSeconds(1);

@@ -34,6 +34,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What the users of a member or client are told when that member or its epoch is gone. */
 @ExtendWith(QuietLog.class)
 @SuppressWarnings("NullAway.Init") // each test starts its own cluster
+@Tag("slow")
 class GoneMemberTest {
   private static final Duration LIMIT = Duration.ofSeconds(20);
   private static final List<String> MEMBERS = List.of("a", "b", "c");

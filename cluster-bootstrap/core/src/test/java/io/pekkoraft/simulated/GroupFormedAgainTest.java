@@ -8,6 +8,7 @@ import io.pekkoraft.testkit.fullstack.Disk;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * does not, so tokens have to grow all the same.
  */
 @ExtendWith({QuietLog.class, PictureExtension.class})
+@Tag("slow")
 class GroupFormedAgainTest {
   private final Invoicing invoicing = new Invoicing(1);
   private final ApplicationCluster cluster = invoicing.cluster;

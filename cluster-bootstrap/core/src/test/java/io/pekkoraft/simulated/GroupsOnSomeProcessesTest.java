@@ -22,11 +22,13 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The processes a, b and c list only each other. d and e joined later, and f is a client. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class GroupsOnSomeProcessesTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final String FOUNDERS = listing("a", "b", "c");

@@ -21,6 +21,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What an orderly shutdown does with the locks, permits, latches and keys of its process. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 final class HoldersAtShutdownTest {
   private static final Duration SOON = Duration.ofMillis(500);
 

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * The state machine of one follower has thrown, or blocks. The leader still answers the commands
  * that the follower forwards.
  */
+@Tag("slow")
 class HoldersAtStoppedMemberTest {
   private static final Duration LIMIT = ThreeMembers.TIMEOUT;
   private static final Duration TIME_TO_LIVE = Duration.ofSeconds(3);

@@ -26,6 +26,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The library closes its own sessions when they are idle, and keeps those of the application. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class IdleSessionsTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 

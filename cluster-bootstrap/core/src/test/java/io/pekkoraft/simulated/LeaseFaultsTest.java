@@ -27,6 +27,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * step at most one of them has it.
  */
 @ExtendWith({QuietLog.class, PictureExtension.class})
+@Tag("slow")
 class LeaseFaultsTest {
   private static final int SEEDS = Integer.getInteger("raft.singleton.seeds", 10);
   private static final Duration LIMIT = Duration.ofSeconds(30);

@@ -30,6 +30,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** {@code tryAcquire} and {@code withLock}, crossed with faults, cancellations and failing work. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 final class LockCallsTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
 

@@ -26,6 +26,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** The calls of maps, references and counters that take no timeout. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 final class MapCallsTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
 

@@ -34,11 +34,13 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.RestartSettings;
 import org.apache.pekko.stream.javadsl.RestartSource;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A map as a stream, on virtual time. The process d has no member. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class MapStreamTest {
   private static final Duration LIMIT = Duration.ofSeconds(20);
   private static final List<String> MEMBERS = List.of("a", "b", "c");

@@ -27,11 +27,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The member b meets damage in its log, and comes back as a new one in the same process. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class MemberReturnsTest {
 
   private static final String CONFIG =

@@ -19,11 +19,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Member c returns as an older version, and the others have a list of files from a backup. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class MemberWithoutFileListsTest {
   private static final String GROUP = "counts";
   private static final Duration LIMIT = Duration.ofSeconds(30);

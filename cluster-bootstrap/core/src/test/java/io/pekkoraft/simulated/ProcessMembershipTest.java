@@ -28,11 +28,13 @@ import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Three processes run two groups. The process d joins a group when a test starts it there. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class ProcessMembershipTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final List<String> FOUNDERS = List.of("a", "b", "c");

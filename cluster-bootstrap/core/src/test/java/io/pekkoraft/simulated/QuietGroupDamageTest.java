@@ -19,11 +19,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The log of b is damaged, and the group that has lost events there writes nothing. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class QuietGroupDamageTest {
   private static final String CONFIG =
       """

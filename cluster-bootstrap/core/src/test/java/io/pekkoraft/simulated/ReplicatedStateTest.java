@@ -60,6 +60,7 @@ import java.util.stream.LongStream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -68,6 +69,7 @@ import org.slf4j.LoggerFactory;
 /** The typed API in whole processes with Jackson, on virtual time. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 final class ReplicatedStateTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 

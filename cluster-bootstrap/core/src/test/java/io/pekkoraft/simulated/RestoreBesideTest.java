@@ -14,12 +14,14 @@ import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A restored group runs beside the group of its backup. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class RestoreBesideTest {
   private static final Duration SHORT = Duration.ofSeconds(3);
   private static final List<String> BOTH = List.of(at("a"), at("b"));

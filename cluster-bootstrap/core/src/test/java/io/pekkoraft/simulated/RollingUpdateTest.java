@@ -21,11 +21,13 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restarts three processes one by one, while a fourth asks six singletons without retrying. */
+@Tag("slow")
 class RollingUpdateTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final List<String> SINGLETONS = List.of("s1", "s2", "s3", "s4", "s5", "s6");

@@ -31,6 +31,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.slf4j.LoggerFactory;
@@ -41,6 +42,7 @@ import org.slf4j.LoggerFactory;
  * -Draft.states.seeds=N} runs more seeds.
  */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 final class SerializedStatesTest {
   private static final List<Part> LOSSY =
       Stream.of(Part.values()).filter(part -> !part.survivesJackson).toList();

@@ -20,11 +20,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The group has limited room for answers, and a session gets on all the same. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class SessionStallTest {
 
   private static final Duration MINUTE = Duration.ofMinutes(1);

@@ -7,11 +7,13 @@ import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Each fault by itself: who acts, and how long nobody does. */
 @ExtendWith({QuietLog.class, PictureExtension.class})
+@Tag("slow")
 class SingletonFaultsTest {
   private static final Duration SOON = Duration.ofMillis(1500);
 

@@ -11,6 +11,7 @@ import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Answers and flushes that take longer than the election timeout, which is 500 ms. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class SlowGroupTest extends SleepFixture {
   private static final String AWAKE = "pekko-raft.sleep.after = off";
   private static final Duration TEN_SECONDS = Duration.ofSeconds(10);

@@ -10,9 +10,11 @@ import io.pekkoraft.testkit.fullstack.Disk;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What an application can do while its process waits for room to open the log. */
+@Tag("slow")
 class StartOnFullDiskTest {
   private final Tallies tallies = new Tallies();
   private final ApplicationCluster cluster = tallies.cluster;

@@ -45,6 +45,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +54,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Application code that throws what Java's compiler would not let it, as Scala and Kotlin may. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 final class ThrowingCodeTest {
   /** The methods that throw at present. */
   private final Set<String> broken = new HashSet<>();

@@ -4,6 +4,7 @@ import io.pekkoraft.testkit.PictureExtension;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * one that is cut off in the middle of it. {@link Invoicing} looks at who holds the name.
  */
 @ExtendWith({QuietLog.class, PictureExtension.class})
+@Tag("slow")
 class TimeoutChangeTest {
   private static final String SHORT = "pekko-raft.election-timeout = 500 ms";
   private static final String LONG = "pekko-raft.election-timeout = 3 s";

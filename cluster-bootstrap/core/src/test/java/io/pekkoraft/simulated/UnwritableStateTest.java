@@ -15,6 +15,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A state that no member can write, until a command repairs it. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 final class UnwritableStateTest {
   private static final byte[] BREAK = {1};
   private static final byte[] REPAIR = {2};

@@ -34,6 +34,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A watch delivers every change or ends with an error. The process d has no member. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class WatchTest {
   private static final Duration LIMIT = Duration.ofSeconds(20);
   private static final List<String> MEMBERS = List.of("a", "b", "c");

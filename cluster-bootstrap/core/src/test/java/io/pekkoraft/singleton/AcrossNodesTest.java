@@ -19,9 +19,11 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Proxies and instances in two actor systems over Artery, without a Cluster. */
+@Tag("slow")
 class AcrossNodesTest {
   private static final String NAME = "singleton/invoice-numbers";
 

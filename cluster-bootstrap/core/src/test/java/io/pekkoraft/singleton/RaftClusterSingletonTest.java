@@ -35,6 +35,7 @@ import scala.concurrent.duration.FiniteDuration;
 
 /** An application of Pekko's {@code ClusterSingleton}, unchanged, served by ours. */
 @Tag("pekko-internals")
+@Tag("slow")
 class RaftClusterSingletonTest {
   private static final Config CLUSTER =
       ConfigFactory.parseString(

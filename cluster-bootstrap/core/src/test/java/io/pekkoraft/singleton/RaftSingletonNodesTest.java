@@ -23,10 +23,12 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three real members of a coordination group, and singletons on them. */
+@Tag("slow")
 class RaftSingletonNodesTest {
   private static final Duration DEADLINE = Duration.ofMinutes(2);
   private static final String STOP = "stop, please";

@@ -21,11 +21,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What must not be delayed while many groups of a process wait for their turns. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class WaitingForTurnsTest {
   private static final String APPLICATION = "include classpath(\"pekko-raft-application.conf\")\n";
 

@@ -8,9 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pekkoraft.cli.admin.JsonFields;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The commands that inspect and change a group, given the address of the follower b. */
+@Tag("slow")
 class GroupCommandsTest {
   private final MockNodes nodes = new MockNodes("a", "b", "c");
 

@@ -16,10 +16,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** On whom {@code bin/load} looks for the keys; the nodes are stand-ins. */
+@Tag("slow")
 class LoadFileTest {
   private static final String MEMBERS = "[{\"id\":\"b\"},{\"id\":\"w\"}]";
   private static final String FOLLOWS = "\"role\":\"FOLLOWER\"";

@@ -5,9 +5,11 @@ import static io.pekkoraft.cli.MockNodes.problem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Scripts read the JSON of {@code raft status} and {@code raft health}, so it stays as it is. */
+@Tag("slow")
 class ReleasedJsonTest {
   private final MockNodes nodes = new MockNodes("a", "b");
 

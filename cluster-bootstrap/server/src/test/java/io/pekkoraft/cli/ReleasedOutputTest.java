@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Scripts read what the commands of release 0.2.0 print, so these lines and exit codes must not
  * change. The file of the local cluster lists c and a, in that order, but not the member b.
  */
+@Tag("slow")
 class ReleasedOutputTest {
   private final MockNodes nodes = new MockNodes("a", "b", "c");
   private final String b = nodes.address("b");

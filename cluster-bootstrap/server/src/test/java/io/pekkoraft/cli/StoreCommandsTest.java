@@ -8,11 +8,13 @@ import io.pekkoraft.cli.MockNodes.Request;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The commands for keys while nodes fail, given the address of one of them. */
+@Tag("slow")
 class StoreCommandsTest {
   private static final String UPGRADED = ",'version':'1.0'";
 

@@ -24,10 +24,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A whole runnable node, with few connections: every report names what is used up. */
+@Tag("slow")
 class FullNodeReportsTest {
   private static final int CONNECTIONS = 4;
   private static final Duration DEADLINE = Duration.ofSeconds(60);

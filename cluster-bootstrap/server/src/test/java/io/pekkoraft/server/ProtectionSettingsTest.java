@@ -9,12 +9,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A configuration that is meant to protect the node does so, or the node does not start. */
+@Tag("slow")
 class ProtectionSettingsTest {
   private static final String NODE =
       "pekko-raft.node { id = a, data-dir = /srv/a, members = [{ id = a, host = a, port = 2551 }]"

@@ -19,9 +19,11 @@ import java.time.Duration;
 import java.util.List;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The verdict of {@code /health} and the status page agrees with what happens to writes. */
+@Tag("slow")
 class GroupVerdictTest {
   private static final String DISK = "pekko-raft.persistence.";
   private static final String STATE_MACHINE = "pekko-raft.state-machine-dispatcher";

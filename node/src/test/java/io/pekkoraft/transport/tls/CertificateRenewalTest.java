@@ -26,11 +26,13 @@ import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** Key stores that are replaced, and certificates that expire, on a clock that the test sets. */
+@Tag("slow")
 class CertificateRenewalTest {
   private static final String PASSWORD = "changeme";
   private static final Instant START = Instant.parse("2020-01-01T00:00:00Z");

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * too early is given to a handler that it is not for.
  */
 @Tag("pekko-internals")
+@Tag("slow")
 class AnswerOrderTest {
   private static final int ROUNDS = 40;
   private static final List<String> EVENTS = Collections.nCopies(5000, "event");

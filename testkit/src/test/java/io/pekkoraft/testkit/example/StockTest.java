@@ -13,10 +13,12 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A state machine on disk, under crashes, and with a database that is lost. */
+@Tag("slow")
 class StockTest {
   @TempDir Path directory;
   private final Map<String, Stock> open = new HashMap<>();

@@ -8,8 +8,10 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 
 /** An application's actor, in Pekko's own test kit, on a group that is simulated. */
+@Tag("slow")
 class TellerTest {
   private static final ActorTestKit ACTORS = ActorTestKit.create();
 

@@ -13,11 +13,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What a state machine wants done outside is done by the leader, until it has worked. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class FullStackEffectsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 

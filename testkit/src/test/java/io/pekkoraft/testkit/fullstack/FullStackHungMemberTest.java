@@ -12,9 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A leader whose log, or whose state machine, hangs in real actor systems with real logs. */
+@Tag("slow")
 class FullStackHungMemberTest {
   private static final NodeSettings SETTINGS =
       new NodeSettings(

@@ -17,11 +17,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Commands take effect once though answers are lost, leaders die, and logs are cut. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class FullStackSessionTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration MINUTE = Duration.ofMinutes(1);

@@ -19,6 +19,7 @@ import org.apache.pekko.actor.ActorSelection;
 import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * compared with their disks meanwhile, as always.
  */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class FullStackStorageTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 

@@ -17,11 +17,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A state machine hears of time, timers and the ends of sessions, at the same entry everywhere. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class FullStackTimersTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 

@@ -19,11 +19,13 @@ import java.util.regex.Pattern;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What the picture of a world shows, against what happened in it. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class WorldPictureTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pekkoraft.testkit.lease.MemoryLeases.Fault;
 import java.lang.reflect.Method;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each mistake of an implementation is caught by the sentence of the contract that it breaks. */
+@Tag("slow")
 class LeaseContractTest {
 
   @ParameterizedTest

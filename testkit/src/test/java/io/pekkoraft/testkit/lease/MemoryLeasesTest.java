@@ -1,8 +1,10 @@
 package io.pekkoraft.testkit.lease;
 
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 
 /** An implementation that keeps the contract passes it. */
+@Tag("slow")
 class MemoryLeasesTest extends LeaseContract {
   private static final MemoryLeases LEASES = new MemoryLeases(MemoryLeases.Fault.NONE);
 

@@ -7,9 +7,11 @@ import io.pekkoraft.testkit.quality.QualityFigures;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Histories as long as those of real loads. */
+@Tag("slow")
 class LongHistoriesTest {
 
   private static final QualityFigures FIGURES = QualityFigures.of("Linearizability checker");

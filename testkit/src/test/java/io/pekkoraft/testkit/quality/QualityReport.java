@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Makes the quality report of the figures that tests have left in all modules. Run by {@code
@@ -62,8 +63,8 @@ final class QualityReport {
   /** The figures of all modules, oldest first. */
   private static List<Path> files(Path project, String column) throws IOException {
     List<Path> files = new ArrayList<>();
-    try (DirectoryStream<Path> modules = Files.newDirectoryStream(project, Files::isDirectory)) {
-      for (Path module : modules) {
+    try (Stream<Path> modules = Files.walk(project, 2)) {
+      for (Path module : modules.toList()) {
         Path directory = module.resolve("target/quality/" + column);
         if (Files.isDirectory(directory)) {
           try (DirectoryStream<Path> found = Files.newDirectoryStream(directory, "*.txt")) {

@@ -15,12 +15,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three real members over Artery, which drops what is larger than a frame. */
+@Tag("slow")
 class LargeMessagesTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 

@@ -14,12 +14,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A person is told to delete a directory only if it is unfinished work. */
+@Tag("slow")
 class DirectoryRewriteTest {
   private static final DirectoryRewrite.Content NO_GROUP = (data, log) -> {};
 

@@ -23,10 +23,12 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A group that has grown from one member, whose settings still list only itself. */
+@Tag("slow")
 class GrownGroupTest {
   private final OperatedGroup group = new OperatedGroup(4, "");
 

@@ -22,10 +22,12 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three members with real actor systems form a group and count together. */
+@Tag("slow")
 class EmbeddingTest {
   @TempDir Path temp;
   private final List<ActorSystem<Void>> systems = new ArrayList<>();

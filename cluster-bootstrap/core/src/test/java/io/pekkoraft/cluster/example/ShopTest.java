@@ -16,9 +16,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the examples of {@code docs/embedding.md} on simulated processes. */
+@Tag("slow")
 class ShopTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 

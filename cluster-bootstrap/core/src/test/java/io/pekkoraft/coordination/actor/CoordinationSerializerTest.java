@@ -20,8 +20,10 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class CoordinationSerializerTest {
   private static final SessionId SESSION = new SessionId("pekko://s@h:1", 0x0102030405060708L);
   static final Ping SHORT = new Ping(SESSION, -5, 9, null);

@@ -14,8 +14,10 @@ import io.pekkoraft.testkit.junit.ApplicationTest;
 import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
+import org.junit.jupiter.api.Tag;
 
 /** The invoice numbers on virtual time, as docs/testkit.md shows it. */
+@Tag("slow")
 class SimulatedInvoicesTest {
   // docs: begin singleton
   private static final String NAME = "invoice-numbers";

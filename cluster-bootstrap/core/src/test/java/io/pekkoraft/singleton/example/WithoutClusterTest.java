@@ -18,10 +18,12 @@ import org.apache.pekko.coordination.lease.javadsl.Lease;
 import org.apache.pekko.coordination.lease.javadsl.LeaseProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The documented examples that use Pekko's own interfaces, in one real process. */
+@Tag("slow")
 class WithoutClusterTest {
   @SuppressWarnings("NullAway.Init")
   private static ActorSystem<Void> system;

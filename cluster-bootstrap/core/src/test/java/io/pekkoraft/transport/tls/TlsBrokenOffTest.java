@@ -18,10 +18,12 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the end that is connected to makes of a connection on which both do not come to agree. */
+@Tag("slow")
 class TlsBrokenOffTest {
   @TempDir static Path directory;
   private static SSLContext here;

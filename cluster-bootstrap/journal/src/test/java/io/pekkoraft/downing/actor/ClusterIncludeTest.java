@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code pekko-raft-cluster.conf} together with other settings. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class ClusterIncludeTest {
   private static final String JOURNAL = "include classpath(\"pekko-raft-journal.conf\")\n";
 

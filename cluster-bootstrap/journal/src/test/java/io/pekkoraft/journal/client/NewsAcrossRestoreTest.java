@@ -16,12 +16,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** No wait of a live query outlasts a write to its topic, or its epoch. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class NewsAcrossRestoreTest {
   private static final JournalClientSettings SETTINGS =
       JournalClientSettings.of(Duration.ofSeconds(10), 1 << 20);

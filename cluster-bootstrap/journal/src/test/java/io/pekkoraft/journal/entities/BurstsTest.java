@@ -6,9 +6,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The requests that wait in the plug-in's mailbox need one round trip, and not two. */
+@Tag("slow")
 class BurstsTest {
   private static final String PLUGIN = "pekko.persistence.dispatchers.default-plugin-dispatcher";
 

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Node d has no member, and the first member of its list is a witness. */
+@Tag("slow")
 class ClientBesideWitnessTest {
   private static final String MEMBERS =
       """

@@ -10,11 +10,13 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.persistence.query.PersistenceQuery;
 import org.apache.pekko.persistence.state.DurableStateStoreRegistry;
 import org.apache.pekko.persistence.state.javadsl.DurableStateStore;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An application copies the journal's section, as it would to get a second JDBC journal. */
+@Tag("slow")
 class CopiedSectionTest {
   private static final String JOURNAL = "pekko.persistence.journal.plugin = tenant.events";
   private static final String SNAPSHOTS =

@@ -8,11 +8,13 @@ import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The store of a simulated member fails its checksum. */
+@Tag("slow")
 class DamagedStoreTest {
   private static final String FOR_AN_HOUR =
       """

@@ -9,9 +9,11 @@ import io.pekkoraft.testkit.fullstack.Disk;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Event-sourced entities and entities with durable state, on three simulated members. */
+@Tag("slow")
 class EntitiesUnderFaultsTest {
   private final SimulatedEntities entities = SimulatedEntities.start(KIT);
   private final ApplicationCluster cluster = entities.cluster();

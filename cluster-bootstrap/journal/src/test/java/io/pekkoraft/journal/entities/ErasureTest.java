@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Erases entities on simulated disks, and searches copies of those. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class ErasureTest {
   private static final String SECRET = "a secret of the customer";
 

@@ -23,12 +23,14 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the meters and the status say of sets that {@code raft backup} writes elsewhere. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class FetchedBackupsTest {
   private static final Duration A_WHILE = Duration.ofSeconds(10);
 

@@ -9,9 +9,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.persistence.query.Offset;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A follower of a quiet journal must not have to wait for a heartbeat to learn of a commit. */
+@Tag("slow")
 class FollowerLatencyTest {
   private final SimulatedEntities entities =
       SimulatedEntities.start(

@@ -16,11 +16,13 @@ import java.time.Duration;
 import java.util.List;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The disks of the members are low, so the journal refuses new data before any write fails. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class FullJournalTest {
   private final SimulatedEntities entities = SimulatedEntities.start(KIT);
   private final ApplicationCluster cluster = entities.cluster();

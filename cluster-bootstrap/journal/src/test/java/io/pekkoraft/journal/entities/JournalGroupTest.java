@@ -21,9 +21,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How the journal's group starts, and how the rest of the library sees it. */
+@Tag("slow")
 class JournalGroupTest {
   private static final String MEMBERS =
       """

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member whose disk was full goes on without a restart. */
 @Tag("pekko-internals")
+@Tag("slow")
 class MemberWithoutRoomTest {
   private static final Duration A_WHILE = Duration.ofSeconds(8);
 

@@ -27,12 +27,14 @@ import org.apache.pekko.projection.ProjectionId;
 import org.apache.pekko.projection.eventsourced.javadsl.EventSourcedProvider;
 import org.apache.pekko.projection.javadsl.Handler;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Entities of both kinds and a projection run on node d, which has no member, while the group of a,
  * b and c changes. Node e is a spare machine.
  */
+@Tag("slow")
 class NodeWithoutMemberTest {
   private static final String CLIENT = "d";
   private static final String SPARE = "e";

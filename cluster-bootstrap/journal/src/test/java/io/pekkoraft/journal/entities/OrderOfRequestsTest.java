@@ -6,6 +6,7 @@ import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import java.time.Duration;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The requests for one id take effect in the order in which its node has accepted them. */
 @ParameterizedClass(name = "fence-by-recovery = {0}")
 @ValueSource(strings = {"on", "off"})
+@Tag("slow")
 class OrderOfRequestsTest {
   private final SimulatedEntities entities;
   private final ApplicationCluster cluster;

@@ -10,6 +10,7 @@ import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * An entity on node b, which has no member, outlives the loss of its last write. A new instance on
  * node a then stores another write with the same number.
  */
+@Tag("slow")
 class OutlivedRestoreTest {
   private static final String MEMBERS =
       "pekko-raft.node.members = [{ id = a, host = a, port = 2551 }]\n";

@@ -6,11 +6,13 @@ import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import org.apache.pekko.persistence.Recovery;
 import org.apache.pekko.persistence.SnapshotSelectionCriteria;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An earlier instance of an entity deletes events while a new one recovers. */
+@Tag("slow")
 class OvertakenRecoveryTest {
   private final SimulatedEntities entities = SimulatedEntities.start(KIT);
   private final ApplicationCluster cluster = entities.cluster();

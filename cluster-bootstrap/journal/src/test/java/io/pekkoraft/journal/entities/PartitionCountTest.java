@@ -10,12 +10,14 @@ import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The number of partitions stays that of the first start. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class PartitionCountTest {
   private static final String SETTING = "pekko-raft.journal.partitions = ";
   private static final String CLIENT =

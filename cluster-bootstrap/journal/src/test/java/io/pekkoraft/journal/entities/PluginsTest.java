@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 
 /** What Pekko Persistence expects of its plug-ins, on one simulated member. */
 @Tag("pekko-internals")
+@Tag("slow")
 class PluginsTest {
   private static final Object UNSERIALIZABLE = new Object();
 

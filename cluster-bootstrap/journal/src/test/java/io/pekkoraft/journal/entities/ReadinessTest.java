@@ -17,9 +17,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The health check and {@code whenReady} go by the node's own replicas. */
+@Tag("slow")
 class ReadinessTest {
 
   @Test

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.persistence.typed.javadsl.RetentionCriteria;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * An entity on node b, which has no member, has loaded its snapshot when the group loses its data.
  * The rest of its recovery is answered by the new group, which has another history of that id.
  */
+@Tag("slow")
 class RecoveryAcrossRestoreTest {
   private static final String MEMBERS =
       "pekko-raft.node.members = [{ id = a, host = a, port = 2551 }]\n";

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.persistence.typed.javadsl.RetentionCriteria;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * An empty backup is restored, and an entity on node b starts again. Then a later backup is
  * restored, which has another event with the same number. Node b has no member, and keeps running.
  */
+@Tag("slow")
 class RestoredOtherHistoryTest {
   private static final String MEMBERS =
       "pekko-raft.node.members = [{ id = a, host = a, port = 2551 }]\n";

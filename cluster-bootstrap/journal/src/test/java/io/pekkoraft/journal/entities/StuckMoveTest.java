@@ -11,9 +11,11 @@ import io.pekkoraft.journal.JournalPlacement;
 import io.pekkoraft.metrics.RaftMetrics;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The target of a move has a complete log, but its store does not work. */
+@Tag("slow")
 class StuckMoveTest {
 
   @Test

@@ -22,9 +22,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Entities and queries use the other members while the member of their node cannot serve. */
+@Tag("slow")
 class UnavailableMemberTest {
   private static final Duration SOON = Duration.ofSeconds(2);
   private static final Duration AT_ONCE = Duration.ofMillis(250);

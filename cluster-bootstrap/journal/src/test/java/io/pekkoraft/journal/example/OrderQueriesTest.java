@@ -48,11 +48,13 @@ import org.apache.pekko.projection.jdbc.javadsl.JdbcProjection;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The examples of {@code docs/journal-queries.md}, on three simulated processes. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class OrderQueriesTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String DATABASE = "jdbc:h2:mem:order-queries";

@@ -12,11 +12,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Pages of an index in which RocksDB still holds the tombstones of deleted keys. */
+@Tag("slow")
 class DeletedKeysTest {
   private static final int KEYS = 5000;
   private static final int LIMIT = 100;

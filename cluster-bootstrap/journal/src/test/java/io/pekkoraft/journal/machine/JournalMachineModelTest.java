@@ -49,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
  * a smaller cache, commits, rolls back and is restored, and has to stay equal to the first. Both
  * begin in version 1, and change to version 2 at a random step.
  */
+@Tag("slow")
 class JournalMachineModelTest {
   private static final int SEEDS = Integer.getInteger("raft.journal.seeds", 20);
   private static final List<String> IDS =
@@ -74,7 +75,6 @@ class JournalMachineModelTest {
   }
 
   @Test
-  @Tag("slow")
   void a_member_on_rocksdb_agrees_with_one_in_memory(@TempDir Path directory) throws IOException {
     RocksStore.Settings settings = new RocksStore.Settings(1 << 20, 1 << 20, Duration.ofDays(7));
     try (RocksStore store = RocksStore.open(directory, settings)) {

@@ -12,12 +12,14 @@ import java.time.Instant;
 import java.util.List;
 import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.persistence.query.Offset;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The journal's time if only one or two voters have a store, and report their clocks. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class FewClocksTest {
   private static final String FIRST = "Order|1";
   private static final String TAG = "all";

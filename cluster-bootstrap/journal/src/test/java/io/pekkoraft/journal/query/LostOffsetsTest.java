@@ -17,6 +17,7 @@ import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.persistence.query.Offset;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @ExtendWith(QuietLog.class)
 @ParameterizedClass(name = "{0} partitions, offsets = {1}")
 @CsvSource({"1, sequence", "4, sequence", "4, timestamp"})
+@Tag("slow")
 class LostOffsetsTest {
   private static final String TAG = "all";
 

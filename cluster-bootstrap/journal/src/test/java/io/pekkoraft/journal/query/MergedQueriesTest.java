@@ -49,12 +49,14 @@ import org.apache.pekko.projection.eventsourced.javadsl.EventSourcedProvider;
 import org.apache.pekko.projection.javadsl.Handler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Queries of four partitions, whose only member is on a. The node b has none. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class MergedQueriesTest {
   private static final Partitioning FOUR = new Partitioning("journal", 4);
   private static final String TAG = "all";

@@ -19,12 +19,14 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.persistence.query.Offset;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a query says about its offset after a restore, and which partitions it needs for that. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class OffsetCheckTest {
   private static final Partitioning TWO = new Partitioning("journal", 2);
   private static final String FIRST = QueryCluster.idIn(TWO, "Order", 0);

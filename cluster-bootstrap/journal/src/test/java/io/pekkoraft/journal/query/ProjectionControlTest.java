@@ -47,6 +47,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The projection runs on b, which stores nothing, and a is asked. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class ProjectionControlTest {
   private static final String NAME = "p|q";
   private static final String KEY = "k";

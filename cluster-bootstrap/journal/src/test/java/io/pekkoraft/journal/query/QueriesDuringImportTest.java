@@ -25,11 +25,13 @@ import java.util.stream.IntStream;
 import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.persistence.query.Offset;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The application runs too early, while an import locks four partitions one after the other. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class QueriesDuringImportTest {
   private static final Partitioning FOUR = new Partitioning("journal", 4);
   private static final String TAG = "all";

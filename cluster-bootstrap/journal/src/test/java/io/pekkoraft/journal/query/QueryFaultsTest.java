@@ -50,6 +50,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Queries while the journal's members fail. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class QueryFaultsTest {
   private static final String TAG = "all";
 

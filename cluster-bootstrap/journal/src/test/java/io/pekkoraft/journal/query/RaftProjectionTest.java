@@ -49,6 +49,7 @@ import scala.jdk.javaapi.FutureConverters;
 @ExtendWith(QuietLog.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("pekko-internals")
+@Tag("slow")
 class RaftProjectionTest {
   private static final Duration BACKOFF = Duration.ofMillis(100);
   private static final CompletionStage<Done> DONE = completedFuture(Done.getInstance());

@@ -48,6 +48,7 @@ import scala.Option;
 @ExtendWith(QuietLog.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("pekko-internals")
+@Tag("slow")
 class ReadJournalTest {
   private static final String LISTED =
       """

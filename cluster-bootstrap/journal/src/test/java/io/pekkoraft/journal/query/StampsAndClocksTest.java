@@ -19,11 +19,13 @@ import org.apache.pekko.persistence.query.EventEnvelope;
 import org.apache.pekko.persistence.query.Offset;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Three nodes with two partitions, and clocks that differ. Events are stored at b. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class StampsAndClocksTest {
   private static final Partitioning TWO = new Partitioning("journal", 2);
   private static final String FIRST = QueryCluster.idIn(TWO, "Order", 0);

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * other file that was not flushed is empty, and so is a directory that was not flushed. Each change
  * to the top directory since its last flush may or may not have happened.
  */
+@Tag("slow")
 class RocksStorePowerLossTest {
   private record State(@Nullable String place, List<String> contents) {}
 

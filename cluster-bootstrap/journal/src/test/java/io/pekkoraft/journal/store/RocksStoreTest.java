@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.RocksDB;
 import org.slf4j.Logger;
 
+@Tag("slow")
 class RocksStoreTest {
   private static final byte[] KEY = bytes("key");
   private static final byte[] PLACE = bytes("place");
@@ -219,7 +220,6 @@ class RocksStoreTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  @Tag("slow")
   @Timeout(120)
   void deleted_values_leave_by_themselves(boolean wasCompacted) throws Exception {
     close();

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Random operations give the same results on RocksDB as on the model that the simulators run. */
+@Tag("slow")
 class StoreEquivalenceTest {
   /** Few bytes, so that keys repeat, with those at which a signed comparison differs. */
   private static final byte[] ALPHABET = {0, 1, 0x7f, (byte) 0x80, (byte) 0xff};

@@ -20,10 +20,12 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real RocksDB store is captured as files, which another store installs. */
+@Tag("slow")
 class StoreFilesTest {
   @TempDir Path root;
   private RocksStore source;

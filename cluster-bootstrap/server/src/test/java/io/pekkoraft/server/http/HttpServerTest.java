@@ -48,10 +48,12 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.stream.Materializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What arrives at the port, byte by byte, and what comes back. */
+@Tag("slow")
 class HttpServerTest {
   private final OneNode node = new OneNode();
   private final ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "http");

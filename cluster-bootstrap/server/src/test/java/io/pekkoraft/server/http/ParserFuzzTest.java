@@ -9,9 +9,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Gives each of the {@link FuzzTargets} seeded mutations of its samples. */
+@Tag("slow")
 class ParserFuzzTest {
   private static final List<String> WORDS =
       List.of(

@@ -8,9 +8,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Files of several slices come and go without a burst that the log's flushes would wait for. */
+@Tag("slow")
 class NextSegmentTest {
   private static final int SLICE = SegmentFiles.SLICE;
   private static final int SIZE = 4 * SLICE;

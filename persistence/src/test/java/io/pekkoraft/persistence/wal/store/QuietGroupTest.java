@@ -13,6 +13,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Groups that write one event and then nothing more, beside one that writes and deletes all the
  * time, on a real disk. Gigabytes with {@code -Draft.quiet.mib=4096}.
  */
+@Tag("slow")
 class QuietGroupTest {
   private static final int MIB = Integer.getInteger("raft.quiet.mib", 64);
   private static final int SEGMENT = MIB >= 1024 ? 64 << 20 : 1 << 20;

@@ -7,12 +7,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A full disk with a file system, such as btrfs, that takes new space for each write, also to a
  * file that was filled before.
  */
+@Tag("slow")
 class WalCopyOnWriteTest {
   private static final String TEXT = "x".repeat(1000);
 

@@ -20,14 +20,20 @@ import org.junit.jupiter.api.Timeout;
  * The power goes at every single call to the disk, and leaves everything that it may leave. Run
  * more with {@code -Draft.crash.images=25000}.
  */
-@Tag("sweep")
 class WalCrashPointTest {
   private static final int IMAGES = Integer.getInteger("raft.crash.images", 3000);
   private static final int MAX_WORKLOADS = 1000;
 
   private final CrashPoints points = new CrashPoints();
 
+  /** {@link CrashPoints} opens each image, and compares it with the confirmed writes. */
   @Test
+  void one_workload_keeps_its_confirmed_writes_at_every_crash_point() throws IOException {
+    assertThat(points.imagesOf(1, Faults.NONE).distinct()).isGreaterThan(100);
+  }
+
+  @Test
+  @Tag("sweep")
   @Timeout(value = 1, unit = TimeUnit.HOURS)
   void whatever_a_power_loss_leaves_opens_with_all_that_was_confirmed() throws IOException {
     int distinct = 0;

@@ -25,11 +25,13 @@ import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Segments whose file was one before: torn is told from damaged over old content too. */
+@Tag("slow")
 class WalRecycleTest {
   private static final int SECTOR = BatchHeader.SECTOR;
   private static final int EMPTY_RECORD = RecordFormat.encodedLength(LogFixture.event("a", 1, ""));

@@ -14,9 +14,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Old segments are rewritten while others write and delete. */
+@Tag("slow")
 class WalRewriteTest {
   private static final String TEXT = "x".repeat(900);
   private static final int WRITES = 160;
