@@ -49,7 +49,7 @@ public final class ConfigurationReader {
 
   public static NodeConfiguration read(Config all) {
     try {
-      UnknownKeys.refuse(ROOT, all, Packaged.REFERENCE);
+      UnknownKeys.refuse(ROOT, all, Packaged.KNOWN_KEYS);
       return new ConfigurationReader(all).read();
     } catch (ConfigException e) {
       throw OperatorException.configuration("configuration: " + e.getMessage());
@@ -58,8 +58,12 @@ public final class ConfigurationReader {
 
   /** Of the library's own class loader: the thread that comes first may have another one. */
   private static final class Packaged {
-    static final Config REFERENCE =
-        ConfigFactory.defaultReference(ConfigurationReader.class.getClassLoader());
+    private static final ClassLoader LOADER = ConfigurationReader.class.getClassLoader();
+
+    /** The file for tests turns the journal off, even if the journal's jar is absent. */
+    static final Config KNOWN_KEYS =
+        ConfigFactory.defaultReference(LOADER)
+            .withFallback(ConfigFactory.parseResources(LOADER, "pekko-raft-test.conf"));
   }
 
   private NodeConfiguration read() {
