@@ -1,4 +1,4 @@
-// The same project for Gradle, as docs/setup.md shows it. The build does not run Gradle: use "gradle test" here.
+// The same project for Gradle. Run its tests with "gradle test".
 plugins { java }
 
 repositories {

@@ -1,4 +1,4 @@
-// The same application for sbt, as docs/setup.md shows it. The build does not run sbt: use "sbt run" here.
+// The same application for sbt. Start it with "sbt run".
 scalaVersion := "2.13.18"
 
 resolvers += Resolver.mavenLocal
