@@ -48,7 +48,8 @@ class DocumentedNamesTest {
         .map(
             page ->
                 new Page(
-                    page.name(), page.text().replaceAll("(?s)/it/carts/\\S+ -->\n```.*?```", "")))
+                    page.name(),
+                    page.text().replaceAll("(?s)/examples/carts/\\S+ -->\n```.*?```", "")))
         .flatMap(page -> page.blocks("hocon").stream().map(block -> Arguments.of(page, block)));
   }
 

@@ -33,6 +33,7 @@ public record Page(String name, String text) {
         }
       }
     }
+    pages.add(of("cluster-bootstrap/examples/README.md"));
     return pages;
   }
 

@@ -45,19 +45,20 @@ class ManualIT {
       cluster.awaitOutput("==> leader: ");
       manual.means("mvn ", "true "); // this build
       manual.type(tryIt, "mvn -B -ntp verify");
+      String watch = "Watch a failover";
       manual.means("curl ", "curl -s --retry 20 "); // a busy machine elects again
-      manual.type(tryIt, "curl -X PUT --data-binary hello http://127.0.0.1:8081/kv/greeting");
-      assertThat(manual.type(tryIt, "curl http://127.0.0.1:8082/kv/greeting")).endsWith("hello");
-      assertThat(manual.type(tryIt, "bin/load")).contains("are on each of the 3 nodes");
+      manual.type(watch, "curl -X PUT --data-binary hello http://127.0.0.1:8081/kv/greeting");
+      assertThat(manual.type(watch, "curl http://127.0.0.1:8082/kv/greeting")).endsWith("hello");
+      assertThat(manual.type(watch, "bin/load")).contains("are on each of the 3 nodes");
 
       Matcher leader = Pattern.compile("==> leader: (\\w) \\(pid (\\d+)").matcher(cluster.output());
       assertThat(leader.find()).isTrue();
       manual.means("<pid of the leader>", leader.group(2));
       manual.means("<its name>", leader.group(1));
-      manual.type(tryIt, "kill -9 <pid of the leader>");
-      RunningProgram again = manual.begin(tryIt, "bin/run-node <its name>");
+      manual.type(watch, "kill -9 <pid of the leader>");
+      RunningProgram again = manual.begin(watch, "bin/run-node <its name>");
       again.awaitOutput(" leads term ");
-      RunningProgram d = manual.begin(tryIt, "bin/run-node d --join");
+      RunningProgram d = manual.begin(watch, "bin/run-node d --join");
       assertThat(manual.type("bin/raft add d")).endsWith("d votes");
       assertThat(manual.left()).as("commands that nobody has tried").isEmpty();
       end(d);

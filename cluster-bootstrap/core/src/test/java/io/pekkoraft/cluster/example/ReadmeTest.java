@@ -2,7 +2,10 @@ package io.pekkoraft.cluster.example;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.api.RaftStatus.Role;
 import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.message.PeerMessage.Heartbeat;
+import io.pekkoraft.message.PeerMessage.PreVoteReply;
 import io.pekkoraft.replicated.Replicated;
 import io.pekkoraft.replicated.ReplicatedValue;
 import io.pekkoraft.replicated.ReplicatedValueRef;
@@ -11,6 +14,8 @@ import io.pekkoraft.singleton.RaftSingletonActor;
 import io.pekkoraft.singleton.example.InvoiceNumbers;
 import io.pekkoraft.singleton.example.InvoiceTable;
 import io.pekkoraft.testkit.Cluster;
+import io.pekkoraft.testkit.HeldMessage;
+import io.pekkoraft.testkit.Hold;
 import io.pekkoraft.testkit.RaftTestKit;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
@@ -50,6 +55,31 @@ class ReadmeTest {
   static final RaftTestKit KIT = RaftTestKit.replicating(COUNTER);
 
   @RaftTest(seeds = 20)
+  void a_stale_pre_vote_grant_starts_no_election(Cluster cluster) {
+    List<String> followers = cluster.others(cluster.awaitLeader());
+    String asker = followers.get(0);
+    cluster.awaitConverged();
+
+    // The leader's heartbeats are late, so one follower asks for pre-votes, and the other grants.
+    Hold<Heartbeat> heartbeats = cluster.hold(Heartbeat.class);
+    Hold<PreVoteReply> replies = cluster.hold(PreVoteReply.class, followers.get(1), asker);
+    cluster.hold(PreVoteReply.class); // no other reply arrives either
+    cluster.await("a reply", Duration.ofSeconds(5), () -> !replies.messages().isEmpty());
+    HeldMessage<PreVoteReply> grant = replies.messages().get(0);
+    assertThat(grant.message().verdict().granted()).isTrue();
+
+    heartbeats.releaseAll(); // the leader is heard again, so the grant is stale
+    grant.deliverCopy();
+    assertThat(cluster.role(asker)).isEqualTo(Role.FOLLOWER);
+
+    cluster.awaitRole(asker, Role.PRE_CANDIDATE, 5_000); // it must not count in a later round
+    grant.release();
+    assertThat(cluster.role(asker)).isEqualTo(Role.PRE_CANDIDATE);
+  }
+
+  // docs: end
+
+  @RaftTest(seeds = 20)
   void the_count_survives_a_crash_of_the_leader(Cluster cluster) {
     String leader = cluster.awaitLeader();
     cluster.await(cluster.ref(leader, COUNTER).ask(5L));
@@ -58,8 +88,6 @@ class ReadmeTest {
     String survivor = cluster.others(leader).get(0);
     assertThat(cluster.await(cluster.ref(survivor, COUNTER).ask(1L))).isEqualTo(6);
   }
-
-  // docs: end
 
   private static CompletionStage<InvoiceNumbers.Issued> startAndTakeNumber(
       ActorSystem<?> system, InvoiceTable table) {

@@ -4,10 +4,10 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import io.pekkoraft.cluster.FreePorts;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.replicated.Replicated;
-import io.pekkoraft.cluster.FreePorts;
 import io.pekkoraft.testing.Program;
 import java.io.File;
 import java.nio.file.Path;
@@ -109,7 +109,9 @@ class SmallestDependencyTest {
     }
 
     private static CompletionStage<Long> count(ActorSystem<?> system) {
-      return PekkoRaft.get(system).start(Replicated.of("counter", 0L, Long.class, Long::sum)).ask(1L);
+      return PekkoRaft.get(system)
+          .start(Replicated.of("counter", 0L, Long.class, Long::sum))
+          .ask(1L);
     }
   }
 }
