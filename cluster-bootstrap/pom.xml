@@ -160,6 +160,12 @@
       </exclusions>
     </dependency>
     <dependency>
+      <!-- The manual names settings of Sharding, and DocumentedNamesTest looks them up. -->
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-cluster-sharding-typed_${scala.binary.version}</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit-junit5</artifactId>
       <scope>test</scope>
