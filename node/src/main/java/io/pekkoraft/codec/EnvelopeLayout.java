@@ -18,11 +18,12 @@ final class EnvelopeLayout extends Serializer<Envelope> {
   @Override
   public void write(Kryo kryo, Output output, Envelope envelope) {
     headers.write(output, envelope.header());
-    kryo.writeClassAndObject(output, envelope.message());
+    kryo.writeClassAndObject(output, WireForms.toWire(envelope.message()));
   }
 
   @Override
   public Envelope read(Kryo kryo, Input input, Class<? extends Envelope> type) {
-    return new Envelope(headers.read(input), WireTypes.read(kryo, input, PeerMessage.class));
+    return WireForms.fromWire(
+        new Envelope(headers.read(input), WireTypes.read(kryo, input, PeerMessage.class)));
   }
 }

@@ -23,8 +23,8 @@ import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.ClientRequest;
-import io.pekkoraft.message.HoldWrites;
 import io.pekkoraft.message.NodeCommand;
+import io.pekkoraft.message.NodeCommand.HoldWrites;
 import io.pekkoraft.message.ReadRequest;
 import io.pekkoraft.message.Refusal;
 import io.pekkoraft.observe.DecisionHistory;
@@ -228,7 +228,7 @@ final class LocalRaftGroup implements HostedMember {
             answer.complete(lastIndex);
           }
         };
-    node.tell(NodeCommand.Proposals.of(new HoldWrites(id, true, held)));
+    node.tell(new HoldWrites(id, true, held));
     var unused =
         Deadlines.complete(system, new CompletableFuture<>(), longest, Done::done)
             .thenRun(() -> releaseWrites(id));
@@ -237,7 +237,7 @@ final class LocalRaftGroup implements HostedMember {
 
   @Override
   public void releaseWrites(long id) {
-    node.tell(NodeCommand.Proposals.of(new HoldWrites(id, false, unheard -> {})));
+    node.tell(new HoldWrites(id, false, unheard -> {}));
   }
 
   @Override

@@ -214,7 +214,6 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
   final class Proposals implements NodeCommand {
     private final Supplier<List<ClientRequest>> source;
     private @Nullable List<ClientRequest> drawn;
-    private @Nullable HoldWrites hold;
 
     public Proposals(List<ClientRequest> requests) {
       this(() -> requests);
@@ -227,17 +226,6 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
      */
     public Proposals(Supplier<List<ClientRequest>> source) {
       this.source = source;
-    }
-
-    /**
-     * Creates a message without requests that begins or ends a hold of those that follow. It is no
-     * command of its own, because this sealed type is released and must not grow.
-     */
-    @InternalApi
-    public static Proposals of(HoldWrites hold) {
-      Proposals none = new Proposals(List.of());
-      none.hold = hold;
-      return none;
     }
 
     public List<ClientRequest> requests() {
@@ -254,13 +242,27 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
 
     @Override
     public <R> R accept(Visitor<R> visitor) {
-      return hold == null ? visitor.onProposals(this) : visitor.onHoldWrites(hold);
+      return visitor.onProposals(this);
     }
 
     /** Returns a text with the number of requests, if they have been fetched. */
     @Override
     public String toString() {
       return "Proposals[" + (drawn == null ? "not drawn yet" : drawn.size()) + "]";
+    }
+  }
+
+  /**
+   * Begins or ends a hold, during which a leader appends no commands. They wait until all holds
+   * have ended, so the caller has to end its hold soon.
+   *
+   * @param lastIndex receives the leader's last index, or 0 if the member does not lead
+   */
+  @InternalApi
+  record HoldWrites(long id, boolean begins, LongConsumer lastIndex) implements NodeCommand {
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.onHoldWrites(this);
     }
   }
 

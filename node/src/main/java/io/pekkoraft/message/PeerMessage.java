@@ -9,6 +9,7 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import java.util.List;
 import org.apache.pekko.annotation.DoNotInherit;
+import org.apache.pekko.annotation.InternalApi;
 
 /**
  * A message from one member to another. The messages of the Raft paper come first, then those of
@@ -107,6 +108,12 @@ public sealed interface PeerMessage extends Carried {
     /** Called only in a group that may sleep. A visitor must override it then. */
     default R onSleep(AboutSleep message) {
       throw new UnsupportedOperationException(getClass().getName() + " cannot handle " + message);
+    }
+
+    @InternalApi
+    default R onResignation(Resignation resignation) {
+      throw new UnsupportedOperationException(
+          getClass().getName() + " cannot handle " + resignation);
     }
   }
 
@@ -597,8 +604,8 @@ public sealed interface PeerMessage extends Carried {
   /**
    * The reply to a {@link ReadIndexRequest}.
    *
-   * @param round the value from the request; 0 in a message that answers nothing: a leader tells a
-   *     follower that it resigns, or a follower asks its leader to
+   * @param round the value from the request. No read has the round 0, which the wire format uses
+   *     for resignations
    * @param index a committed index that covers every write that was confirmed when the request
    *     arrived. It is 0 if the sender is no longer the leader or cannot reach a majority
    */
@@ -793,8 +800,11 @@ public sealed interface PeerMessage extends Carried {
     }
   }
 
-  /** The messages with which an idle group goes to sleep and wakes. */
-  sealed interface AboutSleep extends PeerMessage permits Sleep, WakeUp {
+  /**
+   * The messages with which an idle group goes to sleep and wakes, and a leader resigns. The cases
+   * are internal, and a later release may have more.
+   */
+  sealed interface AboutSleep extends PeerMessage permits Sleep, WakeUp, Resignation {
     @Override
     default <R> R accept(Visitor<R> visitor) {
       return visitor.onSleep(this);

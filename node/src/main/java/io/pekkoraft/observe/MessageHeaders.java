@@ -1,5 +1,6 @@
 package io.pekkoraft.observe;
 
+import io.pekkoraft.codec.WireForms;
 import io.pekkoraft.message.FetchSnapshot;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.AboutNamesakes;
@@ -24,6 +25,7 @@ import io.pekkoraft.message.PeerMessage.Removed;
 import io.pekkoraft.message.PeerMessage.TimeoutNow;
 import io.pekkoraft.message.PeerMessage.VoteReply;
 import io.pekkoraft.message.PeerMessage.VoteRequest;
+import io.pekkoraft.message.Resignation;
 import io.pekkoraft.message.Sleep;
 import io.pekkoraft.message.SnapshotPart;
 import io.pekkoraft.message.SnapshotWanted;
@@ -202,5 +204,11 @@ final class MessageHeaders implements PeerMessage.Visitor<Boolean> {
   @Override
   public Boolean onReadIndexReply(ReadIndexReply m) {
     return is(20, m.index(), m.round(), 0);
+  }
+
+  /** A record names the wire form, so that it matches the records and tools of every release. */
+  @Override
+  public Boolean onResignation(Resignation m) {
+    return read(WireForms.toWire(m));
   }
 }

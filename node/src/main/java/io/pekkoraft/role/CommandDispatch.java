@@ -2,9 +2,9 @@ package io.pekkoraft.role;
 
 import io.pekkoraft.api.TransferOutcome;
 import io.pekkoraft.callback.UserCode;
-import io.pekkoraft.message.HoldWrites;
 import io.pekkoraft.message.NodeCommand;
 import io.pekkoraft.message.NodeCommand.Envelope;
+import io.pekkoraft.message.NodeCommand.HoldWrites;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.role.snapshot.NoRoomException;
 

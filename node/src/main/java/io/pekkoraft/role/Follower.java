@@ -22,7 +22,6 @@ import io.pekkoraft.role.apply.Applying;
 import io.pekkoraft.role.identity.PeerCheck;
 import io.pekkoraft.role.leadership.ElectionTimer;
 import io.pekkoraft.role.leadership.LeaderStickiness;
-import io.pekkoraft.role.leadership.ProcessWatch;
 import io.pekkoraft.role.read.FollowerReads;
 import io.pekkoraft.role.request.Forwarding;
 import io.pekkoraft.rules.AppendRule;
@@ -413,14 +412,14 @@ public final class Follower extends Role {
 
   /** The index that the leader names is committed, so the read need not wait for a heartbeat. */
   void onReadIndexReply(NodeId from, ReadIndexReply reply) {
-    if (ProcessWatch.isResignation(reply)) {
-      timer.leaderResigned(reply.term());
-      return;
-    }
     if (reply.index() <= node.contact().matchedIndex()) {
       applying.commitTo(reply.index());
     }
     reads.answered(from, reply);
+  }
+
+  void onLeaderResigned(long term) {
+    timer.leaderResigned(term);
   }
 
   boolean asksLeaderFor(ClientRequest read) {

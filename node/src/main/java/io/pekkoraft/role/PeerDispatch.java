@@ -28,13 +28,13 @@ import io.pekkoraft.message.PeerMessage.Removed;
 import io.pekkoraft.message.PeerMessage.TimeoutNow;
 import io.pekkoraft.message.PeerMessage.VoteReply;
 import io.pekkoraft.message.PeerMessage.VoteRequest;
+import io.pekkoraft.message.Resignation;
 import io.pekkoraft.message.Sleep;
 import io.pekkoraft.message.SnapshotPart;
 import io.pekkoraft.message.SnapshotWanted;
 import io.pekkoraft.role.identity.DuplicateProcesses;
 import io.pekkoraft.role.identity.OwnMembership;
 import io.pekkoraft.role.identity.StaleDiskCheck;
-import io.pekkoraft.role.leadership.LateLeaderWatch;
 import java.util.List;
 
 /**
@@ -76,6 +76,14 @@ record PeerDispatch(Role role, Header header) implements PeerMessage.Visitor<Rol
   @Override
   public Role onTimeoutNow(TimeoutNow now) {
     return role instanceof Follower follower ? follower.onTimeoutNow(from(), now) : role;
+  }
+
+  @Override
+  public Role onResignation(Resignation resignation) {
+    if (role instanceof Follower follower) {
+      follower.onLeaderResigned(resignation.term());
+    }
+    return role instanceof Leader leader ? leader.onAskedToResign(from()) : role;
   }
 
   // --- replication
@@ -169,8 +177,8 @@ record PeerDispatch(Role role, Header header) implements PeerMessage.Visitor<Rol
 
   @Override
   public Role onReadIndexReply(ReadIndexReply reply) {
-    if (role instanceof Leader leader) {
-      return LateLeaderWatch.asksToResign(reply) ? leader.onAskedToResign(from()) : role;
+    if (role instanceof Leader) {
+      return role;
     }
     role.subsystems.lateLeader.answered(from(), reply);
     if (role instanceof Follower follower) {

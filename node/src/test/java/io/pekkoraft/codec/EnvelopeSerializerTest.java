@@ -25,6 +25,7 @@ import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.message.PeerMessage.ForwardReply;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
+import io.pekkoraft.message.Resignation;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -254,5 +255,15 @@ class EnvelopeSerializerTest {
 
   private static byte[] ascii(String text) {
     return text.getBytes(StandardCharsets.US_ASCII);
+  }
+
+  @Test
+  void a_resignation_has_the_bytes_of_a_refused_read_with_the_round_zero() {
+    Envelope resignation = new Envelope(HEADER, new Resignation(8));
+    byte[] released =
+        serializer.toBinary(new Envelope(HEADER, new PeerMessage.ReadIndexReply(8, 0, 0)));
+
+    assertThat(serializer.toBinary(resignation)).isEqualTo(released);
+    assertThat(read(released)).isEqualTo(resignation);
   }
 }

@@ -16,6 +16,7 @@ import io.pekkoraft.message.FetchSnapshot.Source;
 import io.pekkoraft.message.Header;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage;
+import io.pekkoraft.message.Resignation;
 import io.pekkoraft.message.Sleep;
 import io.pekkoraft.message.SnapshotPart;
 import io.pekkoraft.message.SnapshotWanted;
@@ -54,7 +55,8 @@ final class RandomMessages {
             new PeerMessage.Acknowledged(counter(), position(), position(), counter(), counter()));
     makers.add(() -> new PeerMessage.StillHere(counter(), longs()));
     makers.add(() -> new PeerMessage.ReadIndexRequest(counter(), counter(), random.nextBoolean()));
-    makers.add(() -> new PeerMessage.ReadIndexReply(counter(), counter(), counter()));
+    makers.add(() -> new PeerMessage.ReadIndexReply(counter(), Math.max(1, counter()), counter()));
+    makers.add(() -> new Resignation(counter()));
     makers.add(() -> new PeerMessage.TimeoutNow(counter(), counter(), position(), counter()));
     makers.add(
         () ->

@@ -6,6 +6,7 @@ import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.Header;
 import io.pekkoraft.message.NodeCommand.Envelope;
+import io.pekkoraft.message.Resignation;
 import io.pekkoraft.message.WakeUp;
 import io.pekkoraft.time.TimeAndChance;
 import java.util.List;
@@ -56,5 +57,16 @@ class FlightRecorderTest {
     others.forEach(Runnable::run);
     send(100);
     assertHasNewest(132);
+  }
+
+  @Test
+  void a_resignation_is_recorded_by_the_name_that_released_tools_know() {
+    var unused = addMembers(1);
+
+    recorder.sent(new Envelope(HEADER, new Resignation(8)));
+
+    assertThat(recorder.read().lines())
+        .extracting(line -> ((FlightRecord.Message) line).kind())
+        .containsExactly("ReadIndexReply");
   }
 }

@@ -8,6 +8,7 @@ import io.pekkoraft.api.RaftGroup;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.api.StateMachine;
 import io.pekkoraft.api.TypedStateMachine;
+import io.pekkoraft.codec.WireForms;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
@@ -124,7 +125,9 @@ public final class Cluster extends MessagesInHand {
   static Cluster through(Simulator simulation) {
     Cluster cluster = new Cluster(simulation);
     UnaryOperator<Envelope> codec = SwarmSetup.codec();
-    simulation.network().setWire(envelope -> cluster.leaves(codec.apply(envelope)));
+    simulation
+        .network()
+        .setWire(envelope -> cluster.leaves(WireForms.toWire(codec.apply(envelope))));
     return cluster;
   }
 

@@ -5,6 +5,7 @@ import io.pekkoraft.api.Leadership;
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftStatus;
 import io.pekkoraft.codec.EnvelopeSerializer;
+import io.pekkoraft.codec.WireForms;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.HardState;
@@ -158,7 +159,9 @@ public final class NodeUnderTest {
     running();
     Behavior<NodeCommand> present = role;
     if (present != null) {
-      Behavior<NodeCommand> next = Behavior.interpretMessage(present, null, command);
+      NodeCommand handed =
+          command instanceof Envelope envelope ? WireForms.fromWire(envelope) : command;
+      Behavior<NodeCommand> next = Behavior.interpretMessage(present, null, handed);
       if (next instanceof Role changed) {
         role = changed;
       }

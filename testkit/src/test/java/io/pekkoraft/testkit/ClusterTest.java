@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.pekkoraft.api.Outcome;
 import io.pekkoraft.api.RaftStatus.Role;
+import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.message.PeerMessage.VoteReply;
@@ -13,6 +14,7 @@ import io.pekkoraft.testkit.workload.HashStateMachine;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** The words of the public facade do what they say, and misuse is told with what there is. */
@@ -352,5 +354,21 @@ class ClusterTest {
     assertThatThrownBy(() -> kit.drift(0.7)).hasMessageContaining("below 0.5");
     assertThatThrownBy(() -> kit.clock("a", 2)).hasMessageContaining("between 0.5 and 1.5");
     assertThatThrownBy(() -> kit.clock("z", 1.1).start()).hasMessageContaining("no member z");
+  }
+
+  @Test
+  void a_request_to_resign_can_be_injected_in_its_wire_form() {
+    Cluster group = Cluster.of(3);
+    group.drop(PeerMessage.AppendReply.class); // so that the leader gets no lease
+    group.drop(PeerMessage.HeartbeatReply.class);
+    group.await("a leader", Cluster.ELECTION_LIMIT, () -> group.leader() != null);
+    String elected = Objects.requireNonNull(group.leader());
+
+    group.inject(
+        group.others(elected).get(0),
+        elected,
+        new PeerMessage.ReadIndexReply(group.term(elected), 0, 0));
+
+    assertThat(group.leader()).isNull();
   }
 }

@@ -16,6 +16,7 @@ import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.message.PeerMessage.AppendReply;
 import io.pekkoraft.message.PeerMessage.PreVoteReply;
 import io.pekkoraft.message.PeerMessage.PreVoteRequest;
+import io.pekkoraft.message.PeerMessage.ReadIndexReply;
 import io.pekkoraft.message.PeerMessage.VoteReply;
 import io.pekkoraft.message.PeerMessage.VoteRequest;
 import io.pekkoraft.message.VoteVerdict;
@@ -154,5 +155,15 @@ class NodeUnderTestTest {
     node.recover();
     assertThat(node.term()).isEqualTo(5);
     assertThatThrownBy(node::recover).hasMessageContaining("runs already");
+  }
+
+  @Test
+  void a_request_to_resign_can_be_injected_in_its_wire_form() {
+    node.recover();
+    becomeLeader();
+
+    node.hear("b", new ReadIndexReply(node.term(), 0, 0));
+
+    assertThat(node.role()).isEqualTo(Role.FOLLOWER);
   }
 }

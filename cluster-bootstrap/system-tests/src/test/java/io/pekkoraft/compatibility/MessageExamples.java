@@ -21,6 +21,7 @@ import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.PeerMessage.AppendEntries;
 import io.pekkoraft.message.PeerMessage.ForwardReply;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
+import io.pekkoraft.message.Resignation;
 import io.pekkoraft.message.Sleep;
 import io.pekkoraft.message.SnapshotPart;
 import io.pekkoraft.message.SnapshotWanted;
@@ -174,6 +175,7 @@ final class MessageExamples {
     examples.put("snapshot-part", new SnapshotPart(8, snapshot(), 4096, new Bytes(ascii("part"))));
     examples.put("no-snapshot-yet", SnapshotPart.none(8));
     examples.put("sleep", new Sleep(8, -5, List.of(NodeId.of("node-3"))));
+    examples.put("resignation", new Resignation(8));
     examples.put("wake-up", new WakeUp(8));
     return examples;
   }

@@ -2,6 +2,7 @@ package io.pekkoraft.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.pekkoraft.cluster.Release;
 import java.io.File;
 import java.io.IOException;
@@ -18,7 +19,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.jar.JarFile;
+import org.apache.pekko.annotation.InternalApi;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -27,8 +30,13 @@ import org.junit.jupiter.params.provider.EnumSource;
  * A user's {@code switch} names all constants of an enum or all cases of a sealed type, and a
  * pattern names all components of a record. Such code no longer compiles, or throws, when there is
  * one more. japicmp, which compares everything else of these types, takes additions for harmless.
+ *
+ * <p>A sealed type that was released with an internal case may gain further internal cases, because
+ * a program that keeps to the API cannot name all of its cases.
  */
 class OfferedTypesTest {
+  private static final String INTERNAL_CASES = "internal cases";
+
   /**
    * Records that 0.3.0 gave more components. Their constructors and accessors work, but a record
    * has only one pattern, so this cannot be repaired.
@@ -92,9 +100,12 @@ class OfferedTypesTest {
     assertThat(released).containsKey("io.pekkoraft.api.Outcome").hasSizeGreaterThan(50);
     Map<String, String> changed = new TreeMap<>();
     for (Map.Entry<String, List<String>> type : released.entrySet()) {
-      List<String> now = parts(Class.forName(type.getKey(), false, getClass().getClassLoader()));
-      if (!now.equals(type.getValue())) {
-        changed.put(type.getKey(), "was " + type.getValue() + ", is " + now);
+      Class<?> present = Class.forName(type.getKey(), false, getClass().getClassLoader());
+      List<String> before = type.getValue();
+      boolean mayGrow = before.contains(INTERNAL_CASES);
+      List<String> now = parts(present, part -> mayGrow && !before.contains(part.getName()) && isMarkedInternal(part));
+      if (!now.equals(before)) {
+        changed.put(type.getKey(), "was " + before + ", is " + now);
       }
     }
     assertThat(changed.keySet())
@@ -115,18 +126,27 @@ class OfferedTypesTest {
     List<Path> jars = jars(release.baselines());
     Map<String, List<String>> types = new TreeMap<>();
     try (URLClassLoader baselines = loader(jars)) {
-      for (String name : names(jars)) {
+      List<String> offered = names(jars);
+      for (String name : offered) {
         Class<?> type = Class.forName(name, false, baselines);
         if (type.isEnum() || type.isSealed() || type.isRecord()) {
-          types.put(name, parts(type));
+          types.put(name, parts(type, part -> !offered.contains(part.getName())));
         }
       }
     }
     return types;
   }
 
-  /** Returns the constants of an enum, the cases of a sealed type or the components of a record. */
-  private static List<String> parts(Class<?> type) {
+  /** Reads the class file, because reflection does not see this annotation. */
+  private static boolean isMarkedInternal(Class<?> type) {
+    return new ClassFileImporter().importClass(type).isAnnotatedWith(InternalApi.class);
+  }
+
+  /**
+   * Returns the constants of an enum, the cases of a sealed type or the components of a record. All
+   * internal cases count as one.
+   */
+  private static List<String> parts(Class<?> type, Predicate<Class<?>> isInternal) {
     if (type.isEnum()) {
       return Arrays.stream(type.getFields())
           .filter(Field::isEnumConstant)
@@ -135,7 +155,11 @@ class OfferedTypesTest {
           .toList();
     }
     if (type.isSealed()) {
-      return Arrays.stream(type.getPermittedSubclasses()).map(Class::getName).sorted().toList();
+      return Arrays.stream(type.getPermittedSubclasses())
+          .map(part -> isInternal.test(part) ? INTERNAL_CASES : part.getName())
+          .distinct()
+          .sorted()
+          .toList();
     }
     return type.isRecord()
         ? Arrays.stream(type.getRecordComponents())

@@ -4,6 +4,7 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.message.PeerMessage.ReadIndexReply;
 import io.pekkoraft.message.PeerMessage.ReadIndexRequest;
+import io.pekkoraft.message.Resignation;
 import io.pekkoraft.role.context.NodeContext;
 import java.util.HashSet;
 import java.util.Set;
@@ -35,11 +36,6 @@ public final class LateLeaderWatch {
   public LateLeaderWatch(NodeContext node, BooleanSupplier canStand) {
     this.node = node;
     this.canStand = canStand;
-  }
-
-  /** Whether a reply that a leader gets is such a request to resign. */
-  public static boolean asksToResign(ReadIndexReply reply) {
-    return reply.round() == 0;
   }
 
   public void heard(NodeId leader, Heartbeat heartbeat) {
@@ -82,7 +78,7 @@ public final class LateLeaderWatch {
     quick.add(from);
     if (node.state().configuration().isMajority(quick::contains)) {
       round = 0;
-      node.send(leader, new ReadIndexReply(term, 0, 0));
+      node.send(leader, new Resignation(term));
     }
   }
 }

@@ -2,7 +2,7 @@ package io.pekkoraft.role.leadership;
 
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.Feature;
-import io.pekkoraft.message.PeerMessage.ReadIndexReply;
+import io.pekkoraft.message.Resignation;
 import io.pekkoraft.role.context.NodeContext;
 
 /**
@@ -28,21 +28,16 @@ public final class ProcessWatch {
   }
 
   /**
-   * Tells the followers that this member leads no longer, which the transport cannot notice. All
-   * versions know this message as the refusal of a read, and no read has the round 0. It leaves at
-   * once, because the cause may be that this member fails or stops.
+   * Tells the followers that this member leads no longer, which the transport cannot notice. The
+   * message leaves at once, because the cause may be that this member fails or stops.
    */
   public static void resign(NodeContext node) {
     for (NodeId other : node.state().configuration().others(node.self())) {
       if (node.sleepAfterNanos() > 0
           && node.isWatched(other)
           && node.isUnderstoodBy(other, Feature.SLEEP)) {
-        node.sendNow(other, new ReadIndexReply(node.state().term(), 0, 0));
+        node.sendNow(other, new Resignation(node.state().term()));
       }
     }
-  }
-
-  public static boolean isResignation(ReadIndexReply reply) {
-    return reply.round() == 0;
   }
 }

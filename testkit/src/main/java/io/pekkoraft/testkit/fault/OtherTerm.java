@@ -25,6 +25,7 @@ import io.pekkoraft.message.PeerMessage.StillHere;
 import io.pekkoraft.message.PeerMessage.TimeoutNow;
 import io.pekkoraft.message.PeerMessage.VoteReply;
 import io.pekkoraft.message.PeerMessage.VoteRequest;
+import io.pekkoraft.message.Resignation;
 import io.pekkoraft.message.Sleep;
 import io.pekkoraft.message.SnapshotPart;
 import io.pekkoraft.message.SnapshotWanted;
@@ -201,5 +202,10 @@ record OtherTerm(long term) implements PeerMessage.Visitor<PeerMessage> {
   @Override
   public PeerMessage onReadIndexReply(ReadIndexReply reply) {
     return new ReadIndexReply(term, reply.round(), reply.index());
+  }
+
+  @Override
+  public PeerMessage onResignation(Resignation resignation) {
+    return new Resignation(term);
   }
 }

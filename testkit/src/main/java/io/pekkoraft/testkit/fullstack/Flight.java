@@ -1,6 +1,7 @@
 package io.pekkoraft.testkit.fullstack;
 
 import io.pekkoraft.annotation.StableApi;
+import io.pekkoraft.codec.WireForms;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.testkit.engine.Wires;
@@ -33,7 +34,7 @@ public final class Flight {
     this.number = number;
     this.from = from;
     this.to = to;
-    this.message = message;
+    this.message = message instanceof Envelope envelope ? WireForms.toWire(envelope) : message;
     this.parcel = parcel;
     this.wire = wire;
   }

@@ -29,6 +29,7 @@ import io.pekkoraft.message.PeerMessage.StillHere;
 import io.pekkoraft.message.PeerMessage.TimeoutNow;
 import io.pekkoraft.message.PeerMessage.VoteReply;
 import io.pekkoraft.message.PeerMessage.VoteRequest;
+import io.pekkoraft.message.Resignation;
 import io.pekkoraft.message.Sleep;
 import io.pekkoraft.message.SnapshotPart;
 import io.pekkoraft.message.SnapshotWanted;
@@ -167,7 +168,8 @@ public final class MessageWords {
               .field("bytes", m -> (long) m.bytes().length())
               .field("of bytes", m -> length(m.snapshot())),
           request(Sleep.class, "sleep", "other"),
-          request(WakeUp.class, "wake up", "other"));
+          request(WakeUp.class, "wake up", "other"),
+          request(Resignation.class, "resign", "other"));
 
   /** What a {@link Recording} is told of each kind of message. */
   public static final List<Kind> KINDS =

@@ -1,6 +1,7 @@
 package io.pekkoraft.testkit.fullstack.check;
 
 import io.pekkoraft.api.Outcome;
+import io.pekkoraft.codec.WireForms;
 import io.pekkoraft.log.EntrySlice;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
@@ -93,7 +94,7 @@ public final class MessageChecks {
 
   /** A message arrives, created again from bytes. */
   public void arrived(Flight flight, Object arrived) {
-    if (flight.message() instanceof Envelope && !isSame(flight.message(), arrived)) {
+    if (flight.message() instanceof Envelope sent && !isSame(WireForms.fromWire(sent), arrived)) {
       world.violation("what arrives is what was sent", flight + " arrives as " + arrived);
     }
   }

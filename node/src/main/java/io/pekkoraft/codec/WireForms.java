@@ -1,0 +1,36 @@
+package io.pekkoraft.codec;
+
+import io.pekkoraft.message.NodeCommand.Envelope;
+import io.pekkoraft.message.PeerMessage;
+import io.pekkoraft.message.PeerMessage.ReadIndexReply;
+import io.pekkoraft.message.Resignation;
+
+/**
+ * Translates between the roles' messages and the types that they have on the wire. The two differ
+ * only for a {@link Resignation}. It travels as the refusal of a read with the round 0, which no
+ * read has, so that a member of 0.3.0 ignores it.
+ *
+ * <p>Flight records and the test kit show the wire form too, because tools and programs that were
+ * written for a release expect it.
+ */
+public final class WireForms {
+  private WireForms() {}
+
+  public static PeerMessage toWire(PeerMessage message) {
+    return message instanceof Resignation ? new ReadIndexReply(message.term(), 0, 0) : message;
+  }
+
+  public static Envelope toWire(Envelope envelope) {
+    return envelope.message() instanceof Resignation
+        ? new Envelope(envelope.header(), toWire(envelope.message()))
+        : envelope;
+  }
+
+  public static Envelope fromWire(Envelope envelope) {
+    return envelope.message() instanceof ReadIndexReply reply
+            && reply.round() == 0
+            && reply.index() == 0
+        ? new Envelope(envelope.header(), new Resignation(reply.term()))
+        : envelope;
+  }
+}
