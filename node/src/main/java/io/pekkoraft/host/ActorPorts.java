@@ -5,7 +5,6 @@ import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
-import io.pekkoraft.machine.GroupPolicy;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.Feature;
@@ -44,10 +43,8 @@ final class ActorPorts implements NodePorts {
   private final TimeAndChance time;
   private final RandomGenerator random;
   private final long features;
-  private final long keyLimitBytes;
   private final SleepPermission sleep;
   private final ActorRef<NodeCommand> self;
-  private final GroupPolicy policy;
   private final IntSupplier allowedVersion;
   private final NodeObserver observer;
   private final RequestTracer tracer;
@@ -68,10 +65,8 @@ final class ActorPorts implements NodePorts {
       TimeAndChance time,
       RandomGenerator random,
       long features,
-      long keyLimitBytes,
       SleepPermission sleep,
       ActorRef<NodeCommand> self,
-      GroupPolicy policy,
       IntSupplier allowedVersion,
       NodeObserver observer,
       RequestTracer tracer,
@@ -89,10 +84,8 @@ final class ActorPorts implements NodePorts {
     this.time = time;
     this.random = random;
     this.features = features;
-    this.keyLimitBytes = keyLimitBytes;
     this.sleep = sleep;
     this.self = self;
-    this.policy = policy;
     this.allowedVersion = allowedVersion;
     this.observer = observer;
     this.tracer = tracer;
@@ -108,11 +101,6 @@ final class ActorPorts implements NodePorts {
   }
 
   @Override
-  public long keyLimitBytes() {
-    return keyLimitBytes;
-  }
-
-  @Override
   public long sleepAfterNanos() {
     return sleep.afterNanos();
   }
@@ -125,11 +113,6 @@ final class ActorPorts implements NodePorts {
   @Override
   public Leadership shown(Leadership own) {
     return own.shown(() -> sleep.beforeLeaseCheck(own, self));
-  }
-
-  @Override
-  public GroupPolicy policy() {
-    return policy;
   }
 
   @Override

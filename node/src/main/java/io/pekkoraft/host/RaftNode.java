@@ -34,6 +34,7 @@ import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.role.Recovering;
 import io.pekkoraft.role.Subsystems;
 import io.pekkoraft.role.context.NodeIdentity;
+import io.pekkoraft.role.context.RoleSettings;
 import io.pekkoraft.time.TimeAndChance;
 import io.pekkoraft.transport.AddressBook;
 import io.pekkoraft.transport.MemberActors;
@@ -380,10 +381,8 @@ public final class RaftNode {
             time,
             new SplittableRandom(time.random().nextLong()),
             SettingsReader.features(context.getSystem().settings().config()),
-            SettingsReader.keyLimitBytes(context.getSystem().settings().config()),
             sleep,
             self,
-            settings.policy(),
             settings::allowedVersion,
             NodeObservers.of(all, book),
             tracer(context.getSystem(), settings),
@@ -397,7 +396,8 @@ public final class RaftNode {
             time.newBootId(),
             settings.members(),
             settings.witness());
-    return new Recovering(new Subsystems(identity, settings.protocol(), ports));
+    RoleSettings roles = SettingsReader.roles(context.getSystem().settings().config(), settings);
+    return new Recovering(new Subsystems(identity, roles, ports));
   }
 
   /**

@@ -9,6 +9,7 @@ import io.pekkoraft.observe.GroupLogs;
 import io.pekkoraft.observe.GroupNames;
 import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.role.SnapshotSettings;
+import io.pekkoraft.role.context.RoleSettings;
 import io.pekkoraft.rules.AutopilotSettings;
 import io.pekkoraft.spread.SpreadSettings;
 import java.time.Duration;
@@ -52,10 +53,15 @@ public final class SettingsReader {
     }
   }
 
+  /** Adds the settings that {@link NodeSettings} lacks to those of a member. */
+  static RoleSettings roles(Config full, RaftNodeSettings member) {
+    return new RoleSettings(member.protocol(), member.policy(), keyLimitBytes(full));
+  }
+
   /**
    * @throws ConfigException if the setting is of another type or out of range
    */
-  static long keyLimitBytes(Config full) {
+  private static long keyLimitBytes(Config full) {
     long bytes = full.getBytes(KeyRoom.SETTING);
     if (bytes < KeyRoom.LOWEST_LIMIT_BYTES || bytes > KeyRoom.HIGHEST_LIMIT_BYTES) {
       throw new ConfigException.Generic(

@@ -8,6 +8,7 @@ import io.pekkoraft.role.apply.ResultCheck;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.context.NodeIdentity;
 import io.pekkoraft.role.context.NodePorts;
+import io.pekkoraft.role.context.RoleSettings;
 import io.pekkoraft.role.identity.DuplicateProcesses;
 import io.pekkoraft.role.identity.OwnMembership;
 import io.pekkoraft.role.identity.PeerCheck;
@@ -67,7 +68,7 @@ public final class Subsystems {
   final Autopilot autopilot;
   final Sleeping sleeping;
 
-  public Subsystems(NodeIdentity identity, NodeSettings settings, NodePorts ports) {
+  public Subsystems(NodeIdentity identity, RoleSettings settings, NodePorts ports) {
     this.ports = ports;
     node = new NodeContext(identity, settings, ports);
 

@@ -6,14 +6,17 @@ import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.machine.Applier;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.Header;
 import io.pekkoraft.message.KeyRoom;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.ReadRequest;
+import io.pekkoraft.message.RequestTracer;
 import io.pekkoraft.role.context.NodePorts;
 import io.pekkoraft.rules.IdentityRule;
 import java.util.ArrayList;
@@ -170,6 +173,16 @@ public final class RecordingPorts implements NodePorts, NodeObserver {
   }
 
   @Override
+  public void takeSnapshotToSend() {
+    takeSnapshot();
+  }
+
+  @Override
+  public void takeStreamToSend() {
+    takeSnapshotToSend();
+  }
+
+  @Override
   public void restore(SnapshotDescriptor snapshot) {
     if (leadership != null) {
       throw new IllegalStateException("others may read this state: " + leadership);
@@ -236,5 +249,73 @@ public final class RecordingPorts implements NodePorts, NodeObserver {
   @Override
   public void roleChanged(RaftStatus.Role from, RaftStatus.Role to, long term, String reason) {
     roles.add(to);
+  }
+
+  // --- fixed answers
+
+  @Override
+  public void heard(Envelope envelope, boolean isLetIn, long committedIndex) {}
+
+  @Override
+  public boolean isWatched(NodeId peer) {
+    return false;
+  }
+
+  @Override
+  public long sleepAfterNanos() {
+    return 0;
+  }
+
+  @Override
+  public boolean keepsLease() {
+    return false;
+  }
+
+  @Override
+  public int version() {
+    return 1;
+  }
+
+  @Override
+  public int allowedVersion() {
+    return Integer.MAX_VALUE;
+  }
+
+  @Override
+  public long storedIndex() {
+    return Applier.NO_STORE;
+  }
+
+  @Override
+  public long storedBytes() {
+    return 0;
+  }
+
+  @Override
+  public boolean awaitsStateCheck() {
+    return false;
+  }
+
+  @Override
+  public String stateFinding() {
+    return "";
+  }
+
+  @Override
+  public long features() {
+    return Feature.ALL;
+  }
+
+  @Override
+  public void handlerReturned() {}
+
+  @Override
+  public Leadership shown(Leadership own) {
+    return own.shown();
+  }
+
+  @Override
+  public RequestTracer tracer() {
+    return RequestTracer.NONE;
   }
 }

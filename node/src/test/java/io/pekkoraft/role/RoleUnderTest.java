@@ -31,6 +31,7 @@ import io.pekkoraft.message.VoteVerdict;
 import io.pekkoraft.persistence.RecoveredLog;
 import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.context.NodeIdentity;
+import io.pekkoraft.role.context.RoleSettings;
 import io.pekkoraft.state.NodeState;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -79,7 +80,10 @@ public final class RoleUnderTest {
     this.ports = new RecordingPorts(startNanos);
     this.configuration = configuration;
     subsystems =
-        new Subsystems(new NodeIdentity(GROUP, A, 1, OWN_BOOT_ID, configuration), settings, ports);
+        new Subsystems(
+            new NodeIdentity(GROUP, A, 1, OWN_BOOT_ID, configuration),
+            RoleSettings.withDefaults(settings),
+            ports);
     runtime = subsystems.node();
     role = new Recovering(subsystems);
   }

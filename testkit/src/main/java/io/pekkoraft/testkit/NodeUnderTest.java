@@ -28,6 +28,7 @@ import io.pekkoraft.role.Recovering;
 import io.pekkoraft.role.Role;
 import io.pekkoraft.role.Subsystems;
 import io.pekkoraft.role.context.NodeIdentity;
+import io.pekkoraft.role.context.RoleSettings;
 import io.pekkoraft.state.NodeState;
 import io.pekkoraft.testkit.engine.HandMovedPorts;
 import io.pekkoraft.testkit.engine.ScriptedRequest;
@@ -123,7 +124,10 @@ public final class NodeUnderTest {
     }
     bootId++;
     Subsystems fresh =
-        new Subsystems(new NodeIdentity(group, ITSELF, 1, bootId, configuration), settings, ports);
+        new Subsystems(
+            new NodeIdentity(group, ITSELF, 1, bootId, configuration),
+            RoleSettings.withDefaults(settings),
+            ports);
     runtime = fresh;
     role = new Recovering(fresh);
     RecoveredLog read = disk.read();

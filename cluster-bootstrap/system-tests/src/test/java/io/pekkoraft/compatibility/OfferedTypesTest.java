@@ -103,7 +103,10 @@ class OfferedTypesTest {
       Class<?> present = Class.forName(type.getKey(), false, getClass().getClassLoader());
       List<String> before = type.getValue();
       boolean mayGrow = before.contains(INTERNAL_CASES);
-      List<String> now = parts(present, part -> mayGrow && !before.contains(part.getName()) && isMarkedInternal(part));
+      List<String> now =
+          parts(
+              present,
+              part -> mayGrow && !before.contains(part.getName()) && isMarkedInternal(part));
       if (!now.equals(before)) {
         changed.put(type.getKey(), "was " + before + ", is " + now);
       }

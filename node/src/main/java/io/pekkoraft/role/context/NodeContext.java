@@ -5,7 +5,6 @@ import io.pekkoraft.log.HardState;
 import io.pekkoraft.log.LogPosition;
 import io.pekkoraft.log.Member;
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.machine.GroupPolicy;
 import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.Header;
 import io.pekkoraft.message.KeyRoom;
@@ -14,7 +13,6 @@ import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.message.RequestTracer;
 import io.pekkoraft.role.NodeObserver;
-import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.rules.AutopilotSettings;
 import io.pekkoraft.state.NodeState;
 import io.pekkoraft.state.RaftEvent;
@@ -30,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeContext {
   private final NodeIdentity identity;
-  private final NodeSettings settings;
+  private final RoleSettings settings;
   private final NodePorts ports;
   private final Header own;
   private final JournalWriter journal;
@@ -41,7 +39,7 @@ public final class NodeContext {
   private long round;
   private boolean failed;
 
-  public NodeContext(NodeIdentity identity, NodeSettings settings, NodePorts ports) {
+  public NodeContext(NodeIdentity identity, RoleSettings settings, NodePorts ports) {
     this.identity = identity;
     this.settings = settings;
     this.ports = ports;
@@ -73,11 +71,7 @@ public final class NodeContext {
     return identity.witness();
   }
 
-  public GroupPolicy policy() {
-    return ports.policy();
-  }
-
-  public NodeSettings settings() {
+  public RoleSettings settings() {
     return settings;
   }
 
@@ -250,11 +244,6 @@ public final class NodeContext {
   /** {@link NodePorts#keyRoom}. */
   public KeyRoom keyRoom() {
     return ports.keyRoom();
-  }
-
-  /** {@link NodePorts#keyLimitBytes}. */
-  public long keyLimitBytes() {
-    return ports.keyLimitBytes();
   }
 
   /** {@link NodePorts#takeElectionTurn}. */

@@ -7,7 +7,6 @@ import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.machine.Applier;
-import io.pekkoraft.machine.GroupPolicy;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.Feature;
@@ -27,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * What a node stands on: the outside world, bound to actors in production and to virtual time in
  * simulations. Called from the node's own actor; no method blocks; answers come back as {@link
  * NodeCommand}s.
+ *
+ * <p>No method has a default, so that the compiler finds an implementation that omits one.
  */
 public interface NodePorts {
 
@@ -42,43 +43,29 @@ public interface NodePorts {
    * @param isLetIn false if it is dropped
    * @param committedIndex of this node
    */
-  default void heard(Envelope envelope, boolean isLetIn, long committedIndex) {}
+  void heard(Envelope envelope, boolean isLetIn, long committedIndex);
 
   /**
    * Whether a peer's process answers on a connection. If the result changes after this call, the
    * node gets {@code ContactChanged}.
    */
-  default boolean isWatched(NodeId peer) {
-    return false;
-  }
+  boolean isWatched(NodeId peer);
 
   /**
    * Whether the node may begin a round of pre-votes now. The groups of a process take turns at
    * that. If it has to wait, its election timer fires again when its turn has come, unless it arms
    * or cancels that timer first.
    */
-  default boolean takeElectionTurn() {
-    return true;
-  }
+  boolean takeElectionTurn();
 
   /** Whether this group takes turns at elections with many other groups of its process. */
-  default boolean hasManyElections() {
-    return false;
-  }
-
-  default GroupPolicy policy() {
-    return GroupPolicy.APPLICATION;
-  }
+  boolean hasManyElections();
 
   /** For how long a group must be idle before this node, as its leader, lets it sleep; 0: never. */
-  default long sleepAfterNanos() {
-    return 0;
-  }
+  long sleepAfterNanos();
 
   /** Whether this node has to keep its lease as a leader, although its group may sleep. */
-  default boolean keepsLease() {
-    return false;
-  }
+  boolean keepsLease();
 
   /**
    * Starts to make a batch durable; answered by {@code Persisted} or {@code StorageFailed}. One at
@@ -121,9 +108,7 @@ public interface NodePorts {
    *
    * @param multiple of the process's budget that all logs together may take
    */
-  default long logAllowance(long logBytes, int multiple) {
-    return Long.MAX_VALUE;
-  }
+  long logAllowance(long logBytes, int multiple);
 
   /** Schedules the timer's message to this node, in place of an earlier one of the same timer. */
   void arm(Timeout timer, long afterNanos);
@@ -138,52 +123,31 @@ public interface NodePorts {
   RandomGenerator random();
 
   /** The newest version of its behaviour that the state machine knows. */
-  default int version() {
-    return 1;
-  }
+  int version();
 
   /** {@link io.pekkoraft.machine.SystemMachine#allowedVersion}. */
-  default int allowedVersion() {
-    return Integer.MAX_VALUE;
-  }
+  int allowedVersion();
 
   /** {@link Applier#storedIndex}. */
-  default long storedIndex() {
-    return Applier.NO_STORE;
-  }
+  long storedIndex();
 
   /** {@link Applier#keyRoom}. */
-  default KeyRoom keyRoom() {
-    return KeyRoom.UNUSED;
-  }
+  KeyRoom keyRoom();
 
   /** {@link Applier#storedBytes}. */
-  default long storedBytes() {
-    return 0;
-  }
-
-  /** The limit on idempotency keys that it has the log name when it leads. */
-  default long keyLimitBytes() {
-    return KeyRoom.FIRST_LIMIT_BYTES;
-  }
+  long storedBytes();
 
   /** {@link io.pekkoraft.machine.CheckedState#needsCheck}. The check follows a later message. */
-  default boolean awaitsStateCheck() {
-    return false;
-  }
+  boolean awaitsStateCheck();
 
   /** {@link io.pekkoraft.machine.CheckedState#finding}. */
-  default String stateFinding() {
-    return "";
-  }
+  String stateFinding();
 
   /**
    * Which features it may use, one bit each, as {@link Feature} has them. It may gain {@link
    * Feature#SLEEP} while it runs.
    */
-  default long features() {
-    return Feature.ALL;
-  }
+  long features();
 
   /**
    * Hands committed entries to the state machine; answered by {@code Applied} or {@code
@@ -204,7 +168,7 @@ public interface NodePorts {
   /**
    * Has the state machine go on with its effects; what becomes of them comes as {@code Proposals}.
    */
-  default void carryOutEffects() {}
+  void carryOutEffects();
 
   /**
    * Lets the state machine write its state to a file; answered by {@code SnapshotTaken} or {@code
@@ -216,22 +180,16 @@ public interface NodePorts {
    * The same of a state machine that keeps its state in a store of its own, and so writes files for
    * other members alone: this one is such a file.
    */
-  default void takeSnapshotToSend() {
-    takeSnapshot();
-  }
+  void takeSnapshotToSend();
 
   /** The same, but never as a list of files. */
-  default void takeStreamToSend() {
-    takeSnapshotToSend();
-  }
+  void takeStreamToSend();
 
   /** A snapshot that is being written or sent cannot give way to requests for so long. */
-  default void hurrySnapshots(long forNanos) {}
+  void hurrySnapshots(long forNanos);
 
   /** Of all captured states of this member so far: grows while the writing of one gets on. */
-  default long capturedBytesWritten() {
-    return 0;
-  }
+  long capturedBytesWritten();
 
   /**
    * Puts the state of a local snapshot file in place of the state machine's; answered by {@code
@@ -245,7 +203,7 @@ public interface NodePorts {
    * All that a handler has asked for was asked. What the state machine is to do may happen in here:
    * the others and the disk are busy already.
    */
-  default void handlerReturned() {}
+  void handlerReturned();
 
   /**
    * Reads a part of a local snapshot file so that it can be sent; answered by {@code
@@ -268,14 +226,10 @@ public interface NodePorts {
   void leading(@Nullable Leadership leadership);
 
   /** Returns the view of this node's leadership that others in its process get. */
-  default Leadership shown(Leadership own) {
-    return own.shown();
-  }
+  Leadership shown(Leadership own);
 
   /** Whom the application has trace its requests. */
-  default RequestTracer tracer() {
-    return RequestTracer.NONE;
-  }
+  RequestTracer tracer();
 
   /** Told of everything worth counting or logging. */
   NodeObserver observer();

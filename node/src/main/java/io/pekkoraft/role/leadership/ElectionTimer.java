@@ -2,8 +2,8 @@ package io.pekkoraft.role.leadership;
 
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.NodeCommand.Timeout;
-import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.context.RoleSettings;
 import java.util.function.LongSupplier;
 
 /**
@@ -46,7 +46,7 @@ public final class ElectionTimer {
    * in case there is a leader, and for the random part.
    */
   public void countRecovery() {
-    NodeSettings settings = node.settings();
+    RoleSettings settings = node.settings();
     long heartbeats = 3 * settings.heartbeatInterval().toNanos();
     boolean sticks = !node.contact().permitsVoteFor(node.self(), node.monotonicNanos());
     waitedNanos = sticks ? 0 : Math.max(0, settings.electionTimeoutNanos() - heartbeats);

@@ -39,7 +39,7 @@ public final class LateLeaderWatch {
   }
 
   public void heard(NodeId leader, Heartbeat heartbeat) {
-    if (!node.policy().needsLease()) {
+    if (!node.settings().policy().needsLease()) {
       return;
     }
     long now = node.monotonicNanos();

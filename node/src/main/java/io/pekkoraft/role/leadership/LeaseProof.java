@@ -1,8 +1,8 @@
 package io.pekkoraft.role.leadership;
 
 import io.pekkoraft.log.NodeId;
-import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.context.RoleSettings;
 import io.pekkoraft.role.identity.PeerCheck;
 import io.pekkoraft.rules.LeaderLease;
 import java.util.HashMap;
@@ -39,7 +39,7 @@ final class LeaseProof {
   }
 
   private long proven(long sentNanos, long stickyNanos) {
-    NodeSettings settings = node.settings();
+    RoleSettings settings = node.settings();
     return LeaderLease.provenNanos(
         sentNanos, stickyNanos, settings.electionTimeoutNanos(), settings.driftBound());
   }

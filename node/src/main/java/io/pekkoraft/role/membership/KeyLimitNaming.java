@@ -42,7 +42,7 @@ public final class KeyLimitNaming {
    * @return an entry to append; null if none is due
    */
   public @Nullable ClientRequest name() {
-    long wanted = node.keyLimitBytes();
+    long wanted = node.settings().keyLimitBytes();
     boolean isNeeded =
         room.isNamed()
             ? room.limitBytes() != wanted

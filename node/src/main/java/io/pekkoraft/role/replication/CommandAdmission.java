@@ -5,9 +5,9 @@ import io.pekkoraft.api.StoppedApplying;
 import io.pekkoraft.layout.SkippedEntry;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.message.ClientRequest;
-import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.role.apply.Applying;
 import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.context.RoleSettings;
 import io.pekkoraft.role.snapshot.LogBudget;
 import io.pekkoraft.rules.SkipRule;
 import io.pekkoraft.state.RaftLog;
@@ -61,7 +61,7 @@ public final class CommandAdmission {
     if (stopped != null) {
       return new Outcome.MemberFailed(stopped.toString());
     }
-    NodeSettings settings = node.settings();
+    RoleSettings settings = node.settings();
     int bytes = LogClock.payloadBytes(request);
     if (bytes > settings.maxCommandBytes()) {
       return new Outcome.TooLarge(settings.maxCommandBytes());

@@ -23,7 +23,7 @@ public final class CommitNotices {
   }
 
   public void commitAdvanced() {
-    if (!isArmed && node.policy().isReadAtFollowers()) {
+    if (!isArmed && node.settings().policy().isReadAtFollowers()) {
       isArmed = true;
       node.arm(Timeout.COMMIT_NOTICE, DELAY_NANOS);
     }

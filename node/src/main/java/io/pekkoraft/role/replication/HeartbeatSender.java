@@ -6,8 +6,8 @@ import io.pekkoraft.message.Feature;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.message.PeerMessage.HeartbeatReply;
 import io.pekkoraft.message.PeerMessage.OtherLife;
-import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.context.RoleSettings;
 import io.pekkoraft.role.identity.PeerCheck;
 import io.pekkoraft.state.NodeState;
 import java.util.List;
@@ -72,7 +72,7 @@ final class HeartbeatSender {
    * That is still in time for a follower that waits only for the usual timeout.
    */
   boolean isDue(Progress progress) {
-    NodeSettings settings = node.settings();
+    RoleSettings settings = node.settings();
     long nextBeatNanos = node.monotonicNanos() + settings.heartbeatInterval().toNanos();
     return !node.maySleep()
         || node.keepsLease()

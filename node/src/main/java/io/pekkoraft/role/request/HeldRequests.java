@@ -5,7 +5,7 @@ import io.pekkoraft.api.TransferOutcome;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.message.RaftRequest;
-import io.pekkoraft.role.NodeSettings;
+import io.pekkoraft.role.context.RoleSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
  * back to the old one. They keep their deadlines.
  */
 public final class HeldRequests {
-  private final NodeSettings settings;
+  private final RoleSettings settings;
   private List<ClientRequest> held = new ArrayList<>();
   private long heldBytes;
   private boolean open;
   private @Nullable Consumer<TransferOutcome> replyTo;
 
-  public HeldRequests(NodeSettings settings) {
+  public HeldRequests(RoleSettings settings) {
     this.settings = settings;
   }
 

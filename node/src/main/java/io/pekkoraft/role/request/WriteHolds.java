@@ -1,7 +1,7 @@
 package io.pekkoraft.role.request;
 
 import io.pekkoraft.message.ClientRequest;
-import io.pekkoraft.role.NodeSettings;
+import io.pekkoraft.role.context.RoleSettings;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -14,7 +14,7 @@ public final class WriteHolds {
   private final Set<Long> ids = new HashSet<>();
   private final HeldRequests held;
 
-  public WriteHolds(NodeSettings settings) {
+  public WriteHolds(RoleSettings settings) {
     this.held = new HeldRequests(settings);
   }
 

@@ -1,7 +1,7 @@
 package io.pekkoraft.role.snapshot;
 
-import io.pekkoraft.role.NodeSettings;
 import io.pekkoraft.role.context.NodeContext;
+import io.pekkoraft.role.context.RoleSettings;
 
 /**
  * How much of a snapshot is on its way at once. More while answers come soon, and less when one is
@@ -36,7 +36,7 @@ public final class PartWindow {
 
   /** A part was answered. */
   public void answered(long tookNanos, long sentNanos) {
-    NodeSettings settings = node.settings();
+    RoleSettings settings = node.settings();
     long partBytes = settings.snapshotPartBytes();
     if (tookNanos <= settings.electionTimeoutNanos() / LATE_SHARE) {
       long most = partBytes * settings.maxInflightAppends();

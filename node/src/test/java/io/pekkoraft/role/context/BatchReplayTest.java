@@ -31,7 +31,9 @@ class BatchReplayTest {
   private final RecordingPorts ports = new RecordingPorts(0);
   private final NodeContext runtime =
       new NodeContext(
-          new NodeIdentity(GROUP, A, 1, 1, CONFIGURATION), RoleUnderTest.SETTINGS, ports);
+          new NodeIdentity(GROUP, A, 1, 1, CONFIGURATION),
+          RoleSettings.withDefaults(RoleUnderTest.SETTINGS),
+          ports);
   private int persisted;
 
   @ParameterizedTest

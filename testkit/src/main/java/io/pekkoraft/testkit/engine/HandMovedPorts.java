@@ -5,12 +5,16 @@ import io.pekkoraft.log.JournalEvent.LogBatch;
 import io.pekkoraft.log.LogEntry;
 import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
+import io.pekkoraft.machine.Applier;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.message.Feature;
+import io.pekkoraft.message.KeyRoom;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.RaftRequest;
 import io.pekkoraft.message.ReadRequest;
+import io.pekkoraft.message.RequestTracer;
 import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.role.context.NodePorts;
 import io.pekkoraft.testkit.Asked;
@@ -157,6 +161,16 @@ public final class HandMovedPorts implements NodePorts, NodeObserver {
   }
 
   @Override
+  public void takeSnapshotToSend() {
+    takeSnapshot();
+  }
+
+  @Override
+  public void takeStreamToSend() {
+    takeSnapshotToSend();
+  }
+
+  @Override
   public void restore(SnapshotDescriptor snapshot) {
     asked.add(new Asked.Restore(snapshot));
   }
@@ -185,5 +199,104 @@ public final class HandMovedPorts implements NodePorts, NodeObserver {
   @Override
   public void alarm(String what) {
     alarms.add(what);
+  }
+
+  // --- fixed answers: the node is alone in its process, never sleeps, and has no store
+
+  @Override
+  public void heard(Envelope envelope, boolean isLetIn, long committedIndex) {}
+
+  @Override
+  public boolean isWatched(NodeId peer) {
+    return false;
+  }
+
+  @Override
+  public boolean takeElectionTurn() {
+    return true;
+  }
+
+  @Override
+  public boolean hasManyElections() {
+    return false;
+  }
+
+  @Override
+  public long sleepAfterNanos() {
+    return 0;
+  }
+
+  @Override
+  public boolean keepsLease() {
+    return false;
+  }
+
+  @Override
+  public long logAllowance(long logBytes, int multiple) {
+    return Long.MAX_VALUE;
+  }
+
+  @Override
+  public int version() {
+    return 1;
+  }
+
+  @Override
+  public int allowedVersion() {
+    return Integer.MAX_VALUE;
+  }
+
+  @Override
+  public long storedIndex() {
+    return Applier.NO_STORE;
+  }
+
+  @Override
+  public KeyRoom keyRoom() {
+    return KeyRoom.UNUSED;
+  }
+
+  @Override
+  public long storedBytes() {
+    return 0;
+  }
+
+  @Override
+  public boolean awaitsStateCheck() {
+    return false;
+  }
+
+  @Override
+  public String stateFinding() {
+    return "";
+  }
+
+  @Override
+  public long features() {
+    return Feature.ALL;
+  }
+
+  @Override
+  public void carryOutEffects() {}
+
+  @Override
+  public void hurrySnapshots(long forNanos) {}
+
+  @Override
+  public long capturedBytesWritten() {
+    return 0;
+  }
+
+  @Override
+  public void handlerReturned() {}
+
+  @Override
+  public Leadership shown(Leadership own) {
+    return own.shown();
+  }
+
+  @Override
+  public RequestTracer tracer() {
+    return RequestTracer.NONE;
   }
 }

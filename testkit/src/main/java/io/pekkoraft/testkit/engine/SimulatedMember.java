@@ -17,6 +17,7 @@ import io.pekkoraft.role.Recovering;
 import io.pekkoraft.role.Role;
 import io.pekkoraft.role.Subsystems;
 import io.pekkoraft.role.context.NodeIdentity;
+import io.pekkoraft.role.context.RoleSettings;
 import io.pekkoraft.role.snapshot.StallDetector;
 import io.pekkoraft.state.NodeState;
 import io.pekkoraft.testkit.Counters;
@@ -169,7 +170,10 @@ public final class SimulatedMember {
             simulation.founding(),
             member.witness());
     Subsystems fresh =
-        new Subsystems(identity, settings, simulation.tampering().portsFor(this, started));
+        new Subsystems(
+            identity,
+            RoleSettings.withDefaults(settings),
+            simulation.tampering().portsFor(this, started));
     runtime = fresh;
     role = new Recovering(fresh);
     simulation.tell(listener -> listener.processChanged(this));

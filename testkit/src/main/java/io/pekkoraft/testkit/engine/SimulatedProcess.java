@@ -14,6 +14,7 @@ import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
 import io.pekkoraft.message.ReadRequest;
+import io.pekkoraft.message.RequestTracer;
 import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.role.context.NodePorts;
 import io.pekkoraft.testkit.Counters;
@@ -268,6 +269,11 @@ public final class SimulatedProcess implements NodePorts {
   }
 
   @Override
+  public void takeStreamToSend() {
+    takeSnapshotToSend();
+  }
+
+  @Override
   public void restore(SnapshotDescriptor snapshot) {
     machine.restore(snapshot);
   }
@@ -285,5 +291,66 @@ public final class SimulatedProcess implements NodePorts {
   @Override
   public NodeObserver observer() {
     return invariants.observerOf(node);
+  }
+
+  // --- parts of the host that only the full-stack simulation has
+
+  @Override
+  public void heard(Envelope envelope, boolean isLetIn, long committedIndex) {}
+
+  @Override
+  public boolean takeElectionTurn() {
+    return true;
+  }
+
+  @Override
+  public boolean hasManyElections() {
+    return false;
+  }
+
+  @Override
+  public boolean keepsLease() {
+    return false;
+  }
+
+  @Override
+  public long logAllowance(long logBytes, int multiple) {
+    return Long.MAX_VALUE;
+  }
+
+  @Override
+  public int allowedVersion() {
+    return Integer.MAX_VALUE;
+  }
+
+  @Override
+  public boolean awaitsStateCheck() {
+    return false;
+  }
+
+  @Override
+  public String stateFinding() {
+    return "";
+  }
+
+  @Override
+  public void hurrySnapshots(long forNanos) {}
+
+  @Override
+  public long capturedBytesWritten() {
+    return 0;
+  }
+
+  @Override
+  public void handlerReturned() {}
+
+  @Override
+  public Leadership shown(Leadership own) {
+    return own.shown();
+  }
+
+  @Override
+  public RequestTracer tracer() {
+    return RequestTracer.NONE;
   }
 }

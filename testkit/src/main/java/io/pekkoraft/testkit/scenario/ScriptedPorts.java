@@ -7,9 +7,11 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.SnapshotDescriptor;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.ClientRequest;
+import io.pekkoraft.message.KeyRoom;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.message.ReadRequest;
+import io.pekkoraft.message.RequestTracer;
 import io.pekkoraft.role.NodeObserver;
 import io.pekkoraft.role.context.NodePorts;
 import java.util.List;
@@ -121,6 +123,11 @@ final class ScriptedPorts implements NodePorts {
   }
 
   @Override
+  public void takeStreamToSend() {
+    honest.takeStreamToSend();
+  }
+
+  @Override
   public void restore(SnapshotDescriptor snapshot) {
     honest.restore(snapshot);
   }
@@ -144,5 +151,95 @@ final class ScriptedPorts implements NodePorts {
   @Override
   public NodeObserver observer() {
     return honest.observer();
+  }
+
+  @Override
+  public void heard(Envelope envelope, boolean isLetIn, long committedIndex) {
+    honest.heard(envelope, isLetIn, committedIndex);
+  }
+
+  @Override
+  public boolean isWatched(NodeId peer) {
+    return honest.isWatched(peer);
+  }
+
+  @Override
+  public boolean takeElectionTurn() {
+    return honest.takeElectionTurn();
+  }
+
+  @Override
+  public boolean hasManyElections() {
+    return honest.hasManyElections();
+  }
+
+  @Override
+  public long sleepAfterNanos() {
+    return honest.sleepAfterNanos();
+  }
+
+  @Override
+  public boolean keepsLease() {
+    return honest.keepsLease();
+  }
+
+  @Override
+  public long logAllowance(long logBytes, int multiple) {
+    return honest.logAllowance(logBytes, multiple);
+  }
+
+  @Override
+  public int allowedVersion() {
+    return honest.allowedVersion();
+  }
+
+  @Override
+  public KeyRoom keyRoom() {
+    return honest.keyRoom();
+  }
+
+  @Override
+  public boolean awaitsStateCheck() {
+    return honest.awaitsStateCheck();
+  }
+
+  @Override
+  public String stateFinding() {
+    return honest.stateFinding();
+  }
+
+  @Override
+  public long features() {
+    return honest.features();
+  }
+
+  @Override
+  public void carryOutEffects() {
+    honest.carryOutEffects();
+  }
+
+  @Override
+  public void hurrySnapshots(long forNanos) {
+    honest.hurrySnapshots(forNanos);
+  }
+
+  @Override
+  public long capturedBytesWritten() {
+    return honest.capturedBytesWritten();
+  }
+
+  @Override
+  public void handlerReturned() {
+    honest.handlerReturned();
+  }
+
+  @Override
+  public Leadership shown(Leadership own) {
+    return honest.shown(own);
+  }
+
+  @Override
+  public RequestTracer tracer() {
+    return honest.tracer();
   }
 }

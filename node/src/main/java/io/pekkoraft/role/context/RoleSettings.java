@@ -1,0 +1,74 @@
+package io.pekkoraft.role.context;
+
+import io.pekkoraft.machine.GroupPolicy;
+import io.pekkoraft.message.KeyRoom;
+import io.pekkoraft.role.NodeSettings;
+import io.pekkoraft.role.SnapshotSettings;
+import io.pekkoraft.rules.AutopilotSettings;
+import java.time.Duration;
+
+/**
+ * All settings that the roles read. A new setting is a component of this record, because the
+ * released {@link NodeSettings} cannot grow. Values that change while a member runs come from
+ * {@link NodePorts}.
+ *
+ * @param keyLimitBytes the limit on idempotency keys that this member puts into the log as a leader
+ */
+public record RoleSettings(NodeSettings protocol, GroupPolicy policy, long keyLimitBytes) {
+  /** Returns the settings of an application's group in a test that has no configuration. */
+  public static RoleSettings withDefaults(NodeSettings protocol) {
+    return new RoleSettings(protocol, GroupPolicy.APPLICATION, KeyRoom.FIRST_LIMIT_BYTES);
+  }
+
+  public Duration heartbeatInterval() {
+    return protocol.heartbeatInterval();
+  }
+
+  public long electionTimeoutNanos() {
+    return protocol.electionTimeoutNanos();
+  }
+
+  public long leaseNanos() {
+    return protocol.leaseNanos();
+  }
+
+  public double driftBound() {
+    return protocol.driftBound();
+  }
+
+  public int maxAppendEntries() {
+    return protocol.maxAppendEntries();
+  }
+
+  public int maxAppendBytes() {
+    return protocol.maxAppendBytes();
+  }
+
+  public int maxInflightAppends() {
+    return protocol.maxInflightAppends();
+  }
+
+  public int maxCommandBytes() {
+    return protocol.maxCommandBytes();
+  }
+
+  public long maxUncommittedBytes() {
+    return protocol.maxUncommittedBytes();
+  }
+
+  public long retainedLogBytes() {
+    return protocol.retainedLogBytes();
+  }
+
+  public int snapshotPartBytes() {
+    return protocol.snapshotPartBytes();
+  }
+
+  public AutopilotSettings autopilot() {
+    return protocol.autopilot();
+  }
+
+  public SnapshotSettings snapshots() {
+    return protocol.snapshots();
+  }
+}
