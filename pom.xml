@@ -911,6 +911,20 @@
                   </oldVersion>
                 </configuration>
               </execution>
+              <execution>
+                <id>0.4.0</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>cmp</goal>
+                </goals>
+                <configuration>
+                  <oldVersion>
+                    <file>
+                      <path>${checkout}/cluster-bootstrap/system-tests/src/test/compatibility/0.4.0/${project.artifactId}.jar</path>
+                    </file>
+                  </oldVersion>
+                </configuration>
+              </execution>
             </executions>
           </plugin>
           <plugin>

@@ -9,6 +9,7 @@ import static org.objectweb.asm.Opcodes.ATHROW;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.PathMatcher;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,15 +29,10 @@ import org.objectweb.asm.tree.MethodNode;
 
 /**
  * Writes the API baselines of a release: for each module, a jar with the signatures of all public
- * types and members that are not internal. A type is internal if it is marked {@code InternalApi},
- * or if its package is and the type itself has no other mark.
+ * types and members that are not internal. A type is internal if it or its package is marked {@code
+ * InternalApi}.
  *
- * <p>Build the release in the directory RELEASE, put ASM (asm and asm-tree) into {@code asm/}, and
- * run:
- *
- * <pre>{@code
- * java -cp 'asm/*' Baseline.java RELEASE VERSION
- * }</pre>
+ * <p>{@code bin/record-release} gives it the directories of the built release and of the baselines.
  *
  * <p>The older baselines of 0.1.0 have the types that {@code offered-types.txt} lists.
  */
@@ -47,7 +43,7 @@ final class Baseline {
   public static void main(String[] arguments) throws IOException {
     Path target = Files.createDirectories(Path.of(arguments[1]));
     for (String module : MODULES) {
-      Map<String, ClassNode> classes = read(Path.of(arguments[0], module, "target/classes"));
+      Map<String, ClassNode> classes = read(Path.of(arguments[0], module));
       Path file = target.resolve("pekko-raft-" + module + ".jar");
       try (JarOutputStream jar = new JarOutputStream(Files.newOutputStream(file))) {
         Set<String> names = new TreeSet<>();
@@ -75,10 +71,13 @@ final class Baseline {
     }
   }
 
+  /** Reads the production classes of a module and of the modules that are nested in it. */
   private static Map<String, ClassNode> read(Path root) throws IOException {
     Map<String, ClassNode> classes = new TreeMap<>();
+    PathMatcher production =
+        root.getFileSystem().getPathMatcher("glob:{,*/}target/classes/**.class");
     try (Stream<Path> files = Files.walk(root)) {
-      for (Path file : files.filter(one -> one.toString().endsWith(".class")).toList()) {
+      for (Path file : files.filter(one -> production.matches(root.relativize(one))).toList()) {
         ClassNode type = new ClassNode();
         new ClassReader(Files.readAllBytes(file))
             .accept(type, ClassReader.SKIP_CODE | ClassReader.SKIP_DEBUG);
@@ -96,9 +95,9 @@ final class Baseline {
             && isOffered(classes.get(nested.outerName), classes);
       }
     }
+    ClassNode itsPackage = classes.get(type.name.replaceFirst("[^/]+$", "package-info"));
     return isVisible(type.access, type.invisibleAnnotations)
-        && (has(type.invisibleAnnotations, "DoNotInherit")
-            || has(type.invisibleAnnotations, "ApiMayChange"));
+        && !has(itsPackage.invisibleAnnotations, "InternalApi");
   }
 
   private static boolean isVisible(int access, List<AnnotationNode> marks) {

@@ -46,13 +46,8 @@ import org.apache.pekko.persistence.SnapshotOffer;
 /**
  * Makes the data directories of three nodes by running a release: first as its own node with keys
  * and values, then embedded in an application that has a group, a singleton, a lease and a
- * persistent actor of its own. All end without a word. In an empty directory:
- *
- * <pre>{@code
- * node="java -cp RELEASE/cluster-bootstrap/target/classes:RELEASE/cluster-bootstrap/target/lib/* \
- *   PROJECT/cluster-bootstrap/system-tests/src/test/compatibility/StoredData.java"
- * $node && $node show && zip -rX nodes.zip a b c *.dump token kv stock
- * }</pre>
+ * persistent actor of its own. All end without a word. {@code bin/record-release} runs this program
+ * in an empty directory, and then again with the argument {@code show}.
  */
 final class StoredData {
   private static final List<String> NODES = List.of("a", "b", "c");
@@ -72,7 +67,10 @@ final class StoredData {
       runNodes();
       runApplication();
       code = 0;
+    } catch (Exception failure) {
+      failure.printStackTrace();
     } finally {
+      ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly);
       // The actor systems do not get to their last writes.
       Runtime.getRuntime().halt(code);
     }
@@ -123,6 +121,7 @@ final class StoredData {
       ProcessBuilder process =
           new ProcessBuilder(
               "java",
+              "-XX:TieredStopAtLevel=1",
               "-cp",
               System.getProperty("java.class.path"),
               "io.pekkoraft.bootstrap.Main",

@@ -34,14 +34,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * Makes data directories and backups with sessions, timers, effects, structures and a changed
  * membership, by running a release. Nodes a, b and c form two groups; then d joins and c is
  * removed. In the end a has everything in a snapshot, b in its log, and d half in each. All of them
- * crash. {@code StoredGroupsTest} opens the result. In an empty directory:
- *
- * <pre>{@code
- * release=RELEASE/cluster-bootstrap/target
- * javac -cp "$release/lib/*" -d classes PROJECT/cluster-bootstrap/system-tests/src/test/java/io/pekkoraft/compatibility/Orders.java
- * java -cp "classes:$release/classes:$release/lib/*" PROJECT/cluster-bootstrap/system-tests/src/test/compatibility/StoredGroups.java
- * zip -rX groups.zip a b c d backups orders token
- * }</pre>
+ * crash. {@code StoredGroupsTest} opens the result. {@code bin/record-release} runs this program in
+ * an empty directory.
  */
 final class StoredGroups {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -93,6 +87,7 @@ final class StoredGroups {
     for (RaftGroup group : a.groups()) {
       await(() -> remove(group, "c"));
     }
+    fillKeys(a.orders);
     write("late", lasting, a.orders);
 
     RaftStructures brief = RaftStructures.of(a.system, a.shared, SHORT);
@@ -132,6 +127,18 @@ final class StoredGroups {
     committed(session.propose(("effect " + name).getBytes(UTF_8), TIMEOUT));
   }
 
+  /** Uses over a quarter of the table of idempotency keys, so that the log names its limit. */
+  private static void fillKeys(RaftGroup orders) throws InterruptedException {
+    for (int i = 0; i < 700; i++) {
+      committed(orders.proposeOnce("key-" + i, DAY, ("once key-" + i).getBytes(UTF_8), TIMEOUT));
+    }
+    await(
+        () ->
+            get(orders.why()).queues().stream()
+                .anyMatch(
+                    queue -> queue.name().equals("idempotency_keys") && queue.limit() == 1 << 20));
+  }
+
   private static boolean remove(RaftGroup group, String id) {
     Configuration present = status(group).configuration();
     return get(group.changeMembers(present, present.without(NodeId.of(id)), TIMEOUT))
@@ -155,6 +162,7 @@ final class StoredGroups {
         pekko.remote.artery.canonical { hostname = "127.0.0.1", port = %d }
         pekko-raft.node { cluster = stored, id = %s, data-dir = %s, join = %s, members = [ %s ] }
         pekko-raft.persistence.journal.segment-size = 1 MiB
+        pekko-raft.idempotency-table-bytes = 1 MiB
         """
             .formatted(PORTS.get(id), id, id, joins, members);
     ActorSystem<Void> system =

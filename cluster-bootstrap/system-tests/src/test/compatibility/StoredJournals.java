@@ -1,9 +1,12 @@
 import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.api.RaftGroup;
+import io.pekkoraft.bootstrap.local.RaftTool;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.compatibility.Shop;
 import io.pekkoraft.journal.JournalPlacement;
 import io.pekkoraft.journal.RaftJournal;
+import io.pekkoraft.journal.admin.JournalAdmin;
+import io.pekkoraft.log.NodeId;
 import io.pekkoraft.replicated.ReplicatedRef;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -33,9 +36,9 @@ import org.apache.pekko.projection.ProjectionBehavior;
 
 /**
  * Makes data directories and backups of the replicated journal, by running a release. They hold
- * events, snapshots, durable states, a projection's offset and a replicated state. Half of that is
- * in the snapshots of node a, and all of it in the log of b. Node c writes the backups, or else d
- * or b. In the end all nodes crash.
+ * events, snapshots, durable states, the offsets of a running and of a paused projection, and a
+ * replicated state. Half of that is in the snapshots of node a, and all of it in the log of b. Node
+ * c gives the single backups and the set of backups, or else d or b. In the end all nodes crash.
  *
  * <ul>
  *   <li>{@code partitioned}: a, b and c store both partitions, and form a Pekko Cluster with node
@@ -43,15 +46,8 @@ import org.apache.pekko.projection.ProjectionBehavior;
  *   <li>{@code placed}: each partition has three replicas on a, b, c, d and e, and e is retired.
  * </ul>
  *
- * <p>{@code StoredJournalsTest} opens the result. LIBRARIES is the class path of the release's
- * tests without its own modules. For each KIND, in an empty directory:
- *
- * <pre>{@code
- * path="RELEASE/cluster-bootstrap/target/classes:RELEASE/cluster-bootstrap/target/lib/*:LIBRARIES"
- * javac -parameters -cp "$path" -d classes PROJECT/cluster-bootstrap/system-tests/src/test/java/io/pekkoraft/compatibility/Shop.java
- * java -cp "classes:$path" PROJECT/cluster-bootstrap/system-tests/src/test/compatibility/StoredJournals.java KIND
- * zip -9rX KIND.zip . -x 'classes/*'
- * }</pre>
+ * <p>{@code StoredJournalsTest} opens the result. {@code bin/record-release} runs this program in
+ * an empty directory, with one of these two names as its argument.
  */
 final class StoredJournals {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -98,12 +94,21 @@ final class StoredJournals {
     } else {
       joinAndLeave();
     }
+    awaitVersion2();
     write("early");
     project();
     groups("a").values().forEach(group -> get(group.snapshot(TIMEOUT)));
     write("late");
     Files.write(Path.of("events"), get(Shop.events(systems.get("a"))));
     backUp();
+  }
+
+  private void awaitVersion2() throws InterruptedException {
+    for (String id : members) {
+      for (RaftGroup partition : RaftJournal.get(systems.get(id)).members()) {
+        await(() -> get(partition.status()).version() >= 2);
+      }
+    }
   }
 
   private void place() throws Exception {
@@ -155,19 +160,24 @@ final class StoredJournals {
     get(stock.get("a").askOnce(name, Duration.ofDays(1), new Shop.Deliver(name, 2)));
   }
 
-  /** Lets the projection handle all events so far, and stops it. */
+  /** Lets two projections handle all events so far. Then it stops one, and pauses the other. */
   private void project() throws InterruptedException {
     ActorSystem<Void> a = systems.get("a");
     List<String> events = get(Shop.events(a));
     Offset last = Offset.sequence(Long.parseLong(events.get(events.size() - 1).split(" ")[0]));
-    var projection = Shop.shipping(a, line -> {});
+    var projection = Shop.projection("shipping", a, line -> {});
     var running = a.systemActorOf(projection.behavior(), "shipping", Props.empty());
     await(() -> get(projection.storedOffset(a)).equals(Optional.of(last)));
     running.tell(ProjectionBehavior.stopMessage());
+
+    var billing = Shop.projection("billing", a, line -> {});
+    a.systemActorOf(billing.behavior(), "billing", Props.empty());
+    await(() -> get(billing.storedOffset(a)).equals(Optional.of(last)));
+    get(JournalAdmin.get(a).pause("billing", Shop.ALL_SLICES));
   }
 
   /** One partition gets an incremental backup, and every other group a single file. */
-  private void backUp() throws IOException {
+  private void backUp() throws IOException, InterruptedException {
     Path backups = Files.createDirectory(Path.of("backups"));
     Map<String, RaftGroup> groups = groups("c");
     groups("d").forEach(groups::putIfAbsent);
@@ -180,6 +190,30 @@ final class StoredJournals {
                   ? group.incrementalBackup(file, TIMEOUT)
                   : group.backup(file, TIMEOUT));
         });
+    fetchSet(groups);
+  }
+
+  /**
+   * Leaders give the backups of a set, and take snapshots for that. So the sources have to lead.
+   */
+  private void fetchSet(Map<String, RaftGroup> sources) throws IOException, InterruptedException {
+    for (String name : sources.keySet()) {
+      RaftGroup source = sources.get(name);
+      NodeId id = get(source.status()).node();
+      await(
+          () -> {
+            NodeId leader = get(source.status()).leader();
+            if (leader != null && !leader.equals(id)) {
+              get(groups(leader.value()).get(name).transferLeadership(id, TIMEOUT));
+            }
+            return id.equals(leader);
+          });
+    }
+    String sets = Files.createDirectory(Path.of("sets")).toString();
+    if (RaftTool.run(System.out, "backup", sets, "--member", "shop@127.0.0.1:" + ports.get("a"))
+        != 0) {
+      throw new IllegalStateException("raft backup has failed");
+    }
   }
 
   private Map<String, RaftGroup> groups(String id) {

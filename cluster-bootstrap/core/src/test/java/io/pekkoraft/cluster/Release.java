@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 public enum Release {
   V0_1_0("de3b604"),
   V0_2_0("f2333219"),
-  V0_3_0("26adb3e9");
+  V0_3_0("26adb3e9"),
+  V0_4_0("3e231b75");
 
   private static final String BASELINES = "cluster-bootstrap/system-tests/src/test/compatibility";
 

@@ -10,6 +10,7 @@ import io.pekkoraft.api.ReadConsistency;
 import io.pekkoraft.api.TypedOutcome;
 import io.pekkoraft.bootstrap.local.RestoreTool;
 import io.pekkoraft.compatibility.Orders;
+import io.pekkoraft.message.KeyRoom;
 import io.pekkoraft.structures.RaftEntry;
 import io.pekkoraft.structures.RaftMap;
 import io.pekkoraft.structures.RaftStructures;
@@ -64,6 +65,7 @@ class StoredGroupsTest {
       List<Node> nodes = List.of(start(systems, "a"), start(systems, "b"), start(systems, "d"));
       for (Node node : nodes) {
         checkState(node);
+        checkKeyLimit(node, release);
         checkWhatLastingSessionsHold(node.shared());
         for (RaftGroup group : List.of(node.group(), node.orders())) {
           assertThat(get(group.status()).configuration().voters())
@@ -87,12 +89,14 @@ class StoredGroupsTest {
     try (Systems systems = new Systems(temp, "e")) {
       Node node = start(systems, "e");
       checkState(node);
+      checkKeyLimit(node, release);
       checkThatTheGroupsGoOn(node);
     }
   }
 
   private Node start(Systems systems, String id) {
-    ActorSystem<Void> system = systems.start(id, "pekko-raft.node.cluster = stored");
+    ActorSystem<Void> system =
+        systems.start(id, "pekko-raft { node.cluster = stored, idempotency-table-bytes = 2 MiB }");
     Structures here = new Structures();
     Orders orders = new Orders(effect -> CompletableFuture.completedFuture(effects.add(effect)));
     RaftGroup shared = PekkoRaft.get(system).start("shared", here);
@@ -126,6 +130,19 @@ class StoredGroupsTest {
     }
   }
 
+  /**
+   * The baselines name a limit on idempotency keys from 0.4.0 on. Their keys fill less than a
+   * quarter of 2 MiB, so this setting takes effect only in a group that has read the stored limit.
+   */
+  private static void checkKeyLimit(Node node, Release release) {
+    long limit = release.compareTo(Release.V0_4_0) >= 0 ? 2 << 20 : KeyRoom.FIRST_LIMIT_BYTES;
+    Systems.await(
+        "the limit on keys is " + limit,
+        () ->
+            get(node.orders().why()).queues().stream()
+                .anyMatch(queue -> queue.name().equals(KeyRoom.QUEUE) && queue.limit() == limit));
+  }
+
   private static void checkWhatLastingSessionsHold(RaftStructures shared) {
     for (String name : NAMES) {
       assertThat(answer(() -> shared.lock(name).owners(TIMEOUT))).hasSize(1);
@@ -137,9 +154,12 @@ class StoredGroupsTest {
 
   private void checkThatTheGroupsGoOn(Node node) throws IOException {
     List<String> stored = Files.readAllLines(temp.resolve("orders"));
-    for (String name : NAMES) {
-      assertThat(stored).as("the answer that was stored").contains(once(node, name));
-    }
+    Map<String, String> answers = new TreeMap<>();
+    stored.stream()
+        .filter(line -> line.startsWith("once "))
+        .forEach(line -> answers.put(line.split("[ :]", -1)[1], line));
+    assertThat(answers.keySet()).containsAll(NAMES);
+    answers.forEach((key, answer) -> assertThat(once(node, key)).isEqualTo(answer));
     assertThat(once(node, "new")).endsWith("version 2");
     Systems.await("the pending effects are carried out", () -> effects.containsAll(NAMES));
     Systems.await("the timer fires", () -> node.state().lines().contains("fired brief"));

@@ -2,6 +2,7 @@ package io.pekkoraft.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.pekkoraft.cluster.Release;
 import io.pekkoraft.failover.Report;
 import io.pekkoraft.failover.torture.Namespaces;
 import io.pekkoraft.linearizability.Clients;
@@ -27,19 +28,16 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Members of several versions in one group, all of which are upgraded in the end, one by one, while
  * clients go on. {@code -Draft.versions.seconds=N} has them run together under faults for so long
- * before that, one member hit at a time, with any version at each start. {@code
- * -Draft.versions.older=CLASSPATH} takes another build for the oldest, such as {@code
- * target/classes:target/lib/*} of an older commit.
+ * before that, one member hit at a time, with any version at each start. The versions are the
+ * newest release, the present build with and without the feature {@code results}, and a {@link
+ * LaterVersion}.
  */
 @Tag("extended")
 class MixedVersionsIT {
   private static final long SECONDS = Long.getLong("raft.versions.seconds", 0);
-  private static final String OLDER = System.getProperty("raft.versions.older", "");
   private static final List<String> IDS = List.of("a", "b", "c");
   private static final int CLIENTS = 4;
-
-  /** A build from before there were any takes part without. */
-  private static final int SESSIONS = OLDER.isEmpty() ? 4 : 0;
+  private static final int SESSIONS = 4;
 
   /** Of operations, between two faults. */
   private static final int PROGRESS = 100;
@@ -53,14 +51,13 @@ class MixedVersionsIT {
 
   @Test
   @Timeout(value = 3, unit = TimeUnit.HOURS) // as long as one asks for, and a minute
-  void every_request_is_answered_while_members_of_three_versions_fail_and_are_upgraded()
+  void every_request_is_answered_while_members_of_four_versions_fail_and_are_upgraded()
       throws Exception {
-    List<String> older =
-        OLDER.isEmpty()
-            ? List.of("-Dpekko-raft.without-features.0=results")
-            : List.of("-cp", OLDER);
+    List<String> released =
+        List.of("-cp", ReleaseBuild.build(Release.newest(), directory.resolve("release")));
+    List<String> reduced = List.of("-Dpekko-raft.without-features.0=results");
     List<String> later = List.of("-cp", LaterVersion.compile(directory.resolve("later")));
-    List<List<String>> versions = List.of(older, List.of(), later);
+    List<List<String>> versions = List.of(reduced, released, later, List.of());
     try (@Nullable Namespaces network = Namespaces.createIfAllowed(IDS);
         MemberProcesses members = new MemberProcesses(IDS, directory, network)) {
       for (int node = 0; node < IDS.size(); node++) {
@@ -69,6 +66,9 @@ class MixedVersionsIT {
       try (Clients clients = new Clients(members, 1, CLIENTS, SESSIONS, directory)) {
         clients.awaitReady(IDS.size());
         ProcessFaults faults = strike(members, network, clients, versions);
+        members.stop(1);
+        start(members, 1, List.of(), clients);
+        check(clients, "upgrade of b to the present build");
         for (int node = 0; node < IDS.size(); node++) {
           members.stop(node);
           start(members, node, later, clients);

@@ -17,13 +17,15 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
 /** Builds a released commit from the Git history, against the libraries of the present build. */
 final class ReleaseBuild {
-  private static final List<String> MODULES = List.of("persistence", "node", "cluster-bootstrap");
+  /** The modules of a node. Since 0.4.0, some of them are nested in cluster-bootstrap. */
+  private static final String SOURCES = "(persistence|node|cluster-bootstrap(/[-\\w]+)?)/src/main";
 
   private ReleaseBuild() {}
 
@@ -32,7 +34,8 @@ final class ReleaseBuild {
    * @return a class path with the release, its libraries and the present test classes
    */
   static String build(Release release, Path directory) throws IOException {
-    export(release, MODULES.stream().map(module -> module + "/src/main").toList(), directory);
+    List<String> sources = directories(release, SOURCES, "java/.*");
+    export(release, sources, directory);
     Path classes = directory.resolve("classes");
     String libraries = libraries();
     List<String> arguments =
@@ -40,8 +43,8 @@ final class ReleaseBuild {
     arguments.addAll(
         List.of("-cp", libraries + File.pathSeparator + discovery(), "-d", classes.toString()));
     List<String> path = new ArrayList<>(List.of(classes.toString()));
-    for (String module : MODULES) {
-      Path main = directory.resolve(module).resolve("src/main");
+    for (String source : sources) {
+      Path main = directory.resolve(source);
       try (Stream<Path> files = Files.walk(main.resolve("java"))) {
         files.map(Path::toString).filter(name -> name.endsWith(".java")).forEach(arguments::add);
       }
@@ -62,16 +65,8 @@ final class ReleaseBuild {
   /** Copies the release's files below the given paths into the directory. */
   static void export(Release release, List<String> paths, Path directory) throws IOException {
     Path archive = Files.createDirectories(directory).resolve("sources.zip");
-    Program.Ended git =
-        Program.of("git", "archive", "--output", archive, release.commit())
-            .with(paths)
-            .in(Checkout.ROOT)
-            .run();
-    assertThat(git.exitCode())
-        .as(
-            "%s has to be in the Git history; try git fetch --unshallow. Git said: %s",
-            release.commit(), git.output())
-        .isZero();
+    output(
+        release, Program.of("git", "archive", "--output", archive, release.commit()).with(paths));
     try (FileSystem zip = FileSystems.newFileSystem(archive);
         Stream<Path> files = Files.walk(zip.getPath("/"))) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
@@ -80,6 +75,30 @@ final class ReleaseBuild {
         Files.copy(file, copy);
       }
     }
+  }
+
+  /**
+   * Returns the release's directories that match one pattern and have a file matching the other.
+   */
+  static List<String> directories(Release release, String directory, String file) {
+    String files =
+        output(release, Program.of("git", "ls-tree", "-r", "--name-only", release.commit()));
+    return Pattern.compile("(?m)^(" + directory + ")/" + file + "$")
+        .matcher(files)
+        .results()
+        .map(found -> found.group(1))
+        .distinct()
+        .toList();
+  }
+
+  private static String output(Release release, Program command) {
+    Program.Ended git = command.in(Checkout.ROOT).run();
+    assertThat(git.exitCode())
+        .as(
+            "%s has to be in the Git history; try git fetch --unshallow. Git said: %s",
+            release.commit(), git.output())
+        .isZero();
+    return git.output();
   }
 
   /**

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -30,7 +31,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -40,8 +43,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("extended")
 @Tag("applications")
 class ReleasedProgramsIT {
-  /** What the POMs of the first three releases call their own version. */
-  private static final String RELEASED_VERSION = "0.1.0-SNAPSHOT";
+  /** The directories in which the releases keep their example projects. */
+  private static final String PROJECTS = ".*/(src/it|examples)/[^/\\n]+|.*/src/release";
+
+  private static final String SCALA_SHOP = "(scala-)?shop";
+
+  /** The projects that a test of this class starts. All others have to bring their own tests. */
+  private static final String STARTED =
+      "shaded-jar|spring-boot|release|main|carts|other-libraries|" + SCALA_SHOP;
 
   private static final String QUICK = "-XX:TieredStopAtLevel=1";
   private static final String PASSED = "Tests run: [1-9]\\d*, Failures: 0, Errors: 0, Skipped: 0";
@@ -67,17 +76,35 @@ class ReleasedProgramsIT {
     running.forEach(RunningProgram::close);
   }
 
-  /** Before 0.3.0 it imports {@code pekko-raft-parent} as its BOM. */
+  static Stream<Arguments> projectsWithTests() {
+    return Stream.of(Release.values())
+        .flatMap(
+            release ->
+                projects(release).stream()
+                    .map(ReleasedProgramsIT::name)
+                    .filter(name -> !name.matches(STARTED))
+                    .map(name -> Arguments.of(release, name)));
+  }
+
+  static List<Release> sinceTheJournal() {
+    return Release.since(Release.V0_3_0);
+  }
+
+  static List<Release> sinceTheNestedModules() {
+    return Release.since(Release.V0_4_0);
+  }
+
+  /** Before 0.3.0 the inventory imports {@code pekko-raft-parent} as its BOM. */
   @ParameterizedTest
-  @EnumSource
-  void the_project_with_the_test_kit_passes_its_tests(Release release) throws IOException {
-    assertThat(maven(project(release, "testkit/src/it/inventory"), "test")).containsPattern(PASSED);
+  @MethodSource("projectsWithTests")
+  void a_project_passes_its_tests(Release release, String name) throws IOException {
+    assertThat(maven(project(release, name), "package")).containsPattern(PASSED);
   }
 
   @ParameterizedTest
   @EnumSource(names = "V0_1_0", mode = EnumSource.Mode.EXCLUDE)
   void three_processes_of_the_shaded_jar_form_a_group(Release release) throws IOException {
-    Path project = project(release, "cluster-bootstrap/src/it/shaded-jar");
+    Path project = project(release, "shaded-jar");
     maven(project, "package");
     List<Integer> ports = FreePorts.take(3);
     for (int i = 0; i < 3; i++) {
@@ -99,7 +126,7 @@ class ReleasedProgramsIT {
   @ParameterizedTest
   @EnumSource(names = "V0_1_0", mode = EnumSource.Mode.EXCLUDE)
   void the_application_of_spring_boot_counts_a_visitor(Release release) throws IOException {
-    Path project = project(release, "cluster-bootstrap/src/it/spring-boot");
+    Path project = project(release, "spring-boot");
     maven(project, "package");
     int port = FreePorts.take();
     RunningProgram shop =
@@ -138,10 +165,31 @@ class ReleasedProgramsIT {
         "-Drelease.resources=journal/resources");
   }
 
+  @ParameterizedTest
+  @MethodSource("sinceTheNestedModules")
+  void the_application_that_depends_on_the_core_counts_a_visitor(Release release)
+      throws IOException {
+    runWithOneDependency(
+        release, "shop.Shop", "-Drelease.artifact=pekko-raft-core", "-Drelease.type=jar");
+  }
+
+  @ParameterizedTest
+  @MethodSource("sinceTheNestedModules")
+  void the_entity_that_depends_on_the_journal_plugin_counts_a_visitor(Release release)
+      throws IOException {
+    runWithOneDependency(
+        release,
+        "shop.Visits",
+        "-Drelease.artifact=pekko-raft-journal-plugin",
+        "-Drelease.type=jar",
+        "-Drelease.sources=journal/java",
+        "-Drelease.resources=journal/resources");
+  }
+
   /** Builds the project of the release's {@code bin/release}, which takes properties. */
   private void runWithOneDependency(Release release, String main, String... properties)
       throws IOException {
-    Path project = project(release, "cluster-bootstrap/src/release", "cluster-bootstrap/src/it");
+    Path project = project(release, "release");
     Path target = directory.resolve("target");
     List<String> arguments = new ArrayList<>(List.of(properties));
     arguments.addAll(
@@ -159,27 +207,39 @@ class ReleasedProgramsIT {
   }
 
   /** Its POM starts the server, and fails unless that ends with the exit code 0. */
-  @Test
-  void the_project_that_depends_on_the_server_as_a_pom_starts_it() throws IOException {
-    Path project = project(Release.V0_3_0, "cluster-bootstrap/src/server/src/it/main");
+  @ParameterizedTest
+  @MethodSource("sinceTheJournal")
+  void the_project_that_depends_on_the_server_starts_it(Release release) throws IOException {
+    Path project = project(release, "main");
     assertThat(maven(project, "process-sources")).contains("pekko-raft " + ProductVersion.get());
   }
 
-  @Test
-  void the_scala_application_gets_its_answer() throws IOException {
-    Path project = project(Release.V0_3_0, "cluster-bootstrap/src/poms/scala_2.13/src/it/shop");
+  @ParameterizedTest
+  @MethodSource("sinceTheJournal")
+  void the_scala_application_gets_its_answer(Release release) throws IOException {
+    Path project = project(release, SCALA_SHOP);
     assertThat(maven(project, "process-classes")).contains("apples: Success(5)");
   }
 
-  @Test
-  void the_tutorial_passes_its_tests() throws IOException {
-    Path project = project(Release.V0_3_0, "cluster-bootstrap/src/it/tutorial");
-    assertThat(maven(project, "package")).containsPattern(PASSED);
+  @ParameterizedTest
+  @MethodSource("sinceTheNestedModules")
+  void the_journal_works_beside_kafka_streams(Release release) throws IOException {
+    Path project = project(release, "other-libraries");
+    maven(project, "package");
+    Path target = project.resolve("journal-first/target");
+    String path =
+        target.resolve("classes")
+            + File.pathSeparator
+            + Files.readString(target.resolve("class-path"));
+    Program shop = Program.java(path, "shop.Shop", List.of(QUICK, "-Djava.io.tmpdir=" + directory));
+    assertThat(alone(shop).with("streams", "journal").output().lines())
+        .contains("streams: 2", "journal: 1");
   }
 
-  @Test
-  void the_carts_store_an_item_and_their_projection_counts_it() throws IOException {
-    Path project = project(Release.V0_3_0, "cluster-bootstrap/src/it/carts");
+  @ParameterizedTest
+  @MethodSource("sinceTheJournal")
+  void the_carts_store_an_item_and_their_projection_counts_it(Release release) throws IOException {
+    Path project = project(release, "carts");
     maven(project, "package");
     int port = FreePorts.takeInARow(3);
     RunningProgram carts =
@@ -188,6 +248,7 @@ class ReleasedProgramsIT {
                 .variable("JAVA_HOME", System.getProperty("java.home"))
                 .variable("JAVA_TOOL_OPTIONS", "-Dpekko-raft.downing.stop-after=20s")
                 .variable("CARTS_PORT", FreePorts.takeInARow(3))
+                .variable("CARTS_MANAGEMENT_PORT", FreePorts.takeInARow(3))
                 .variable("CARTS_HTTP_PORT", port));
     carts.awaitOutput("Try this");
     String cart = "200 {\"items\":{\"tea\":2}}";
@@ -199,21 +260,42 @@ class ReleasedProgramsIT {
         carts::output);
   }
 
-  /** Copies a project out of a release, and gives it the present version of pekko-raft. */
-  private Path project(Release release, String path, String... otherSources) throws IOException {
-    List<String> paths = new ArrayList<>(List.of("pom.xml", path));
-    paths.addAll(List.of(otherSources));
+  private static List<String> projects(Release release) {
+    return ReleaseBuild.directories(release, PROJECTS, "pom\\.xml");
+  }
+
+  private static String name(String project) {
+    return project.substring(project.lastIndexOf('/') + 1);
+  }
+
+  /**
+   * Copies the projects out of a release, because one may use the sources of another. Returns the
+   * one whose name matches the pattern, with the present version of pekko-raft.
+   */
+  private Path project(Release release, String pattern) throws IOException {
+    List<String> paths = new ArrayList<>(projects(release));
+    List<String> named = paths.stream().filter(path -> name(path).matches(pattern)).toList();
+    assertThat(named).as("the project %s of %s", pattern, release).hasSize(1);
+    paths.add("pom.xml");
     Path sources = directory.resolve("release");
     ReleaseBuild.export(release, paths, sources);
     String root = Files.readString(sources.resolve("pom.xml"));
     Files.delete(sources.resolve("pom.xml"));
-    Path pom = sources.resolve(path).resolve("pom.xml");
-    String text = Files.readString(pom).replace(RELEASED_VERSION, ProductVersion.get());
-    // The release's build filled in these versions of plugins and libraries from its root POM.
-    Files.writeString(
-        pom,
-        Pattern.compile("@([a-z.]+)@").matcher(text).replaceAll(at -> property(root, at.group(1))));
-    return sources.resolve(path);
+    Path project = sources.resolve(named.get(0));
+    try (Stream<Path> files = Files.walk(project)) {
+      for (Path pom : files.filter(file -> file.endsWith("pom.xml")).toList()) {
+        String text =
+            Files.readString(pom)
+                .replace(">" + property(root, "version") + "<", ">" + ProductVersion.get() + "<");
+        // The release's build filled in these versions of plugins and libraries from its root POM.
+        Files.writeString(
+            pom,
+            Pattern.compile("@([a-z.]+)@")
+                .matcher(text)
+                .replaceAll(at -> property(root, at.group(1))));
+      }
+    }
+    return project;
   }
 
   private static String property(String pom, String name) {

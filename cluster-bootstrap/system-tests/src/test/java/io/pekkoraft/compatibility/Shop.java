@@ -50,6 +50,9 @@ public final class Shop {
       pekko.actor.serialization-bindings { "io.pekkoraft.compatibility.Shop$Cbor" = jackson-cbor }
       """;
 
+  /** The key of each projection. */
+  public static final String ALL_SLICES = "0-1023";
+
   private static final EntityTypeKey<Add> CARTS = EntityTypeKey.create(Add.class, "Cart");
 
   private Shop() {}
@@ -144,10 +147,10 @@ public final class Shop {
   }
 
   /** Returns a projection of all carts, which gives the handler lines like those of the query. */
-  public static RaftProjection<Offset, EventEnvelope<String>> shipping(
-      ActorSystem<?> system, Consumer<String> handler) {
+  public static RaftProjection<Offset, EventEnvelope<String>> projection(
+      String name, ActorSystem<?> system, Consumer<String> handler) {
     return RaftProjection.atLeastOnce(
-        ProjectionId.of("shipping", "0-1023"),
+        ProjectionId.of(name, ALL_SLICES),
         EventSourcedProvider.<String>eventsBySlices(
             system, RaftReadJournal.IDENTIFIER, CARTS.name(), 0, 1023),
         () ->

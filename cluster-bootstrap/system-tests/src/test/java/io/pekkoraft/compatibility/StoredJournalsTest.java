@@ -12,6 +12,8 @@ import io.pekkoraft.downing.ClusterNode;
 import io.pekkoraft.downing.Roster;
 import io.pekkoraft.journal.JournalPlacement;
 import io.pekkoraft.journal.RaftJournal;
+import io.pekkoraft.journal.admin.JournalAdmin;
+import io.pekkoraft.journal.admin.ProjectionStatus;
 import io.pekkoraft.replicated.ReplicatedRef;
 import io.pekkoraft.testing.Waiting;
 import java.io.ByteArrayOutputStream;
@@ -91,7 +93,7 @@ class StoredJournalsTest {
       List<Node> nodes =
           FOUNDERS.stream().map(id -> new Node(systems.start(id, SETTINGS + cluster))).toList();
       checkContent(nodes);
-      checkThatItGoesOn(nodes.get(1));
+      checkThatItGoesOn(nodes.get(1), release);
 
       for (Node node : nodes) {
         Waiting.await("a node lease").until(() -> get(PekkoRaft.get(node.system).health()).ready());
@@ -157,7 +159,7 @@ class StoredJournalsTest {
       assertThat(placement.isSettled()).isTrue();
       assertThat(nodes.stream().flatMap(node -> RaftJournal.get(node.system).members().stream()))
           .hasSize(6);
-      checkThatItGoesOn(nodes.get(4));
+      checkThatItGoesOn(nodes.get(4), release);
     }
   }
 
@@ -165,21 +167,28 @@ class StoredJournalsTest {
     return SETTINGS + "pekko-raft.journal { replicas = 3, zone = zone-%s }".formatted(id);
   }
 
+  /** The directory {@code backups} has single files, and {@code sets} a set of raft backup. */
   static Stream<Arguments> archives() {
-    return releases().stream()
-        .flatMap(release -> Stream.of(PARTITIONED, PLACED).map(zip -> Arguments.of(release, zip)));
+    return Stream.concat(backups(Release.V0_3_0, "backups"), backups(Release.V0_4_0, "sets"));
+  }
+
+  private static Stream<Arguments> backups(Release first, String directory) {
+    return Release.since(first).stream()
+        .flatMap(
+            release ->
+                Stream.of(PARTITIONED, PLACED).map(zip -> Arguments.of(release, zip, directory)));
   }
 
   @ParameterizedTest
   @MethodSource("archives")
-  void a_node_that_is_restored_from_the_backups_has_everything(Release release, String archive)
-      throws IOException {
+  void a_node_that_is_restored_from_the_backups_has_everything(
+      Release release, String archive, String directory) throws IOException {
     release.unpack(archive, temp);
-    restore("backups");
+    restore(directory);
     try (Systems systems = new Systems(temp, "r")) {
       Node node = new Node(systems.start("r", archive.equals(PLACED) ? placed("r") : SETTINGS));
       checkContent(List.of(node));
-      checkThatItGoesOn(node);
+      checkThatItGoesOn(node, release);
     }
   }
 
@@ -222,7 +231,7 @@ class StoredJournalsTest {
     assertThat(price.revision()).isEqualTo(wasDeleted ? 3 : 2);
   }
 
-  private void checkThatItGoesOn(Node node) throws IOException {
+  private void checkThatItGoesOn(Node node, Release release) throws IOException {
     for (String name : NAMES) {
       assertThat(get(node.stock.askOnce(name, Duration.ofDays(1), new Shop.Deliver(name, 2))))
           .as("the reply that was stored")
@@ -235,12 +244,35 @@ class StoredJournalsTest {
     List<String> events = stored("events");
     String lastHandled = events.get(events.size() / 2 - 1);
     List<String> handled = new CopyOnWriteArrayList<>();
-    var projection = Shop.shipping(node.system, handled::add);
+    var projection = Shop.projection("shipping", node.system, handled::add);
     assertThat(get(projection.storedOffset(node.system)))
         .contains(Offset.sequence(Long.parseLong(lastHandled.split(" ", -1)[0])));
 
     assertThat(addToCart(node, "ann-early", "new")).hasSize(13).endsWith("new");
     node.system.systemActorOf(projection.behavior(), "shipping", Props.empty());
+    checkThatOnlyLaterEventsAreHandled(handled);
+    if (release != Release.V0_3_0) { // which could not pause a projection
+      checkThatThePausedProjectionResumes(node);
+    }
+  }
+
+  private void checkThatThePausedProjectionResumes(Node node) throws IOException {
+    List<String> handled = new CopyOnWriteArrayList<>();
+    var projection = Shop.projection("billing", node.system, handled::add);
+    node.system.systemActorOf(projection.behavior(), "billing", Props.empty());
+    JournalAdmin admin = JournalAdmin.get(node.system);
+    assertThat(get(admin.projections()))
+        .filteredOn(ProjectionStatus::isPaused)
+        .map(ProjectionStatus::name)
+        .containsExactly("billing");
+    assertThat(handled).isEmpty();
+
+    get(admin.resume("billing", Shop.ALL_SLICES));
+    checkThatOnlyLaterEventsAreHandled(handled);
+  }
+
+  private void checkThatOnlyLaterEventsAreHandled(List<String> handled) throws IOException {
+    List<String> events = stored("events");
     Waiting.await("the new event is handled")
         .until(() -> handled.stream().anyMatch(line -> line.endsWith("Cart|ann-early 13 new")));
     assertThat(handled.subList(0, handled.size() - 1))

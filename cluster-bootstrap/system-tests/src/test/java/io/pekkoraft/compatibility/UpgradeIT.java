@@ -170,20 +170,36 @@ class UpgradeIT {
     checkThatAllMessagesWereUnderstood(ALL);
   }
 
+  @Test
+  @Tag("slow")
+  void a_cluster_application_is_upgraded_node_by_node_and_loses_no_confirmed_event()
+      throws Exception {
+    upgradeCluster(classPath(Release.newest()));
+  }
+
+  static List<Release> olderReleasesWithTheJournal() {
+    return olderReleases().stream().filter(Release.since(Release.V0_3_0)::contains).toList();
+  }
+
+  @ParameterizedTest
+  @MethodSource("olderReleasesWithTheJournal")
+  @Tag("extended")
+  void a_cluster_application_of_an_older_release_is_upgraded_node_by_node(Release release)
+      throws Exception {
+    upgradeCluster(classPath(release));
+  }
+
   /**
    * The nodes run sharded persistent entities with the replicated journal and node leases ({@link
    * ShardedApplication}). Every cart moves at least once, and recovers from what the other version
    * has stored.
    */
-  @Test
-  @Tag("slow")
-  void a_cluster_application_is_upgraded_node_by_node_and_loses_no_confirmed_event()
-      throws Exception {
+  private void upgradeCluster(String previous) throws Exception {
     application = ShardedApplication.class;
     // No node is killed, so this does no harm, and lets 0.3.0 run on a slow machine.
     downingSettings = "pekko-raft.downing.stop-after = 20 s\n";
     for (String id : MEMBERS) {
-      start(id, classPath(Release.newest()));
+      start(id, previous);
     }
     awaitRounds();
     for (String id : List.of("c", "a", "b")) {

@@ -33,8 +33,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,7 +45,8 @@ import picocli.CommandLine.Model.CommandSpec;
 /**
  * Existing configurations, scripts and unit files keep working: {@code offered-settings.conf} of
  * each release, in {@code src/test/compatibility}, lists what they can have used. {@code
- * HttpApiTest} and {@code OfferedRoutesTest} check the HTTP routes.
+ * HttpApiTest} and {@code OfferedRoutesTest} check the HTTP routes, and {@code OfferedCommandsTest}
+ * starts the programs of the scripts.
  */
 class OfferedSettingsTest {
   private static final Config FIRST = read(Release.V0_1_0);
@@ -173,31 +172,6 @@ class OfferedSettingsTest {
         .contains("none.conf does not exist");
   }
 
-  /** A command in {@code bin}, with arguments that it takes. */
-  record Call(String command, List<String> arguments) {}
-
-  static Stream<Call> calls() {
-    return releases().stream()
-        .flatMap(release -> read(release).getConfig("commands").entrySet().stream())
-        .map(
-            one ->
-                new Call(one.getKey(), List.of(one.getValue().unwrapped().toString().split(" "))))
-        .distinct();
-  }
-
-  /** It complains of the last argument alone, so it has understood those before. */
-  @ParameterizedTest
-  @MethodSource("calls")
-  void each_command_takes_its_arguments(Call call) throws IOException {
-    Matcher main =
-        Pattern.compile("io\\.pekkoraft\\.\\S+")
-            .matcher(Files.readString(Checkout.file("bin/" + call.command())));
-    assertThat(main.find()).isTrue();
-    Program command = java(main.group()).with(call.arguments());
-    assertThat(command.with("--not-one-of-its-arguments", "x").run().output())
-        .containsPattern("unknown.*--not-one-of-its-arguments");
-  }
-
   @Test
   void each_command_explains_itself_without_building_anything() throws IOException {
     try (Stream<Path> commands = Files.list(Checkout.file("bin"))) {
@@ -206,12 +180,6 @@ class OfferedSettingsTest {
         assertThat(help(name)).startsWith("usage: " + name);
       }
     }
-    calls()
-        .forEach(
-            call ->
-                assertThat(call.arguments())
-                    .filteredOn(argument -> argument.startsWith("--"))
-                    .allMatch(help(call.command())::contains));
   }
 
   @ParameterizedTest
