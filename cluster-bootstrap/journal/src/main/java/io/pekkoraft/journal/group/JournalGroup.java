@@ -218,11 +218,7 @@ public final class JournalGroup implements SystemService {
     if (awaited != null) {
       StoreChecks.start(here.system(), partitions);
     }
-    // In a simulation, one more actor would change what each seed does. There it starts at its
-    // first use.
-    if (settings.usesRocksDb()) {
-      var unused = JournalAdmin.serving(this);
-    }
+    var unused = JournalAdmin.serving(this);
   }
 
   public JournalClients clients() {
