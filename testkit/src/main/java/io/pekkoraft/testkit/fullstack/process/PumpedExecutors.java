@@ -18,6 +18,9 @@ import org.apache.pekko.dispatch.ExecutorServiceFactory;
  */
 @InternalApi
 public final class PumpedExecutors extends ExecutorServiceConfigurator {
+  /** The dispatcher of the actors whose work depends on the log level. */
+  static final String LOG_DISPATCHER = "pekko.actor.simulated-log-dispatcher";
+
   private final MachineBoot boot = MachineBoot.current();
 
   /** Called by Pekko. */
@@ -32,6 +35,9 @@ public final class PumpedExecutors extends ExecutorServiceConfigurator {
   }
 
   private ExecutorService create(String id) {
+    if (id.equals(LOG_DISPATCHER)) {
+      return new LogThread(boot);
+    }
     return boot.machine().isDiskThread(id) ? new DiskThread(boot, id) : new Pumped(boot, id);
   }
 
@@ -87,6 +93,20 @@ public final class PumpedExecutors extends ExecutorServiceConfigurator {
     @Override
     public boolean awaitTermination(long timeout, TimeUnit unit) {
       return true;
+    }
+  }
+
+  /** Works also while its process hangs or is paused, because a postponed task would be a step. */
+  private static final class LogThread extends Pumped {
+    LogThread(MachineBoot boot) {
+      super(boot, LOG_DISPATCHER);
+    }
+
+    @Override
+    public void execute(Runnable task) {
+      if (!boot.isOver()) {
+        boot.time().betweenSteps(task);
+      }
     }
   }
 

@@ -5,8 +5,11 @@ import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.actor.ActorSystemImpl;
 import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.Deploy;
 import org.apache.pekko.actor.DynamicAccess;
+import org.apache.pekko.actor.InternalActorRef;
 import org.apache.pekko.actor.LocalActorRefProvider;
+import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.RootActorPath;
 import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.event.EventStream;
@@ -38,6 +41,28 @@ public final class SimulatedRefProvider extends LocalActorRefProvider {
   public void init(ActorSystemImpl system) {
     super.init(system);
     boot.attach(new ParcelSerializer(system, this));
+  }
+
+  /**
+   * The event stream has an actor that watches its subscribers. The log level decides whether the
+   * loggers are among them, so that actor runs with the loggers. Pekko has no setting for this.
+   */
+  @Override
+  public InternalActorRef actorOf(
+      ActorSystemImpl system,
+      Props props,
+      InternalActorRef supervisor,
+      ActorPath path,
+      boolean systemService,
+      Option<Deploy> deploy,
+      boolean lookupDeploy,
+      boolean async) {
+    Props placed =
+        systemService && path.name().startsWith("eventStreamUnsubscriber-")
+            ? props.withDispatcher(PumpedExecutors.LOG_DISPATCHER)
+            : props;
+    return super.actorOf(
+        system, placed, supervisor, path, systemService, deploy, lookupDeploy, async);
   }
 
   private boolean isHere(Address other) {

@@ -41,6 +41,8 @@ public final class VirtualConfigurations {
                     key.substring(0, key.length() - "executor".length()) + "type", "Dispatcher");
               }
             });
+    forced.put(PumpedExecutors.LOG_DISPATCHER + ".executor", PumpedExecutors.class.getName());
+    forced.put("pekko.loggers-dispatcher", PumpedExecutors.LOG_DISPATCHER);
     forced.put("pekko.actor.provider", SimulatedRefProvider.class.getName());
     forced.put("pekko.scheduler.implementation", VirtualScheduler.class.getName());
     forced.put("pekko.fail-mixed-versions", "off"); // a matter of the class path, not of a run

@@ -3,7 +3,9 @@ package io.pekkoraft.testkit.fullstack.process;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import scala.concurrent.BlockContext;
@@ -29,6 +31,7 @@ public final class VirtualTime {
 
   private final SplittableRandom random;
   private final List<Runnable> ready = new ArrayList<>();
+  private final Queue<Runnable> logging = new ConcurrentLinkedQueue<>();
   private final PriorityQueue<Due> due =
       new PriorityQueue<>(
           (one, other) ->
@@ -58,6 +61,7 @@ public final class VirtualTime {
   private final class Pumping implements BlockContext {
     @Override
     public <T> T blockOn(scala.Function0<T> thunk, CanAwait permission) {
+      runLogging();
       while (!ready.isEmpty()) {
         runOneReady();
       }
@@ -97,6 +101,20 @@ public final class VirtualTime {
     }
   }
 
+  /**
+   * Runs a task of Pekko's logging before the next step. The task is no step and draws no random
+   * number, so the log level does not change a run. Any thread may call this method.
+   */
+  void betweenSteps(Runnable task) {
+    logging.add(task);
+  }
+
+  private void runLogging() {
+    for (Runnable task = logging.poll(); task != null; task = logging.poll()) {
+      task.run();
+    }
+  }
+
   public void at(long nanos, Runnable what) {
     due.add(new Due(Math.max(nanos, nowNanos), sequence++, what));
   }
@@ -107,6 +125,7 @@ public final class VirtualTime {
 
   /** Runs the next thing that happens until {@code endNanos}; false if there is none. */
   boolean step(long endNanos) {
+    runLogging();
     if (toldElsewhere) {
       throw new AssertionError(ELSEWHERE);
     }
@@ -181,6 +200,7 @@ public final class VirtualTime {
     Runnable task = ready.remove(which);
     count();
     task.run();
+    runLogging();
   }
 
   private void count() {
