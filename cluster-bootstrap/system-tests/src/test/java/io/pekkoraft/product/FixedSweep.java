@@ -3,6 +3,9 @@ package io.pekkoraft.product;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -34,18 +37,41 @@ final class FixedSweep {
     return LongStream.of(seeds).mapToObj(Draw::of);
   }
 
-  /** Each pair that this part draws must really occur in it, and so must these situations. */
-  void run(Situation... situations) throws Exception {
+  /**
+   * Each pair that this part draws must really occur in it, and so must these situations. Any
+   * change of timing gives a seed another run, so further seeds make up for what chance has left
+   * out.
+   *
+   * @param situations each with a feature or operation without which it cannot occur
+   */
+  void run(Map<Situation, String> situations) throws Exception {
     Sweep sweep = new Sweep();
     sweep.run(LongStream.of(seeds), 1);
     sweep.requirePassed();
-    Coverage drawn = new Coverage();
-    mixes().forEach(mix -> drawn.add(mix.features()));
-    assertThat(sweep.coverage().missing())
-        .filteredOn(pair -> !drawn.missing().contains(pair))
-        .as("pairs that were drawn, but never occurred")
-        .isEmpty();
-    assertThat(sweep.counts().keySet())
-        .containsAll(Stream.of(situations).map(Situation::name).toList());
+    for (List<String> pair : List.copyOf(sweep.coverage().missing())) {
+      if (!mixesWith(pair).isEmpty()) {
+        reach(sweep, "the pair " + pair, pair, () -> !sweep.coverage().missing().contains(pair));
+      }
+    }
+    new TreeMap<>(situations)
+        .forEach(
+            (situation, need) ->
+                reach(
+                    sweep,
+                    situation.name(),
+                    List.of(need),
+                    () -> sweep.counts().containsKey(situation.name())));
+  }
+
+  private void reach(Sweep sweep, String goal, List<String> needs, BooleanSupplier isReached) {
+    List<Mix> fitting = mixesWith(needs);
+    assertThat(fitting).as("seeds that draw %s", needs).isNotEmpty();
+    sweep.runUntil(isReached, fitting);
+    sweep.requirePassed();
+    assertThat(isReached.getAsBoolean()).as("%s has occurred", goal).isTrue();
+  }
+
+  private List<Mix> mixesWith(List<String> names) {
+    return mixes().filter(mix -> mix.names().containsAll(names)).toList();
   }
 }

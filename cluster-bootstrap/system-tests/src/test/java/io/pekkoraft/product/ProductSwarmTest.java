@@ -2,9 +2,12 @@ package io.pekkoraft.product;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import io.pekkoraft.testkit.quality.QualityFigures;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -12,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.slf4j.LoggerFactory;
 
 /**
  * The whole product under random workloads, operations and faults. {@link FixedSweep} has the seeds
@@ -51,6 +55,22 @@ class ProductSwarmTest {
     assertThat(Run.of(mix)).isEqualTo(Run.of(mix));
   }
 
+  @Test
+  @Tag("sweep")
+  void the_log_does_not_change_a_run() {
+    Mix mix =
+        Mix.parse(1, "THREE_MEMBERS,NO_FOURTH,JOURNAL,commands,entities,orderly restart,move");
+    Run.Result quiet = Run.of(mix);
+    Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
+    Level before = root.getLevel();
+    root.setLevel(Level.DEBUG);
+    try {
+      assertThat(Run.of(mix)).usingRecursiveComparison().ignoringFields("hash").isEqualTo(quiet);
+    } finally {
+      root.setLevel(before);
+    }
+  }
+
   /** The hash covers the bytes of events, and those have a UUID that Pekko draws by itself. */
   @Test
   @Tag("sweep")
@@ -68,25 +88,28 @@ class ProductSwarmTest {
   void a_sole_founder_that_loses_its_disk_returns_to_a_partition_that_was_repaired() {
     String features =
         "GROWN_FROM_ONE,NO_FOURTH,JOURNAL,commands,repair of a partition,unreachable replacement";
-    Run.Result result =
-        LongStream.range(0, 20)
-            .mapToObj(seed -> Run.of(Mix.parse(seed, features)))
-            .filter(
-                run -> run.report().matches("(?s).*is to be repaired.*a leads a second group.*"))
-            .findFirst()
-            .orElseThrow();
-    assertThat(result.violated()).as(result.report()).isNull();
+    runUntilTheStoryHas("(?s)is to be repaired.*a leads a second group", features);
   }
 
-  /** In this run a read is answered from that store before any command is applied to it. */
   @Test
   @Tag("sweep")
   void a_group_that_is_recovered_from_several_directories_begins_with_the_survivors_store() {
-    Mix mix = Draw.of(34783359608L);
-    assertThat(mix.features()).contains("DURABLE_STATE", "reads");
-    Run.Result result = Run.of(mix);
-    assertThat(result.report()).contains("recover from [c, d, b]");
-    assertThat(result.violated()).as(result.report()).isNull();
+    runUntilTheStoryHas(
+        "(?s)recover from \\[\\w, \\w](?!.*(is refused|the operator restarts))",
+        "THREE_MEMBERS,VOTER,DURABLE_STATE,commands,reads,lost majority");
+  }
+
+  /** Tries seeds until one reaches a situation. All of them have to pass. */
+  private static void runUntilTheStoryHas(String regex, String features) {
+    Pattern situation = Pattern.compile(regex);
+    for (long seed = 0; seed < 100; seed++) {
+      Run.Result result = Run.of(Mix.parse(seed, features));
+      assertThat(result.violated()).as(result.report()).isNull();
+      if (situation.matcher(result.report()).find()) {
+        return;
+      }
+    }
+    throw new AssertionError("no run of " + features + " has reached " + regex);
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.pekkoraft.product;
 
 import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -15,9 +16,10 @@ class ProductSweepFirstTest {
   @Timeout(value = 30, unit = TimeUnit.MINUTES) // it needs about three minutes of a core
   void these_seeds_keep_all_promises() throws Exception {
     FixedSweep.FIRST.run(
-        Situation.ENTITY_REFUSED,
-        Situation.NODE_DOWNED,
-        Situation.IDLE_CLIENT_SERVED,
-        Situation.ERASURE_COMPLETE);
+        Map.of(
+            Situation.ENTITY_REFUSED, "entities",
+            Situation.NODE_DOWNED, "node leases",
+            Situation.IDLE_CLIENT_SERVED, "SLEEP",
+            Situation.ERASURE_COMPLETE, "erasure"));
   }
 }

@@ -1,6 +1,7 @@
 package io.pekkoraft.product;
 
 import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -14,6 +15,7 @@ class ProductSweepSecondTest {
   @Test
   @Timeout(value = 30, unit = TimeUnit.MINUTES) // it needs about three minutes of a core
   void these_seeds_keep_all_promises() throws Exception {
-    FixedSweep.SECOND.run(Situation.FAULT_IN_SLEEP, Situation.SLEEPING_LEADER_LOST);
+    FixedSweep.SECOND.run(
+        Map.of(Situation.FAULT_IN_SLEEP, "SLEEP", Situation.SLEEPING_LEADER_LOST, "SLEEP"));
   }
 }

@@ -1,6 +1,7 @@
 package io.pekkoraft.product;
 
 import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -15,6 +16,12 @@ class ProductSweepThirdTest {
   @Timeout(value = 30, unit = TimeUnit.MINUTES) // it needs about three minutes of a core
   void these_seeds_keep_all_promises() throws Exception {
     FixedSweep.THIRD.run(
-        Situation.ENTITY_TIMED_OUT, Situation.RETURN_WITHOUT_SNAPSHOT, Situation.LEADERS_UNEVEN);
+        Map.of(
+            Situation.ENTITY_TIMED_OUT,
+            "entities",
+            Situation.RETURN_WITHOUT_SNAPSHOT,
+            "absent member",
+            Situation.LEADERS_UNEVEN,
+            "SPREADING"));
   }
 }

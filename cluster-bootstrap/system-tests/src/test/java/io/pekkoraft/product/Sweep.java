@@ -9,6 +9,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 
 /** Runs seeds, also after one has failed, and sums up what they found. */
@@ -46,6 +47,17 @@ final class Sweep {
       }
       add(Run.of(Draw.of(seed.getAsLong())));
       next = seed.getAsLong() + 1;
+    }
+  }
+
+  /**
+   * Plays these mixes in turn with other seeds, until the goal is reached, a run fails, or the
+   * limit of further seeds is used up.
+   */
+  void runUntil(BooleanSupplier goal, List<Mix> mixes) {
+    for (int i = 0; i < MOST_FURTHER_SEEDS && reports.isEmpty() && !goal.getAsBoolean(); i++) {
+      Mix mix = mixes.get(i % mixes.size());
+      add(Run.of(new Mix(mix.seed + 1 + i, mix.names())));
     }
   }
 

@@ -39,6 +39,9 @@ class FullStackSwarmTest {
   /** So many seeds draw every fault. */
   private static final int ENOUGH_SEEDS = 30;
 
+  /** Further seeds run only while chance has left out a fault or a kind of damage. */
+  private static final int MOST_FURTHER_SEEDS = 100;
+
   private static final String TEST =
       "mvn -o -pl testkit -am test -Dtest=FullStackSwarmTest#replay ";
 
@@ -92,18 +95,33 @@ class FullStackSwarmTest {
     Map<FullStackFault, Long> faults = new EnumMap<>(FullStackFault.class);
     List<Result> results = new ArrayList<>();
     long started = System.nanoTime();
-    for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
-      Result result = run(seed);
+    boolean mustReachAll = SEEDS >= ENOUGH_SEEDS && ONLY.isEmpty();
+    int most = mustReachAll ? SEEDS + MOST_FURTHER_SEEDS : SEEDS;
+    for (int i = 0; i < SEEDS || (i < most && !missing(results, faults).isEmpty()); i++) {
+      Result result = run(FIRST + i);
       results.add(result);
       result.faults().forEach((fault, count) -> faults.merge(fault, count, Long::sum));
     }
     report(results, faults, (System.nanoTime() - started) / 1e9);
-    if (SEEDS >= ENOUGH_SEEDS && ONLY.isEmpty()) {
-      assertThat(faults).as("every fault is drawn").hasSize(FullStackFault.values().length);
-      assertThat(faults.values()).as("and happens: %s", faults).allMatch(count -> count > 0);
-      assertThat(sum(results, Result::out)).as("damage that takes members out").isPositive();
-      assertThat(sum(results, Result::withoutLoss)).as("damage that does not matter").isPositive();
+    if (mustReachAll) {
+      assertThat(missing(results, faults)).as("never happened").isEmpty();
     }
+  }
+
+  private static List<String> missing(List<Result> results, Map<FullStackFault, Long> faults) {
+    List<String> missing = new ArrayList<>();
+    for (FullStackFault fault : FullStackFault.values()) {
+      if (faults.getOrDefault(fault, 0L) == 0) {
+        missing.add(fault.name());
+      }
+    }
+    if (sum(results, Result::out) == 0) {
+      missing.add("damage that takes members out");
+    }
+    if (sum(results, Result::withoutLoss) == 0) {
+      missing.add("damage that does not matter");
+    }
+    return missing;
   }
 
   /** A red seed once: the check took the true result for a word of a member that has failed. */
