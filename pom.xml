@@ -1020,6 +1020,8 @@
       </modules>
       <properties>
         <test.groups>mutants</test.groups>
+        <!-- Two runs of the whole product may each hold several copies of a log file of 64 MiB. -->
+        <test.heap>-Xmx3g -XX:+UseSerialGC</test.heap>
         <test.excludedGroups/>
       </properties>
     </profile>

@@ -39,7 +39,7 @@
       <optional>true</optional>
     </dependency>
     <dependency>
-      <!-- To run tests by name: those that must fail, and those that mutants of the log are put to. -->
+      <!-- To run tests by name: those that must fail, and those that must find a mutant. -->
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-launcher</artifactId>
       <scope>test</scope>

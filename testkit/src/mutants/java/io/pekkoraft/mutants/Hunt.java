@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -29,29 +30,32 @@ final class Hunt {
    * @param seed that noticed it
    * @param tried how many seeds were tried, this one included
    * @param by the invariant that was violated, or what was thrown
-   * @param features those of the run, for {@link Trial#PRODUCT}; otherwise empty
    */
-  record Catch(long seed, int tried, String by, String features) {}
+  record Catch(long seed, int tried, String by) {}
 
   /**
    * A loader of all classes of this project, in which those that the mutant changes are changed.
    */
-  MutantLoader loader(Mutant mutant) throws IOException {
+  private MutantLoader loader(Mutant mutant) throws IOException {
     return new MutantLoader(compiler.compile(mutant), more);
   }
 
   /**
    * Hunts these mutants on {@code raft.threads} threads, and returns the catches in their order.
    *
+   * @param onCatch is called on those threads, as soon as a mutant is caught
    * @throws AssertionError after all have run, with each one that was not caught or could not run
    */
-  Map<Mutant, Catch> catchAll(List<Mutant> mutants, Function<Mutant, List<Long>> seeds)
+  List<Catch> catchAll(
+      List<Mutant> mutants, Function<Mutant, List<Long>> seeds, BiConsumer<Mutant, Catch> onCatch)
       throws InterruptedException {
     ExecutorService workers = Executors.newFixedThreadPool(Integer.getInteger("raft.threads", 2));
     try {
       Map<Mutant, Future<@Nullable Catch>> hunts = new LinkedHashMap<>();
-      mutants.forEach(one -> hunts.put(one, workers.submit(() -> hunt(one, seeds.apply(one)))));
-      Map<Mutant, Catch> caught = new LinkedHashMap<>();
+      mutants.forEach(
+          one ->
+              hunts.put(one, workers.submit(() -> huntAndReport(one, seeds.apply(one), onCatch))));
+      List<Catch> caught = new ArrayList<>();
       List<String> problems = new ArrayList<>();
       for (Map.Entry<Mutant, Future<@Nullable Catch>> hunt : hunts.entrySet()) {
         try {
@@ -59,7 +63,7 @@ final class Hunt {
           if (found == null) {
             problems.add(hunt.getKey() + ": not caught");
           } else {
-            caught.put(hunt.getKey(), found);
+            caught.add(found);
           }
         } catch (ExecutionException e) {
           problems.add(hunt.getKey() + ": " + e.getCause());
@@ -74,6 +78,19 @@ final class Hunt {
     }
   }
 
+  private @Nullable Catch huntAndReport(
+      Mutant mutant, List<Long> seeds, BiConsumer<Mutant, Catch> onCatch) throws IOException {
+    long begun = System.nanoTime();
+    Catch found = hunt(mutant, seeds);
+    System.out.printf(
+        "%s after %.1f s: %s%n",
+        mutant.id(), (System.nanoTime() - begun) / 1e9, found == null ? "not caught" : found);
+    if (found != null) {
+      onCatch.accept(mutant, found);
+    }
+    return found;
+  }
+
   /**
    * Tries seeds in order, or the tests that the mutant names.
    *
@@ -84,24 +101,23 @@ final class Hunt {
     if (mutant.trial() == Trial.TESTS) {
       return byTests(mutant);
     }
-    LongFunction<@Nullable String> trial = newTrial(loader(mutant), mutant.trial());
+    LongFunction<@Nullable String> trial = loader(mutant).newTrial(mutant);
     int tried = 0;
     for (long seed : seeds) {
       tried++;
       String noticed = trial.apply(seed);
       if (noticed != null) {
         requirePassesUnchanged(
-            "seed " + seed + " of " + mutant.trial(),
-            () -> newTrial(unchanged, mutant.trial()).apply(seed));
-        return new Catch(seed, tried, noticed, "");
+            "seed %d of %s %s".formatted(seed, mutant.trial(), mutant.features()).strip(),
+            () -> unchanged.newTrial(mutant).apply(seed));
+        String violated = noticed.lines().findFirst().orElse("");
+        if (mutant.violates().isEmpty() || mutant.violates().contains(violated)) {
+          return new Catch(seed, tried, violated);
+        }
+        System.out.printf("%s: seed %d has another symptom: %s%n", mutant.id(), seed, violated);
       }
     }
     return null;
-  }
-
-  @SuppressWarnings("unchecked") // as Trial says
-  private static LongFunction<@Nullable String> newTrial(MutantLoader loader, Trial trial) {
-    return (LongFunction<@Nullable String>) loader.newTrial(trial);
   }
 
   /** As if each were a seed. */
@@ -112,8 +128,7 @@ final class Hunt {
       tried++;
       if (NamedTests.failure(changed, test) != null) {
         requirePassesUnchanged(test, () -> NamedTests.failure(unchanged, test));
-        String name = test.substring(test.lastIndexOf('.', test.indexOf('#')) + 1);
-        return new Catch(tried, tried, "`" + name + "`", "");
+        return new Catch(tried, tried, test);
       }
     }
     return null;
@@ -124,7 +139,7 @@ final class Hunt {
    *
    * @param failure runs the unchanged code, and returns null if that passes
    */
-  synchronized void requirePassesUnchanged(String run, Supplier<@Nullable String> failure) {
+  private synchronized void requirePassesUnchanged(String run, Supplier<@Nullable String> failure) {
     if (!passedUnchanged.contains(run)) {
       String noticed = failure.get();
       if (noticed != null) {

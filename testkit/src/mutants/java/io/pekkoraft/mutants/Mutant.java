@@ -19,25 +19,24 @@ import java.util.stream.Stream;
  * @param id the first word of the file's name
  * @param title what is wrong, in a sentence
  * @param origin where such a bug is described or was seen
- * @param breaks the invariants that it violates, in prose. For {@link Trial#PRODUCT} these are
- *     their exact titles, separated by commas, and no other violation counts
+ * @param violates the exact titles of invariants, separated by commas. If there are any, no other
+ *     failure counts. A line {@code breaks:} is only a note for the reader
  * @param trial which runs must notice it
- * @param needs for {@link Trial#PRODUCT}: what a seed has to draw to be worth trying, separated by
- *     commas, as in {@code watches, restore or second formation, no DURABLE_STATE}
- * @param tests those that must notice it, if they are named: {@code package.Class#method}, below
- *     the package of the persistence module unless it begins with {@code node}, {@code testkit} or
- *     {@code io.pekkoraft}; or {@code folder/name.scenario}
+ * @param features for {@link Trial#PRODUCT}: the features, faults and operations of its runs
+ * @param tests the searches that must notice it, each as {@code package.Class#method}
  * @param edits by production file, whose path begins below {@code src/main/java} of any module
  */
 record Mutant(
     String id,
     String title,
     String origin,
-    String breaks,
+    List<String> violates,
     Trial trial,
-    List<String> needs,
+    String features,
     List<String> tests,
     Map<String, List<Edit>> edits) {
+
+  static final Path DIRECTORY = Path.of("src/test/resources/mutants");
 
   /**
    * One changed place.
@@ -49,12 +48,17 @@ record Mutant(
 
   /** The same mutant, put to another trial. */
   Mutant on(Trial other) {
-    return new Mutant(id, title, origin, breaks, other, needs, tests, edits);
+    return new Mutant(id, title, origin, violates, other, features, tests, edits);
   }
 
-  /** All mutants of a directory, in the order of their names. */
+  /** Returns the mutants of the module whose tests are running. */
+  static List<Mutant> all() throws IOException {
+    return readAll(DIRECTORY);
+  }
+
+  /** Returns the mutants in and below a directory, in the order of their paths. */
   static List<Mutant> readAll(Path directory) throws IOException {
-    try (Stream<Path> files = Files.list(directory)) {
+    try (Stream<Path> files = Files.walk(directory)) {
       List<Mutant> mutants = new ArrayList<>();
       for (Path file : files.filter(f -> f.toString().endsWith(".mutant")).sorted().toList()) {
         mutants.add(read(String.valueOf(file.getFileName()), Files.readAllLines(file)));
@@ -98,15 +102,15 @@ record Mutant(
         id,
         lines.get(0).strip(),
         need(id, keys, "origin"),
-        need(id, keys, "breaks"),
+        list(keys.getOrDefault("violates", "")),
         Trial.named(need(id, keys, "trial")),
-        list(keys.getOrDefault("needs", "")),
+        keys.getOrDefault("features", ""),
         list(keys.getOrDefault("tests", "")),
         edits);
   }
 
   /** The parts of a value that are separated by commas. */
-  static List<String> list(String value) {
+  private static List<String> list(String value) {
     return Arrays.stream(value.split(",", -1))
         .map(String::strip)
         .filter(name -> !name.isEmpty())

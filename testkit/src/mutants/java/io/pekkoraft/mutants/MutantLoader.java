@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Loads this project's classes once more, apart from all others, and some of them changed. So a
@@ -35,9 +37,15 @@ final class MutantLoader extends ClassLoader {
   }
 
   /** The trial, of classes of this loader alone. */
-  Object newTrial(Trial trial) {
+  @SuppressWarnings("unchecked") // as Trial says
+  LongFunction<@Nullable String> newTrial(Mutant mutant) {
     try {
-      return loadClass(trial.className()).getConstructor().newInstance();
+      Class<?> type = loadClass(mutant.trial().className());
+      Object trial =
+          mutant.trial() == Trial.PRODUCT
+              ? type.getConstructor(String.class).newInstance(mutant.features())
+              : type.getConstructor().newInstance();
+      return (LongFunction<@Nullable String>) trial;
     } catch (InvocationTargetException e) {
       throw new IllegalStateException(e.getCause());
     } catch (ReflectiveOperationException e) {

@@ -3,17 +3,12 @@ package io.pekkoraft.mutants;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Each mutant of this module still fits the sources. This test compiles and runs none of them. */
 class MutantsFitTest {
-  private static final Path MUTANTS = Path.of("src/test/resources/mutants");
-
   private interface Check {
     void look(Mutant mutant) throws IOException;
   }
@@ -35,12 +30,7 @@ class MutantsFitTest {
   }
 
   private static List<String> misfits(Check check) throws IOException {
-    List<Mutant> mutants = new ArrayList<>();
-    try (Stream<Path> files = Files.walk(MUTANTS)) {
-      for (Path directory : files.filter(Files::isDirectory).toList()) {
-        mutants.addAll(Mutant.readAll(directory));
-      }
-    }
+    List<Mutant> mutants = Mutant.all();
     assertThat(mutants).isNotEmpty();
     List<String> misfits = new ArrayList<>();
     for (Mutant mutant : mutants) {

@@ -5,13 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -20,92 +19,78 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Every mutant is caught: by the tests that it names or the seed that is recorded for it, and on
- * demand afresh, from seed 1 on: {@code -Draft.mutants=afresh}. With {@code
- * -Draft.mutants.record=true} besides, what was found is recorded. {@code -Draft.mutants.only=M06}
- * looks at those alone whose names begin with one of these, parted by commas; what is recorded of
- * others stays. The seeds of {@link Trial#PRODUCT} are left to {@code ProductMutantsTest}.
+ * The random tests and searches find every mutant of this module. The options are:
+ *
+ * <ul>
+ *   <li>{@code -Draft.mutants.record=true}: refreshes the {@link SeedCache}
+ *   <li>{@code -Draft.mutants.only=M06,P1}: only the mutants whose ids begin with one of these
+ *   <li>{@code -Draft.mutants.seeds=N}: the last seed of a search, in place of the trial's limit
+ *   <li>{@code -Draft.mutants=afresh}: ignores the cache, and checks how soon mutants are found
+ *   <li>{@code -Draft.threads=N}: how many mutants run at a time
+ * </ul>
  */
 @ExtendWith(QuietLog.class)
 @Tag("mutants")
+@Timeout(value = 2, unit = TimeUnit.HOURS)
 class MutantsTest {
-  private static final int SEEDS = Integer.getInteger("raft.mutants.seeds", 200);
-  private static final int MEDIAN = 50;
-
   private static final List<String> ONLY =
       List.of(System.getProperty("raft.mutants.only", "").split(",", -1));
 
-  private static final List<Long> FIRST_SEEDS = LongStream.rangeClosed(1, SEEDS).boxed().toList();
-
   private final Hunt hunt = new Hunt();
+  private final SeedCache cache = SeedCache.open("recorded.tsv");
 
-  @BeforeEach
-  void some_are_selected() throws IOException {
-    assertThat(selected()).isNotEmpty();
+  /** A selection may leave this module without mutants, but must not be misspelled. */
+  @BeforeAll
+  static void some_module_has_the_selected_mutants() throws IOException {
+    List<String> ids = new ArrayList<>();
+    for (Path directory : Modules.all(Mutant.DIRECTORY.toString())) {
+      Mutant.readAll(directory).forEach(mutant -> ids.add(mutant.id()));
+    }
+    assertThat(ONLY)
+        .allMatch(prefix -> ids.stream().anyMatch(id -> id.startsWith(prefix)), "begins an id");
   }
 
-  static List<Mutant> selected() throws IOException {
-    return all().stream().filter(MutantsTest::isSelected).toList();
+  private static Stream<Mutant> selected() throws IOException {
+    return Mutant.all().stream().filter(one -> ONLY.stream().anyMatch(one.id()::startsWith));
   }
 
-  static boolean isSelected(Mutant mutant) {
-    return ONLY.stream().anyMatch(mutant.id()::startsWith);
-  }
-
-  static List<Mutant> all() throws IOException {
-    return Mutant.readAll(Path.of("src/test/resources/mutants"));
-  }
-
-  private static List<Mutant> ofRandomTests() throws IOException {
-    return selected().stream()
-        .filter(mutant -> mutant.trial() != Trial.TESTS && mutant.trial() != Trial.PRODUCT)
-        .toList();
+  private static List<Mutant> withSeeds() throws IOException {
+    return selected().filter(mutant -> mutant.trial() != Trial.TESTS).toList();
   }
 
   @Test
-  @Timeout(value = 1, unit = TimeUnit.HOURS)
-  void every_mutant_that_names_its_tests_is_caught_by_them() throws Exception {
+  void every_mutant_that_names_a_search_is_found_by_it() throws Exception {
     List<Mutant> mutants =
-        selected().stream()
+        selected()
             .filter(mutant -> mutant.trial() == Trial.TESTS || !mutant.tests().isEmpty())
             .map(mutant -> mutant.on(Trial.TESTS))
             .toList();
-    hunt.catchAll(mutants, mutant -> List.of());
+    hunt.catchAll(mutants, mutant -> List.of(), (mutant, found) -> {});
   }
 
   @Test
-  @Timeout(value = 1, unit = TimeUnit.HOURS) // minutes, unless many recorded seeds are outdated
   @DisabledIfSystemProperty(named = "raft.mutants", matches = "afresh")
-  void every_mutant_is_caught_by_the_seed_recorded_for_it() throws Exception {
-    Map<String, Hunt.Catch> recorded = Records.read();
-    hunt.catchAll(ofRandomTests(), mutant -> beginningWith(recorded.get(mutant.id())))
-        .forEach(
-            (mutant, c) -> {
-              Hunt.Catch known = recorded.get(mutant.id());
-              if (known == null || known.seed() != c.seed()) {
-                System.out.printf(
-                    "%s was recorded with %s; now seed %d catches it: record it again%n",
-                    mutant, known, c.seed());
-              }
-            });
-  }
-
-  /** The other seeds follow, because the simulator may have changed since the recording. */
-  private static List<Long> beginningWith(Hunt.@Nullable Catch known) {
-    return known == null
-        ? FIRST_SEEDS
-        : Stream.concat(Stream.of(known.seed()), FIRST_SEEDS.stream()).distinct().toList();
+  void every_mutant_of_a_random_test_is_found_by_its_recorded_seed_or_another() throws Exception {
+    cache.retain(Mutant.all().stream().map(Mutant::id).toList());
+    hunt.catchAll(withSeeds(), this::candidates, this::record);
   }
 
   @Test
-  @Timeout(value = 2, unit = TimeUnit.HOURS)
   @EnabledIfSystemProperty(named = "raft.mutants", matches = "afresh")
   void every_mutant_is_found_afresh_within_200_seeds_and_half_of_them_within_50() throws Exception {
-    Map<Mutant, Hunt.Catch> caught = hunt.catchAll(ofRandomTests(), mutant -> FIRST_SEEDS);
-    System.out.println(Records.plain(caught));
-    if (Boolean.getBoolean("raft.mutants.record")) {
-      Records.write(caught, all());
-    }
-    assertThat(Records.median(caught)).isLessThanOrEqualTo(MEDIAN);
+    List<Long> seeds = LongStream.rangeClosed(1, 200).boxed().toList();
+    List<Hunt.Catch> caught = hunt.catchAll(withSeeds(), mutant -> seeds, this::record);
+    assertThat(caught)
+        .filteredOn(found -> found.tried() > 50)
+        .hasSizeLessThanOrEqualTo((caught.size() - 1) / 2);
+  }
+
+  private List<Long> candidates(Mutant mutant) {
+    return cache.candidates(
+        mutant.id(), Integer.getInteger("raft.mutants.seeds", mutant.trial().lastSeed()));
+  }
+
+  private void record(Mutant mutant, Hunt.Catch found) {
+    cache.record(mutant.id(), found.seed());
   }
 }

@@ -29,16 +29,13 @@ enum Trial {
   /** Processes that share maps and locks, and clients without a member, under faults. */
   SHARED("io.pekkoraft.testkit.fullstack.SharedTrial"),
 
-  /**
-   * The whole product through its public API: see {@code ProductMutantsTest} in cluster-bootstrap.
-   * This one is a {@code BiFunction}, which takes the features of the run beside its seed.
-   */
+  /** The whole product through its public API. Its constructor takes {@link Mutant#features}. */
   PRODUCT("io.pekkoraft.product.ProductTrial"),
 
   /** The write-ahead log, and a power loss at every call to its disk. */
   CRASH("io.pekkoraft.persistence.wal.store.CrashPointTrial"),
 
-  /** Tests or scenarios that the mutant names; no random run. */
+  /** A search or a random test that chooses its own cases, and that the mutant names. */
   TESTS("");
 
   private final String className;
@@ -52,6 +49,16 @@ enum Trial {
         .filter(trial -> trial.toString().equals(name))
         .findFirst()
         .orElseThrow(() -> new IllegalArgumentException("no trial " + name));
+  }
+
+  /** The limit of a search. It is several times what the trial's rarest mutant usually needs. */
+  int lastSeed() {
+    return switch (this) {
+      case CRASH -> 20;
+      case PRODUCT -> 100;
+      case FULLSTACK, SHARED -> 300;
+      default -> 1_500;
+    };
   }
 
   String className() {

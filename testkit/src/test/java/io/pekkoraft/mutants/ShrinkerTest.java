@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -24,10 +23,7 @@ class ShrinkerTest {
   /** What a trial says of what it has found and shrunk. */
   private static List<String> shrunk(String id, Trial trial, int seeds) throws IOException {
     Mutant mutant =
-        Mutant.readAll(Path.of("src/test/resources/mutants")).stream()
-            .filter(known -> known.id().equals(id))
-            .findFirst()
-            .orElseThrow();
+        Mutant.all().stream().filter(known -> known.id().equals(id)).findFirst().orElseThrow();
     long begun = System.nanoTime();
     Hunt.Catch caught =
         new Hunt().hunt(mutant.on(trial), LongStream.rangeClosed(1, seeds).boxed().toList());

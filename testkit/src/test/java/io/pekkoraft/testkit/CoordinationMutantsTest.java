@@ -6,6 +6,7 @@ import io.pekkoraft.api.Leadership;
 import io.pekkoraft.coordination.GrantsSettings;
 import io.pekkoraft.coordination.Ping;
 import io.pekkoraft.coordination.Pong;
+import io.pekkoraft.mutants.SeedCache;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -18,26 +19,20 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @Tag("mutants")
 class CoordinationMutantsTest {
-  private static final int SEEDS = 400;
+  private static final int LAST_SEED = 3_000;
+  private static final SeedCache CACHE = SeedCache.open("coordination.tsv");
 
-  /**
-   * @param first the seed that found it last time; others are tried after it
-   */
-  private static void isFound(String mistake, long first, Supplier<CoordinationFaults> faults) {
+  private static void isFound(String mistake, Supplier<CoordinationFaults> faults) {
     isFound(
-        mistake,
-        first,
-        (seed, some) -> CoordinationSwarm.run(seed, false, "seed " + seed, some),
-        faults);
+        mistake, (seed, some) -> CoordinationSwarm.run(seed, false, "seed " + seed, some), faults);
   }
 
   /** The seed that finds the mistake has to pass without it. */
   private static void isFound(
       String mistake,
-      long first,
       BiConsumer<Long, CoordinationFaults> run,
       Supplier<CoordinationFaults> faults) {
-    for (long seed = first; seed < first + SEEDS; seed++) {
+    for (long seed : CACHE.candidates(mistake, LAST_SEED)) {
       try {
         run.accept(seed, faults.get());
       } catch (InvariantViolation violation) {
@@ -46,10 +41,11 @@ class CoordinationMutantsTest {
             mistake, seed, String.valueOf(violation.getMessage()).lines().findFirst().orElse(""));
         assertThat(violation).hasMessageMatching("(?s)(I30|no two handlers).*");
         run.accept(seed, new CoordinationFaults());
+        CACHE.record(mistake, seed);
         return;
       }
     }
-    throw new AssertionError("not found in " + SEEDS + " seeds: " + mistake);
+    throw new AssertionError("not found in " + LAST_SEED + " seeds: " + mistake);
   }
 
   private static Pong pong(Pong like, long term, long counter, long echoNanos, long ageNanos) {
@@ -71,7 +67,6 @@ class CoordinationMutantsTest {
   void an_instance_that_does_not_ask_whether_it_holds_its_lease() {
     isFound(
         "the gate is open always",
-        1L,
         () ->
             new CoordinationFaults() {
               @Override
@@ -85,7 +80,6 @@ class CoordinationMutantsTest {
   void a_lease_that_begins_when_the_answer_is_received() {
     isFound(
         "the lease is counted from receipt",
-        213L,
         () ->
             new CoordinationFaults() {
               @Override
@@ -99,7 +93,6 @@ class CoordinationMutantsTest {
   void a_lease_that_is_not_shortened_by_the_age_of_its_proof() {
     isFound(
         "the age of the proof is left out",
-        392L,
         () ->
             new CoordinationFaults() {
               @Override
@@ -113,7 +106,6 @@ class CoordinationMutantsTest {
   void an_old_answer_that_is_believed() {
     isFound(
         "an old pong is accepted",
-        98L,
         () ->
             new CoordinationFaults() {
               @Override
@@ -129,7 +121,6 @@ class CoordinationMutantsTest {
   void a_leader_that_takes_too_early() {
     isFound(
         "half an election timeout is waited",
-        14L,
         () ->
             new CoordinationFaults() {
               @Override
@@ -148,7 +139,6 @@ class CoordinationMutantsTest {
   void a_leader_that_leaves_handlers_no_time_to_end() {
     isFound(
         "no handler grace",
-        51L,
         CoordinationScenarioTest::holderIsCutOff,
         () ->
             new CoordinationFaults() {
@@ -168,7 +158,6 @@ class CoordinationMutantsTest {
   void a_leader_by_transfer_that_does_not_wait_for_earlier_leases() {
     isFound(
         "leases outlive a transfer",
-        8L,
         () ->
             new CoordinationFaults() {
               @Override
@@ -196,7 +185,6 @@ class CoordinationMutantsTest {
   void a_decision_that_a_later_leader_can_append() {
     isFound(
         "commands are proposed in any term",
-        3L,
         CoordinationScenarioTest::decisionOutlivesItsLeader,
         () ->
             new CoordinationFaults() {
@@ -211,7 +199,6 @@ class CoordinationMutantsTest {
   void a_leader_that_answers_whom_it_takes_something_from() {
     isFound(
         "nobody is withheld",
-        3L,
         () ->
             new CoordinationFaults() {
               @Override

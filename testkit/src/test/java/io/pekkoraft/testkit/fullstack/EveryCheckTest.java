@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.testkit.quality.KitSources;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** No check of the whole stack is there that was never seen to fail: by a test, or by a mutant. */
 class EveryCheckTest {
-  private static final Path MUTANTS = Path.of("src/test/resources/mutants/recorded.tsv");
+  private static final Path MUTANTS = Path.of("src/test/resources/mutants");
 
   /** What the random run itself insists on, L1 to L5 and L7, is not among these. */
   private static final List<String> CHECKS =
@@ -41,7 +42,8 @@ class EveryCheckTest {
           "\"((?:I\\d+|L\\d) [^\"]+|a snapshot's file is there|what arrives is[^\"]+"
               + "|bytes that nobody[^\"]+)\"");
 
-  private static final Pattern CAUGHT = Pattern.compile("(?m)^F\\d+\t\\d+\t(.+)$");
+  /** The third tier requires that a mutant violates the invariant in this line. */
+  private static final Pattern VIOLATES = Pattern.compile("(?m)^violates: (.+)$");
 
   private static Set<String> found(Pattern pattern, String text) {
     Set<String> names = new TreeSet<>();
@@ -63,7 +65,11 @@ class EveryCheckTest {
   @Test
   void each_check_has_been_seen_to_fail() throws IOException {
     Set<String> seen = named(TESTS);
-    seen.addAll(found(CAUGHT, Files.readString(MUTANTS)));
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(MUTANTS, "F*.mutant")) {
+      for (Path file : files) {
+        seen.addAll(found(VIOLATES, Files.readString(file)));
+      }
+    }
     Set<String> stated = named(CHECKS);
     assertThat(stated).hasSizeGreaterThan(30);
     stated.removeAll(seen);

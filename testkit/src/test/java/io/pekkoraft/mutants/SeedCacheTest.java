@@ -1,0 +1,49 @@
+package io.pekkoraft.mutants;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SeedCacheTest {
+  private final Path file;
+
+  SeedCacheTest(@TempDir Path directory) {
+    file = directory.resolve("recorded.tsv");
+  }
+
+  @Test
+  void the_recorded_seed_comes_first_and_a_bounded_search_follows() throws IOException {
+    assertThat(new SeedCache(file, false).candidates("A", 3)).containsExactly(1L, 2L, 3L);
+    Files.writeString(file, "A\t2\n");
+    assertThat(new SeedCache(file, false).candidates("A", 3)).containsExactly(2L, 1L, 3L);
+  }
+
+  @Test
+  void a_refresh_keeps_the_other_seeds_unless_their_mutants_are_gone() throws IOException {
+    Files.writeString(file, "A\t2\nB\t3\nC\t4\n");
+    SeedCache cache = new SeedCache(file, true);
+    cache.retain(List.of("A", "B"));
+    cache.record("A", 7);
+    assertThat(file).hasContent("A\t7\nB\t3\n");
+  }
+
+  @Test
+  void a_run_without_a_refresh_writes_nothing() throws IOException {
+    new SeedCache(file, false).record("A", 7);
+    assertThat(file).doesNotExist();
+  }
+
+  @Test
+  void a_malformed_line_is_named() throws IOException {
+    Files.writeString(file, "A 2\n");
+    assertThatIOException()
+        .isThrownBy(() -> new SeedCache(file, false))
+        .withMessageEndingWith("Delete it: A 2");
+  }
+}
