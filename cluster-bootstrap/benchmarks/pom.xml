@@ -76,7 +76,7 @@
   <profiles>
     <profile>
       <!--
-        Benchmarks, in src/jmh/java: mvn -B -ntp -Pjmh -pl :benchmarks -am -DskipTests package
+        Benchmarks, in src/jmh/java: mvn -B -ntp -Pall,jmh -pl :benchmarks -am -DskipTests package
         and then: java @cluster-bootstrap/benchmarks/target/jmh.args [JMH options]
         or:       java @cluster-bootstrap/benchmarks/target/log-benchmark.args [directory [rounds]]
       -->

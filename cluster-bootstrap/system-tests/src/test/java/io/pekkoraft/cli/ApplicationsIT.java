@@ -26,10 +26,10 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Applications with a member in them, of {@code src/it}, as the jars that their users start: on
+ * Applications with a member in them, from {@code examples}, as the jars that their users start: on
  * this Java, then on the others that {@code -Dapplications.java=/path/to/java,/another/java} names,
- * each going on with what the one before has stored. {@code mvn -Papplications -pl
- * cluster-bootstrap -am verify -Dtest=None -Dit.test=ApplicationsIT}.
+ * each going on with what the one before has stored. {@code mvn -Papplications -pl :system-tests
+ * -am verify -Dtest=None -Dit.test=ApplicationsIT}.
  */
 @EnabledIfSystemProperty(named = "raft.applications", matches = ".+")
 @Tag("extended")

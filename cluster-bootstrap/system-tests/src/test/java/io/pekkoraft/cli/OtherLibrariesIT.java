@@ -20,8 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs {@code src/it/other-libraries} with the class paths that Maven has chosen for it, and with
- * old jars in their place. It needs {@link Postgresql}: {@code mvn -Papplications -pl
- * cluster-bootstrap -am verify -Dtest=None -Dit.test=OtherLibrariesIT}.
+ * old jars in their place. It needs {@link Postgresql}: {@code mvn -Papplications -pl :system-tests
+ * -am verify -Dtest=None -Dit.test=OtherLibrariesIT}.
  */
 @Tag("extended")
 @Tag("applications")
