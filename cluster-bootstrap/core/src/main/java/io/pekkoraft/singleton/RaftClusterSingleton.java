@@ -24,6 +24,10 @@ import scala.jdk.javaapi.OptionConverters;
  *     ActorSystemSetup.create(BootstrapSetup.create(config), RaftClusterSingleton.setup()));
  * }</pre>
  *
+ * <p>These singletons are not rebalanced. They need a majority of the coordination group, and move
+ * much sooner than Pekko's when their host is silent. {@code docs/singleton.md} lists the
+ * differences. A warning names the settings that have no effect.
+ *
  * <p>This does not replace Pekko's classic {@code ClusterSingletonManager}, which Cluster Sharding
  * uses.
  */
@@ -35,6 +39,10 @@ public final class RaftClusterSingleton extends ClusterSingleton {
 
   private RaftClusterSingleton(ActorSystem<?> system) {
     this.system = system;
+    LOG.info(
+        "pekko-raft runs the singletons of ClusterSingleton.init. Unlike Pekko's own, they pause"
+            + " while the coordination group has no leader, and move as soon as their host's lease"
+            + " has ended. docs/singleton.md lists the differences.");
   }
 
   /** Returns the setup that replaces Pekko's {@code ClusterSingleton} extension with this class. */
@@ -51,27 +59,23 @@ public final class RaftClusterSingleton extends ClusterSingleton {
    */
   @Override
   public <M> ActorRef<M> init(SingletonActor<M> singleton) {
+    ClusterSingletonSettings theirs =
+        OptionConverters.toJava(singleton.settings())
+            .orElseGet(() -> ClusterSingletonSettings.create(system));
+    refuseDataCenter(singleton.name(), theirs);
     RaftSingletonActor<M> ours =
         RaftSingletonActor.of(singleton.behavior(), singleton.name())
             .withProps(singleton.props())
-            .withSettings(settings(singleton));
+            .withSettings(settings(theirs));
     Optional<M> stopMessage = OptionConverters.toJava(singleton.stopMessage());
     return RaftSingleton.get(system)
-        .start(stopMessage.isPresent() ? ours.withStopMessage(stopMessage.get()) : ours);
+        .start(
+            stopMessage.isPresent() ? ours.withStopMessage(stopMessage.get()) : ours,
+            /* isPinned= */ true,
+            used -> UnusedSettings.ofSetup(system.settings().config(), singleton.name(), theirs));
   }
 
-  private RaftSingletonSettings settings(SingletonActor<?> singleton) {
-    Optional<ClusterSingletonSettings> given = OptionConverters.toJava(singleton.settings());
-    ClusterSingletonSettings theirs =
-        given.orElseGet(() -> ClusterSingletonSettings.create(system));
-    refuseDataCenter(singleton.name(), theirs);
-    if (theirs.leaseSettings().isDefined()) {
-      LOG.warn(
-          "Singleton '{}': the lease of its settings (or of pekko.cluster.singleton.use-lease) is"
-              + " not used; the instance is leased by the coordination group.",
-          singleton.name());
-    }
-    // Pekko's removal margin and retry intervals have no counterpart: nothing here waits for them.
+  private RaftSingletonSettings settings(ClusterSingletonSettings theirs) {
     RaftSingletonSettings ours =
         RaftSingletonSettings.create(system).withBufferSize(theirs.bufferSize());
     Optional<String> role = OptionConverters.toJava(theirs.role());
@@ -94,13 +98,7 @@ public final class RaftClusterSingleton extends ClusterSingleton {
               + "', but this node is in '"
               + own
               + "': a singleton belongs to the coordination group of this process, in whatever data"
-              + " centers its members are. Leave the data center out of the settings (or"
-              + " pekko.cluster.singleton-proxy.data-center).");
+              + " centers its members are. Leave the data center out of the settings.");
     }
-    LOG.warn(
-        "Singleton '{}': its data center '{}' is not used; there is one instance in the"
-            + " coordination group, in whatever data centers its members are.",
-        name,
-        own);
   }
 }

@@ -7,13 +7,17 @@ import io.pekkoraft.coordination.actor.ApplicationSession;
 import io.pekkoraft.session.Session;
 import io.pekkoraft.time.TimeAndChance;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs actors of which only one instance is active at a time among all processes that use a
@@ -36,6 +40,7 @@ import org.apache.pekko.actor.typed.ExtensionId;
  */
 @StableApi
 public final class RaftSingleton implements Extension {
+  private static final Logger LOG = LoggerFactory.getLogger(RaftSingleton.class);
   private static final String INTERNAL_DISPATCHER = "pekko.actor.internal-dispatcher";
 
   private final ActorSystem<?> system;
@@ -85,16 +90,28 @@ public final class RaftSingleton implements Extension {
               + SingletonConfiguration.ROOT
               + ".require-stop-message = off to have it stopped");
     }
-    return start(singleton);
+    return start(
+        singleton,
+        /* isPinned= */ false,
+        used -> UnusedSettings.ofInit(system.settings().config(), singleton.name(), used));
   }
 
-  /** As {@link #init}, for those that Pekko allows to have no stop message. */
-  synchronized <M> ActorRef<M> start(RaftSingletonActor<M> singleton) {
+  /**
+   * Starts the singleton unless this process has done so before.
+   *
+   * @param isPinned true if the singleton is not rebalanced
+   * @param unused lists the application's choices that have no effect with the given settings
+   */
+  synchronized <M> ActorRef<M> start(
+      RaftSingletonActor<M> singleton,
+      boolean isPinned,
+      Function<RaftSingletonSettings, List<String>> unused) {
     configuration.checkListed(singleton.name());
     RaftSingletonSettings settings = singleton.settings().orElse(configuration.settings());
     Started before = started.get(singleton.name());
     if (before == null) {
-      Started now = start(singleton, settings);
+      warnOfUnused(singleton.name(), unused.apply(settings));
+      Started now = start(singleton, settings, isPinned);
       started.put(singleton.name(), now);
       return now.proxy().narrow();
     }
@@ -111,7 +128,18 @@ public final class RaftSingleton implements Extension {
     return before.proxy().narrow();
   }
 
-  private <M> Started start(RaftSingletonActor<M> singleton, RaftSingletonSettings settings) {
+  private static void warnOfUnused(String name, List<String> unused) {
+    if (!unused.isEmpty()) {
+      LOG.warn(
+          "These settings have no effect on the singleton '{}', because pekko-raft runs it: {}."
+              + " See \"Settings\" in docs/singleton.md.",
+          name,
+          String.join(", ", unused));
+    }
+  }
+
+  private <M> Started start(
+      RaftSingletonActor<M> singleton, RaftSingletonSettings settings, boolean isPinned) {
     String name = singleton.name();
     String sessionName = "singleton/" + name;
     // As Pekko's own singletons: not on the dispatcher that the application may keep busy.
@@ -132,7 +160,7 @@ public final class RaftSingleton implements Extension {
               SingletonHost.create(singleton, sessionName, session, proxy, bufferSize, counters),
               "pekko-raft-singleton-host-" + name,
               dispatcher);
-      session.offer(sessionName, new SingletonHost.Told(host));
+      session.offer(sessionName, new SingletonHost.Told(host, isPinned));
       counters.isOffered();
       ShutdownForwarding.register(system, name, counters);
     }

@@ -1,15 +1,20 @@
 package io.pekkoraft.singleton;
 
+import io.pekkoraft.coordination.actor.PinnableOffer;
 import io.pekkoraft.session.Session;
 import java.util.OptionalLong;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.Cluster$;
+import org.apache.pekko.cluster.MemberStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,12 +98,25 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
   }
 
   private Behavior<Command> onAssigned(long assigned) {
-    if (running) {
+    if (isClusterPreparingForShutdown()) {
+      session.withdraw(sessionName);
+      session.released(sessionName, assigned);
+    } else if (running) {
       nextToken = assigned;
     } else {
       start(assigned);
     }
     return this;
+  }
+
+  /** As in Pekko, no instance starts after {@code prepareForFullClusterShutdown}. */
+  private boolean isClusterPreparingForShutdown() {
+    ActorSystem<?> system = getContext().getSystem();
+    if (!system.classicSystem().hasExtension(Cluster$.MODULE$)) {
+      return false;
+    }
+    MemberStatus status = Cluster.get(system).selfMember().status();
+    return status.equals(MemberStatus.shuttingDown()) || status.equals(MemberStatus.shutDown());
   }
 
   private void start(long assigned) {
@@ -170,7 +188,7 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
   }
 
   /** The session's callbacks, as messages. */
-  record Told(ActorRef<Command> host) implements Session.Offer {
+  record Told(ActorRef<Command> host, boolean isPinned) implements PinnableOffer {
     @Override
     public void assigned(long token) {
       host.tell(new Assigned(token));

@@ -143,12 +143,22 @@ class RaftClusterSingletonTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> init("one", settings.withDataCenter("there")))
         .withMessageContaining("there");
-    LoggingTestKit.warn("data center 'here' is not used")
+    LoggingTestKit.warn("dataCenter = here")
         .expect(system, () -> init("two", settings.withDataCenter("here")));
     LeaseUsageSettings lease =
         new LeaseUsageSettings("some.lease", FiniteDuration.apply(1, TimeUnit.SECONDS));
-    LoggingTestKit.warn("lease of its settings")
+    LoggingTestKit.warn("leaseSettings = some.lease")
         .expect(system, () -> init("three", settings.withLeaseSettings(lease)));
+  }
+
+  @Test
+  void raft_singleton_names_unused_settings_at_its_first_init_only() {
+    RaftSingletonActor<String> actor =
+        RaftSingletonActor.of(counter(), "own").withStopMessage("goodbye");
+    LoggingTestKit warning = LoggingTestKit.warn("self-data-center = here");
+
+    warning.expect(system, () -> RaftSingleton.get(system).init(actor));
+    warning.withOccurrences(0).expect(system, () -> RaftSingleton.get(system).init(actor));
   }
 
   private ActorRef<String> init(String name, ClusterSingletonSettings settings) {

@@ -296,7 +296,7 @@ final class LocalSession implements Session {
         tell.add(() -> offer.assigned(assigned.token()));
       }
     } else if (event instanceof HandOver handOver) {
-      tenure(event.name(), handOver.token(), tell, offer -> offer.handOver(handOver.token()));
+      tenure(event.name(), handOver.token(), tell, offer -> rebalance(offer, handOver.token()));
     } else if (event instanceof Lapsed lapsed) {
       LOG.warn("the lease of '{}' lapsed: {}", event.name(), reason());
       tenure(event.name(), lapsed.token(), tell, offer -> offer.lapsed(lapsed.token()));
@@ -318,6 +318,12 @@ final class LocalSession implements Session {
           watchers.getOrDefault(located.name(), List.of())) {
         tell.add(() -> watcher.accept(location));
       }
+    }
+  }
+
+  private static void rebalance(Offer offer, long token) {
+    if (!(offer instanceof PinnableOffer pinnable && pinnable.isPinned())) {
+      offer.handOver(token);
     }
   }
 

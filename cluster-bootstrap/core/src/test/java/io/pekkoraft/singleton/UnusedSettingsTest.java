@@ -1,0 +1,90 @@
+package io.pekkoraft.singleton;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import java.time.Duration;
+import org.apache.pekko.cluster.typed.ClusterSingletonSettings;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class UnusedSettingsTest {
+  private static final RaftSingletonSettings DEFAULTS = RaftSingletonSettings.of(1000);
+
+  @ParameterizedTest
+  @ValueSource(strings = {"application", "cluster", "dev", "test"})
+  void defaults_and_our_includes_are_not_named(String file) {
+    Config config = load("include required(classpath(\"pekko-raft-" + file + ".conf\"))");
+
+    assertThat(UnusedSettings.ofInit(config, "jobs", DEFAULTS)).isEmpty();
+    assertThat(UnusedSettings.ofSetup(config, "jobs", pekkos(config))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "pekko.cluster.singleton.use-lease = my-lease",
+        "pekko.cluster.singleton.hand-over-retry-interval = 3s",
+        "pekko.cluster.singleton-proxy.singleton-identification-interval = 3s",
+        "pekko.cluster.down-removal-margin = 30s",
+        "pekko.cluster.min-nr-of-members = 3",
+        "pekko.cluster.role.backend.min-nr-of-members = 2",
+        "pekko.cluster.multi-data-center.self-data-center = east",
+        "pekko.actor.deployment.\"/singletonManagerjobs/jobs\".mailbox = mine",
+        "pekko.actor.deployment.\"/singletonManager*/*\".dispatcher = mine",
+        "pekko.actor.deployment.\"/singletonProxy*\".dispatcher = mine"
+      })
+  void both_ways_name_a_setting_without_effect_once(String line) {
+    Config config = load("include classpath(\"pekko-raft-cluster.conf\")\n" + line);
+
+    assertThat(UnusedSettings.ofInit(config, "jobs", DEFAULTS)).containsExactly(line);
+    assertThat(UnusedSettings.ofSetup(config, "jobs", pekkos(config))).containsExactly(line);
+  }
+
+  @Test
+  void the_deployment_of_another_singleton_is_not_named() {
+    Config config = load("pekko.actor.deployment.\"/singletonManagerjob/*\".mailbox = mine");
+
+    assertThat(UnusedSettings.ofInit(config, "jobs", DEFAULTS)).isEmpty();
+  }
+
+  @Test
+  void a_role_and_a_buffer_size_are_named_only_where_they_do_not_apply() {
+    String role = "pekko.cluster.singleton.role = backend";
+    String buffer = "pekko.cluster.singleton-proxy.buffer-size = 5";
+    String ownBuffer = "pekko-raft.singleton.buffer-size = 7";
+    Config config = load(String.join("\n", role, buffer, ownBuffer));
+
+    assertThat(UnusedSettings.ofInit(config, "jobs", DEFAULTS)).containsExactly(buffer, role);
+    assertThat(
+            UnusedSettings.ofInit(config, "jobs", DEFAULTS.withRole("backend").withBufferSize(5)))
+        .isEmpty();
+    assertThat(UnusedSettings.ofSetup(config, "jobs", pekkos(config))).containsExactly(ownBuffer);
+  }
+
+  @Test
+  void choices_in_the_code_are_named() {
+    Config config = load("");
+    ClusterSingletonSettings given =
+        pekkos(load("pekko.cluster.singleton-proxy.singleton-identification-interval = 4s"))
+            .withRole("backend")
+            .withHandoverRetryInterval(Duration.ofSeconds(2))
+            .withRemovalMargin(Duration.ofSeconds(3));
+
+    assertThat(UnusedSettings.ofSetup(config, "jobs", given))
+        .containsExactly(
+            "ClusterSingletonSettings.handOverRetryInterval = 2000 ms",
+            "ClusterSingletonSettings.removalMargin = 3000 ms",
+            "ClusterSingletonSettings.singletonIdentificationInterval = 4000 ms");
+  }
+
+  private static Config load(String application) {
+    return ConfigFactory.parseString(application).withFallback(ConfigFactory.defaultReference());
+  }
+
+  private static ClusterSingletonSettings pekkos(Config config) {
+    return ClusterSingletonSettings.fromConfig(config.getConfig("pekko.cluster"));
+  }
+}
