@@ -106,6 +106,7 @@ final class ArchitectureTest {
           "cluster",
           "downing.actor",
           "downing",
+          "mailbox",
           "coordination.actor",
           "session",
           "coordination",

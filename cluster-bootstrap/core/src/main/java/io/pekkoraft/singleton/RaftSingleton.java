@@ -4,6 +4,7 @@ import io.pekkoraft.annotation.StableApi;
 import io.pekkoraft.cluster.OperatorException;
 import io.pekkoraft.cluster.PekkoRaft;
 import io.pekkoraft.coordination.actor.ApplicationSession;
+import io.pekkoraft.coordination.actor.Coordination;
 import io.pekkoraft.session.Session;
 import io.pekkoraft.time.TimeAndChance;
 import java.util.HashMap;
@@ -141,7 +142,7 @@ public final class RaftSingleton implements Extension {
   private <M> Started start(
       RaftSingletonActor<M> singleton, RaftSingletonSettings settings, boolean isPinned) {
     String name = singleton.name();
-    String sessionName = "singleton/" + name;
+    String sessionName = Coordination.SINGLETON_PREFIX + name;
     // As Pekko's own singletons: not on the dispatcher that the application may keep busy.
     DispatcherSelector dispatcher = DispatcherSelector.fromConfig(INTERNAL_DISPATCHER);
     SingletonCounters counters =
@@ -157,7 +158,7 @@ public final class RaftSingleton implements Extension {
       ActorRef<SingletonHost.Command> host =
           UserGuardian.spawn(
               system,
-              SingletonHost.create(singleton, sessionName, session, proxy, bufferSize, counters),
+              SingletonHost.create(singleton, sessionName, session, proxy, counters),
               "pekko-raft-singleton-host-" + name,
               dispatcher);
       session.offer(sessionName, new SingletonHost.Told(host, isPinned));

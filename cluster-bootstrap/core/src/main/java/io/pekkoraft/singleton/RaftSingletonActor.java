@@ -72,7 +72,8 @@ public final class RaftSingletonActor<M> {
   }
 
   /**
-   * Returns a copy with a stop message.
+   * Returns a copy with a stop message. Without one, the instance is stopped when it has handled
+   * its earlier messages, including those that a persistent behavior has stashed.
    *
    * @param newStopMessage the message that the instance gets when the singleton moves to another
    *     node, after all messages that were sent earlier. The instance must then stop, and the next

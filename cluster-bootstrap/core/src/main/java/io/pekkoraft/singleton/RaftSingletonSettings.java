@@ -49,9 +49,8 @@ public final class RaftSingletonSettings {
   /**
    * Returns a copy with another buffer size.
    *
-   * @param newSize how many messages the proxy buffers while no instance is active. A paused
-   *     instance buffers the same number. When a buffer is full, the oldest message is dropped; 0
-   *     turns buffering off
+   * @param newSize how many messages the proxy buffers while no instance is active. When the buffer
+   *     is full, the oldest message is dropped; 0 turns buffering off
    */
   public RaftSingletonSettings withBufferSize(int newSize) {
     if (newSize < 0) {

@@ -1,8 +1,10 @@
 package io.pekkoraft.singleton;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -17,37 +19,46 @@ final class ShutdownForwarding {
   /** In steps. There may be no next instance, for example when all processes end. */
   private static final int LONGEST_WAIT = 4;
 
-  /** This phase follows the handover, and precedes the node's exit from a Pekko Cluster. */
-  private static final String PHASE = CoordinatedShutdown.PhaseClusterShardingShutdownRegion();
+  /**
+   * The delay is in the first of these phases at whose start the instance has stopped. One precedes
+   * the node's exit from a Pekko Cluster, and the other follows the wait for a slow instance.
+   */
+  private static final List<String> PHASES =
+      List.of(
+          CoordinatedShutdown.PhaseClusterShardingShutdownRegion(),
+          CoordinatedShutdown.PhaseClusterExitingDone());
 
   private ShutdownForwarding() {}
 
   static void register(ActorSystem<?> system, String name, SingletonCounters counters) {
-    CoordinatedShutdown.get(system)
-        .addTask(
-            PHASE,
-            "pekko-raft-forward-" + name,
-            () ->
-                counters.hasHosted()
-                    ? awaitEmptyProxy(system, counters, LONGEST_WAIT)
-                    : CompletableFuture.completedFuture(Done.done()));
+    AtomicBoolean hasWaited = new AtomicBoolean();
+    for (String phase : PHASES) {
+      CoordinatedShutdown.get(system)
+          .addTask(
+              phase,
+              "pekko-raft-forward-" + name,
+              () ->
+                  counters.hasHosted() && !counters.isHosting() && !hasWaited.getAndSet(true)
+                      ? awaitEmptyProxy(system, counters, step(system, phase), LONGEST_WAIT)
+                      : CompletableFuture.completedFuture(Done.done()));
+    }
   }
 
   /** An election timeout, or less if all steps would not end well within the phase's timeout. */
-  private static Duration step(ActorSystem<?> system) {
+  private static Duration step(ActorSystem<?> system, String phase) {
     Duration election = system.settings().config().getDuration("pekko-raft.election-timeout");
-    long phaseNanos = CoordinatedShutdown.get(system).timeout(PHASE).toNanos();
+    long phaseNanos = CoordinatedShutdown.get(system).timeout(phase).toNanos();
     return Duration.ofNanos(Math.min(election.toNanos(), phaseNanos / (LONGEST_WAIT + 1)));
   }
 
   private static CompletionStage<Done> awaitEmptyProxy(
-      ActorSystem<?> system, SingletonCounters counters, int waitsLeft) {
+      ActorSystem<?> system, SingletonCounters counters, Duration step, int waitsLeft) {
     return Patterns.after(
-        step(system),
+        step,
         system,
         () ->
             counters.isProxyEmpty() || waitsLeft == 1
                 ? CompletableFuture.completedFuture(Done.done())
-                : awaitEmptyProxy(system, counters, waitsLeft - 1));
+                : awaitEmptyProxy(system, counters, step, waitsLeft - 1));
   }
 }

@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.Dropped;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -22,14 +23,16 @@ final class SingletonCounters {
   private final ActorSystem<?> system;
   private final LongSupplier nanoTime;
   private final AtomicInteger buffered = new AtomicInteger();
-  private final AtomicInteger kept = new AtomicInteger();
   private final AtomicLong dropped = new AtomicLong();
   private final AtomicLong pauses = new AtomicLong();
   private final AtomicLong lastWarning;
   private volatile boolean offered;
   private volatile boolean hasHosted;
   private volatile OptionalLong token = OptionalLong.empty();
-  private volatile boolean paused;
+
+  /** The length of the paused instance's mailbox; null unless an instance is paused. */
+  private volatile @Nullable IntSupplier kept;
+
   private volatile Optional<String> actingAt = Optional.empty();
 
   SingletonCounters(String name, ActorSystem<?> system, LongSupplier nanoTime) {
@@ -45,7 +48,7 @@ final class SingletonCounters {
 
   void hosts(OptionalLong newToken) {
     token = newToken;
-    paused = false;
+    kept = null;
     hasHosted = true;
   }
 
@@ -54,17 +57,21 @@ final class SingletonCounters {
     return hasHosted;
   }
 
+  boolean isHosting() {
+    return token.isPresent();
+  }
+
   void actsAt(@Nullable String path) {
     actingAt = Optional.ofNullable(path);
   }
 
-  void paused() {
-    paused = true;
+  void paused(IntSupplier waiting) {
     pauses.incrementAndGet();
+    kept = waiting;
   }
 
   void resumed() {
-    paused = false;
+    kept = null;
   }
 
   void buffered(int change) {
@@ -75,43 +82,39 @@ final class SingletonCounters {
     return buffered.get() == 0;
   }
 
-  void kept(int change) {
-    kept.addAndGet(change);
-  }
-
   /** Also published as {@link Dropped}, which Pekko logs as it is told to log dead letters. */
-  void dropped(Object message, String where, ActorRef<?> recipient) {
+  void dropped(Object message, ActorRef<?> recipient) {
     long sum = dropped.incrementAndGet();
     Adapter.toClassic(system)
         .eventStream()
         .publish(
             new Dropped(
                 message,
-                "too many messages wait " + where + " of singleton " + name,
+                "too many messages wait in the proxy of singleton " + name,
                 Adapter.toClassic(system).deadLetters(),
                 Adapter.toClassic(recipient)));
     long now = nanoTime.getAsLong();
     long last = lastWarning.get();
     if (now - last >= QUIET_AFTER_WARNING_NANOS && lastWarning.compareAndSet(last, now)) {
       LOG.warn(
-          "Singleton '{}': too many messages wait {}, the oldest are dropped: {} since the start."
-              + " The room is {}.buffer-size, or what the settings given to init say.",
+          "Singleton '{}': too many messages wait in the proxy, the oldest are dropped: {} since"
+              + " the start. The room is {}.buffer-size, or what the settings given to init say.",
           name,
-          where,
           sum,
           SingletonConfiguration.ROOT);
     }
   }
 
   SingletonStatus status() {
+    IntSupplier waiting = kept;
     return new SingletonStatus(
         name,
         offered,
         token,
-        paused,
+        waiting != null,
         actingAt,
         buffered.get(),
-        kept.get(),
+        waiting == null ? 0 : waiting.getAsInt(),
         dropped.get(),
         pauses.get());
   }

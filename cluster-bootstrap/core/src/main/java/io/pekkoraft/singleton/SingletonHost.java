@@ -1,6 +1,7 @@
 package io.pekkoraft.singleton;
 
 import io.pekkoraft.coordination.actor.PinnableOffer;
+import io.pekkoraft.mailbox.PauseBudget;
 import io.pekkoraft.session.Session;
 import java.util.OptionalLong;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -66,7 +67,6 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
       String sessionName,
       Session session,
       ActorRef<Object> proxy,
-      int bufferSize,
       SingletonCounters counters) {
     return Behaviors.setup(
         context ->
@@ -75,7 +75,12 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
                 singleton,
                 sessionName,
                 session,
-                new Tenure.Local(context.getSelf(), proxy, bufferSize, session::reason, counters)));
+                new Tenure.Local(
+                    context.getSelf(),
+                    proxy,
+                    PauseBudget.of(context.getSystem()),
+                    session::reason,
+                    counters)));
   }
 
   @Override
@@ -86,6 +91,7 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
         .onMessage(Lost.class, lost -> onLost(lost.token()))
         .onMessage(LeaseChanged.class, changed -> tell(changed.token(), Tenure.Command.LOOK))
         .onMessage(Tenure.Over.class, over -> onOver(over.token()))
+        .onMessage(Tenure.GivenUp.class, givenUp -> onHandOver(givenUp.token()))
         .onSignal(PostStop.class, stopped -> onEnd())
         .build();
   }
@@ -125,19 +131,22 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
     handingOver = false;
     // Before the instance runs: it may ask, and so may an actor that hears from it.
     local.counters().hosts(OptionalLong.of(assigned));
+    ActorRefResolver resolver = ActorRefResolver.get(getContext().getSystem());
     ActorRef<Object> started =
         getContext()
             .spawn(
                 Tenure.create(
-                    singleton, assigned, () -> session.holds(sessionName, assigned), local),
+                    singleton,
+                    assigned,
+                    () -> session.holds(sessionName, assigned),
+                    local,
+                    ready ->
+                        session.acting(
+                            sessionName, assigned, resolver.toSerializationFormat(ready))),
                 Long.toString(assigned));
     tenure = started;
     // Also if the tenure itself fails, which takes the instance with it.
     getContext().watchWith(started, new Tenure.Over(assigned));
-    session.acting(
-        sessionName,
-        assigned,
-        ActorRefResolver.get(getContext().getSystem()).toSerializationFormat(started));
   }
 
   private Behavior<Command> onHandOver(long asked) {

@@ -1,12 +1,16 @@
 package io.pekkoraft.singleton;
 
 import io.pekkoraft.session.Session;
+import java.util.ArrayDeque;
 import java.util.Optional;
+import java.util.Queue;
+import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.jspecify.annotations.Nullable;
@@ -21,22 +25,31 @@ final class SingletonProxy extends AbstractBehavior<Object> {
   /** Where the name acts, as the session says. */
   record Located(Optional<Session.Location> location) {}
 
+  /** Sent by a tenure of this process, before the session can report its location. */
+  record Started(long token, InstanceQueue queue) implements NoSerializationVerificationNeeded {}
+
   /** Said by this process's own tenures: this one takes nothing any more. */
   record Ended(long token) {}
 
+  private record Waiting(Object message, org.apache.pekko.actor.ActorRef sender) {}
+
   private final String name;
   private final SingletonCounters counters;
-  private final MessageBuffer buffer;
+  private final int bufferSize;
+  private final Queue<Waiting> buffer = new ArrayDeque<>();
   private long locatedToken;
   private long endedToken;
   private @Nullable ActorRef<Object> tenure;
+
+  /** The instance in this process. Its messages skip the tenure, which saves a hop. */
+  private @Nullable Started local;
 
   private SingletonProxy(
       ActorContext<Object> context, String name, int bufferSize, SingletonCounters counters) {
     super(context);
     this.name = name;
     this.counters = counters;
-    buffer = new MessageBuffer(bufferSize, message -> true, this::dropped);
+    this.bufferSize = bufferSize;
   }
 
   static Behavior<Object> create(String name, int bufferSize, SingletonCounters counters) {
@@ -48,17 +61,37 @@ final class SingletonProxy extends AbstractBehavior<Object> {
     return newReceiveBuilder()
         .onMessage(Located.class, this::onLocated)
         .onMessage(Ended.class, this::onEnded)
+        .onMessage(Started.class, this::onStarted)
         .onAnyMessage(this::onMessage)
         .build();
   }
 
   private Behavior<Object> onMessage(Object message) {
-    if (tenure != null) {
-      tenure.tell(message);
+    deliver(message, Adapter.toClassic(getContext()).sender());
+    return this;
+  }
+
+  private void deliver(Object message, org.apache.pekko.actor.ActorRef sender) {
+    if (tenure == null) {
+      keep(new Waiting(message, sender));
+    } else if (local == null || local.token() != locatedToken) {
+      Adapter.toClassic(tenure).tell(message, sender);
+    } else if (!local.queue().offer(message, sender)) {
+      keep(new Waiting(message, sender));
+    }
+  }
+
+  private void keep(Waiting waiting) {
+    buffer.add(waiting);
+    if (buffer.size() > bufferSize) {
+      counters.dropped(buffer.remove().message(), getContext().getSelf());
     } else {
       counters.buffered(1);
-      buffer.add(message);
     }
+  }
+
+  private Behavior<Object> onStarted(Started started) {
+    local = started;
     return this;
   }
 
@@ -78,9 +111,7 @@ final class SingletonProxy extends AbstractBehavior<Object> {
 
   private void send(Session.Location location) {
     locatedToken = location.token();
-    ActorRef<Object> found =
-        ActorRefResolver.get(getContext().getSystem()).resolveActorRef(location.actorPath());
-    tenure = found;
+    tenure = ActorRefResolver.get(getContext().getSystem()).resolveActorRef(location.actorPath());
     counters.actsAt(location.actorPath());
     getContext()
         .getLog()
@@ -89,15 +120,16 @@ final class SingletonProxy extends AbstractBehavior<Object> {
             name,
             location.actorPath(),
             buffer.size());
-    buffer.drainTo(
-        message -> {
-          counters.buffered(-1);
-          found.tell(message);
-        });
+    for (int left = buffer.size(); left > 0; left--) {
+      Waiting waiting = buffer.remove();
+      counters.buffered(-1);
+      deliver(waiting.message(), waiting.sender());
+    }
   }
 
   private Behavior<Object> onEnded(Ended ended) {
     endedToken = ended.token();
+    local = null;
     if (endedToken == locatedToken) {
       forget("its instance here has ended");
     }
@@ -108,10 +140,5 @@ final class SingletonProxy extends AbstractBehavior<Object> {
     tenure = null;
     counters.actsAt(null);
     getContext().getLog().info("Singleton '{}': {}; messages wait until somebody acts", name, why);
-  }
-
-  private void dropped(Object message) {
-    counters.buffered(-1);
-    counters.dropped(message, "in the proxy", getContext().getSelf());
   }
 }

@@ -14,9 +14,9 @@ import java.util.OptionalLong;
  * @param actingAt the actor path to which the proxy forwards, or empty while no instance is known
  *     to be active
  * @param buffered the number of messages that are waiting in the proxy
- * @param kept the number of messages that are waiting for a paused instance in this process
- * @param dropped the number of messages that this process has dropped since it started, because a
- *     buffer was full
+ * @param kept the number of messages in the mailbox of a paused instance in this process
+ * @param dropped the number of messages that this process has dropped since it started, because the
+ *     proxy's buffer was full
  * @param pauses how often an instance in this process has paused since the process started
  */
 @StableApi

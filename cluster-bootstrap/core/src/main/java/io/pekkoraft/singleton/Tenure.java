@@ -1,27 +1,32 @@
 package io.pekkoraft.singleton;
 
+import io.pekkoraft.mailbox.PausableQueue;
+import io.pekkoraft.mailbox.PauseBudget;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.ChildFailed;
 import org.apache.pekko.actor.typed.Terminated;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
  * One tenure of a singleton in this process, from its assignment with one token until the instance
- * has stopped. It is the actor that proxies talk to: its path names the token, so what was sent to
- * an older tenure never reaches another instance by itself. What arrives while the instance may not
- * act waits here, and goes back to this process's proxy when the tenure ends.
+ * has stopped. The proxies of other processes send to this actor. Its path names the token, so a
+ * message for an older tenure never reaches another instance by itself. Messages wait only in the
+ * {@link InstanceQueue}. Once that is closed, they go to this process's proxy.
  */
 final class Tenure<M> extends AbstractBehavior<Object> {
 
-  /** What the host, the interceptor and the timers say; all other messages are for the instance. */
+  /** The messages of the host, the queue and the timers. All others are for the instance. */
   enum Command {
     /** Something may have changed about the lease: look. */
     LOOK,
@@ -29,6 +34,10 @@ final class Tenure<M> extends AbstractBehavior<Object> {
     HAND_OVER,
     /** Somebody else has it. */
     LOST,
+    /** The instance has taken its stop message from the queue. */
+    STOP_TAKEN,
+    /** An instance without a stop message has had its time to stop. */
+    STOP_OVERDUE,
     STILL_STOPPING,
     /** Nobody sends here any more. */
     FORGOTTEN
@@ -37,13 +46,16 @@ final class Tenure<M> extends AbstractBehavior<Object> {
   /** Told to the host once: the instance does nothing any more. */
   record Over(long token) implements SingletonHost.Command {}
 
+  /** Tells the host to release the token when the instance has stopped. */
+  record GivenUp(long token) implements SingletonHost.Command {}
+
   private enum Phase {
     ACTING,
     HANDING_OVER,
-    LOST
+    ABORTED
   }
 
-  private static final Duration LOOK_AGAIN_AFTER = Duration.ofMillis(50);
+  static final Duration LOOK_AGAIN_AFTER = Duration.ofMillis(50);
   private static final Duration WARN_AFTER = Duration.ofSeconds(10);
 
   /** Proxies on other nodes may not know yet; nothing is promised to those that know later. */
@@ -54,11 +66,12 @@ final class Tenure<M> extends AbstractBehavior<Object> {
   private final BooleanSupplier mayAct;
   private final Local local;
   private final TimerScheduler<Object> timers;
-  private final MessageBuffer waiting;
+  private final InstanceQueue queue;
   private final ActorRef<Object> instance;
   private Phase phase = Phase.ACTING;
   private boolean stopped;
   private boolean paused;
+  private boolean isDraining;
 
   /**
    * What this process has once per name.
@@ -68,7 +81,7 @@ final class Tenure<M> extends AbstractBehavior<Object> {
   record Local(
       ActorRef<SingletonHost.Command> host,
       ActorRef<Object> proxy,
-      int bufferSize,
+      PauseBudget budget,
       Supplier<String> whyNot,
       SingletonCounters counters) {}
 
@@ -85,29 +98,31 @@ final class Tenure<M> extends AbstractBehavior<Object> {
     this.mayAct = mayAct;
     this.local = local;
     this.timers = timers;
-    waiting = new MessageBuffer(local.bufferSize(), message -> true, this::dropped);
-    ActorRef<Object> self = context.getSelf();
-    instance =
-        context.spawn(
-            LeaseInterceptor.around(
-                singleton.behavior(token),
-                mayAct,
-                singleton.stopMessage(),
-                local.bufferSize(),
-                () -> self.tell(Command.LOOK),
-                local.counters()),
-            "instance",
-            singleton.props());
+    local.budget().reset();
+    queue = InstanceActor.start(context, singleton, token, mayAct, local);
+    instance = Adapter.toTyped(queue.instance());
+    local.proxy().tell(new SingletonProxy.Started(token, queue));
     context.watch(instance);
     context.getLog().info("Singleton '{}' acts here, with token {}", singleton.name(), token);
   }
 
+  /**
+   * @param onReady gets the tenure when proxies may learn of it
+   */
   static <M> Behavior<Object> create(
-      RaftSingletonActor<M> singleton, long token, BooleanSupplier mayAct, Local local) {
+      RaftSingletonActor<M> singleton,
+      long token,
+      BooleanSupplier mayAct,
+      Local local,
+      Consumer<ActorRef<Object>> onReady) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
-                timers -> new Tenure<>(context, timers, singleton, token, mayAct, local)));
+                timers -> {
+                  Tenure<M> tenure = new Tenure<>(context, timers, singleton, token, mayAct, local);
+                  onReady.accept(context.getSelf());
+                  return tenure;
+                }));
   }
 
   @Override
@@ -120,20 +135,11 @@ final class Tenure<M> extends AbstractBehavior<Object> {
   }
 
   private Behavior<Object> onMessage(Object message) {
-    if (takesNothing()) {
-      local.proxy().tell(message);
-    } else if (waiting.isEmpty() && mayAct.getAsBoolean()) {
-      instance.tell(message);
-    } else {
-      local.counters().kept(1); // Before an older one is dropped: an observer may see the drop.
-      waiting.add(message);
-      look();
+    var sender = Adapter.toClassic(getContext()).sender();
+    if (!queue.offer(message, sender)) {
+      Adapter.toClassic(local.proxy()).tell(message, sender);
     }
     return this;
-  }
-
-  private boolean takesNothing() {
-    return stopped || phase != Phase.ACTING;
   }
 
   private Behavior<Object> onCommand(Command command) {
@@ -141,6 +147,8 @@ final class Tenure<M> extends AbstractBehavior<Object> {
       case LOOK -> look();
       case HAND_OVER -> handOver();
       case LOST -> lost();
+      case STOP_TAKEN -> onStopTaken();
+      case STOP_OVERDUE -> onStopOverdue();
       case STILL_STOPPING -> warn();
       case FORGOTTEN -> Behaviors.stopped();
     };
@@ -148,7 +156,7 @@ final class Tenure<M> extends AbstractBehavior<Object> {
 
   /** Pauses, or goes on; while paused, it looks again by itself. */
   private Behavior<Object> look() {
-    if (stopped || phase == Phase.LOST) {
+    if (stopped || phase == Phase.ABORTED) {
       return this;
     }
     if (mayAct.getAsBoolean()) {
@@ -162,7 +170,8 @@ final class Tenure<M> extends AbstractBehavior<Object> {
   private void pause() {
     if (!paused) {
       paused = true;
-      local.counters().paused();
+      local.counters().paused(queue::numberOfMessages);
+      timers.cancel(Command.STOP_OVERDUE);
       getContext()
           .getLog()
           .warn(
@@ -170,7 +179,14 @@ final class Tenure<M> extends AbstractBehavior<Object> {
               singleton.name(),
               token);
     }
-    if (!timers.isTimerActive(Command.LOOK)) {
+    local.budget().measure();
+    if (local.budget().isSpent()) {
+      local.host().tell(new GivenUp(token));
+      stopAtOnce(
+          "has too many waiting messages for the heap, and will be assigned again ("
+              + local.whyNot().get()
+              + ")");
+    } else if (!timers.isTimerActive(Command.LOOK)) {
       timers.startSingleTimer(Command.LOOK, LOOK_AGAIN_AFTER);
     }
   }
@@ -179,6 +195,8 @@ final class Tenure<M> extends AbstractBehavior<Object> {
     if (paused) {
       paused = false;
       local.counters().resumed();
+      local.budget().reset();
+      limitDraining();
       getContext()
           .getLog()
           .info(
@@ -186,42 +204,62 @@ final class Tenure<M> extends AbstractBehavior<Object> {
               singleton.name(),
               token);
     }
-    instance.tell(LeaseInterceptor.Command.OPEN);
-    waiting.drainTo(
-        message -> {
-          local.counters().kept(-1);
-          instance.tell(message);
-        });
+    PausableQueue.wake(queue.instance());
   }
 
   private Behavior<Object> handOver() {
     if (phase == Phase.ACTING) {
       phase = Phase.HANDING_OVER;
-      giveBack();
+      queue.close();
       if (!stopped) {
         getContext()
             .getLog()
             .info("Singleton '{}' with token {} is handed over: stopping", singleton.name(), token);
-        instance.tell(LeaseInterceptor.Command.STOP);
+        queue.sendStop(InstanceActor.stopMessage(singleton));
         timers.startTimerWithFixedDelay(Command.STILL_STOPPING, WARN_AFTER);
       }
     }
     return forgetLater();
   }
 
-  private Behavior<Object> lost() {
-    if (phase != Phase.LOST) {
-      phase = Phase.LOST;
-      giveBack();
-      if (!stopped) {
-        getContext()
-            .getLog()
-            .warn("Singleton '{}' with token {} is lost: stopped at once", singleton.name(), token);
-        getContext().stop(instance);
-        timers.startTimerWithFixedDelay(Command.STILL_STOPPING, WARN_AFTER);
-      }
+  private Behavior<Object> onStopTaken() {
+    isDraining = singleton.stopMessage().isEmpty();
+    limitDraining();
+    return this;
+  }
+
+  /** A behavior that handles all signals ignores the one that stops it. A pause does not count. */
+  private void limitDraining() {
+    if (isDraining && !paused) {
+      var limit =
+          CoordinatedShutdown.get(getContext().getSystem())
+              .timeout(CoordinatedShutdown.PhaseClusterExiting());
+      timers.startSingleTimer(Command.STOP_OVERDUE, Duration.ofNanos(limit.toNanos()));
     }
+  }
+
+  private Behavior<Object> onStopOverdue() {
+    stopAtOnce(
+        "has no stop message, and has not stopped within"
+            + " pekko.coordinated-shutdown.phases.cluster-exiting.timeout");
+    return this;
+  }
+
+  private Behavior<Object> lost() {
+    stopAtOnce("is lost");
     return forgetLater();
+  }
+
+  private void stopAtOnce(String why) {
+    if (phase != Phase.ABORTED && !stopped) {
+      queue.close();
+      getContext()
+          .getLog()
+          .warn("Singleton '{}' with token {} {}: stopped at once", singleton.name(), token, why);
+      getContext().stop(instance);
+      timers.startTimerWithFixedDelay(Command.STILL_STOPPING, WARN_AFTER);
+    }
+    phase = Phase.ABORTED;
   }
 
   private Behavior<Object> warn() {
@@ -232,8 +270,8 @@ final class Tenure<M> extends AbstractBehavior<Object> {
                 + " before it has.",
             singleton.name(),
             token,
-            phase == Phase.LOST || singleton.stopMessage().isEmpty()
-                ? "a handler of it does not return"
+            phase == Phase.ABORTED || singleton.stopMessage().isEmpty()
+                ? "because it is paused or still at work"
                 : "though its stop message was sent");
     return this;
   }
@@ -242,7 +280,6 @@ final class Tenure<M> extends AbstractBehavior<Object> {
     stopped = true;
     timers.cancel(Command.STILL_STOPPING);
     timers.cancel(Command.LOOK);
-    giveBack();
     if (phase != Phase.ACTING) {
       getContext()
           .getLog()
@@ -282,20 +319,5 @@ final class Tenure<M> extends AbstractBehavior<Object> {
       timers.startSingleTimer(Command.FORGOTTEN, FORGOTTEN_AFTER);
     }
     return this;
-  }
-
-  /** First the proxy learns that this tenure is over, so that it does not send here again. */
-  private void giveBack() {
-    local.proxy().tell(new SingletonProxy.Ended(token));
-    waiting.drainTo(
-        message -> {
-          local.counters().kept(-1);
-          local.proxy().tell(message);
-        });
-  }
-
-  private void dropped(Object message) {
-    local.counters().kept(-1);
-    local.counters().dropped(message, "for the paused instance", getContext().getSelf());
   }
 }

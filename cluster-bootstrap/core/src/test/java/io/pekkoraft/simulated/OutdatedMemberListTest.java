@@ -54,7 +54,6 @@ class OutdatedMemberListTest {
   private final ApplicationCluster cluster =
       ApplicationTestKit.of(OutdatedMemberListTest::main)
           .config("include classpath(\"pekko-raft-application.conf\")\npekko.loglevel = OFF")
-          .config("pekko-raft.singleton.require-stop-message = off")
           .processes(5)
           .config("a", listed("a"))
           .config("b", listed("a", "b") + JOINS)

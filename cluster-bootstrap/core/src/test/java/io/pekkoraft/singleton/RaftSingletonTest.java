@@ -90,13 +90,13 @@ class RaftSingletonTest {
   @Test
   void a_stop_message_may_be_required() {
     RaftSingletonActor<String> without = RaftSingletonActor.of(Behaviors.empty(), "one");
-    RaftSingleton strict = singletons("");
+    RaftSingleton strict = singletons("pekko-raft.singleton.require-stop-message = on");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> strict.init(without))
         .withMessageContaining("withStopMessage")
         .withMessageContaining("pekko-raft.singleton.require-stop-message");
     kit.shutdownTestKit();
-    singletons("pekko-raft.singleton.require-stop-message = off").init(without);
+    singletons("").init(without);
   }
 
   @Test

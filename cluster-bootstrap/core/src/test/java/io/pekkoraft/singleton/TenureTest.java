@@ -21,9 +21,11 @@ import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An instance from its assignment to its end, and what its proxy does meanwhile. */
+@Tag("pekko-internals")
 class TenureTest {
   private static final String NAME = "singleton/one";
   private static final Duration SHORT = Duration.ofMillis(80);
@@ -170,8 +172,9 @@ class TenureTest {
     heard.expectMessage("hangs");
     instanceOf(7).tell("behind it");
     session.holdNothing(NAME);
+    offer().lapsed(7);
     proxy.tell("after the end of the lease");
-    await(() -> assertThat(status().paused()).isTrue());
+    await(() -> assertThat(status().kept()).isEqualTo(2));
     offer().lost(7);
     handlerMayReturn.countDown();
     heard.expectMessage("7 stopped");
@@ -179,7 +182,7 @@ class TenureTest {
     assertThat(session.released).isEmpty();
     heard.expectMessage("9 started");
     heard.expectMessage("9 after the end of the lease");
-    heard.expectNoMessage(SHORT); // "behind it" was in its mailbox and is lost.
+    heard.expectNoMessage(SHORT); // "behind it" did not come through a proxy.
   }
 
   @Test
@@ -235,17 +238,17 @@ class TenureTest {
   }
 
   @Test
-  void while_paused_the_oldest_messages_are_dropped_and_counted() throws Exception {
+  void a_pause_keeps_more_messages_than_the_proxy_would() throws Exception {
     session.located(NAME, Optional.of(assign(7)));
     heard.expectMessage("7 started");
     session.holdNothing(NAME);
     for (int i = 0; i < 5; i++) {
       proxy.tell("message " + i);
     }
-    await(() -> assertThat(status().dropped()).isEqualTo(2));
+    await(() -> assertThat(status().kept()).isEqualTo(5));
     session.hold(NAME, 7);
     offer().resumed(7);
-    for (int i = 2; i < 5; i++) {
+    for (int i = 0; i < 5; i++) {
       heard.expectMessage("7 message " + i);
     }
   }

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * coordination group, a coordinator.
  */
 public final class Coordination {
+  /** The start of the names under which singletons are assigned. */
+  public static final String SINGLETON_PREFIX = "singleton/";
+
   private static final String DISPATCHER = "pekko-raft.dispatcher";
 
   private Coordination() {}
@@ -95,6 +98,7 @@ public final class Coordination {
                         ? reply.from()
                         : null);
     actor.set(speaking);
+    HandOverBarrier.register(system, settings, session, hosted == null ? null : hosted.table());
     return new ApplicationSession(system, session);
   }
 

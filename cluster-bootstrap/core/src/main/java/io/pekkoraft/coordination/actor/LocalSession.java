@@ -93,7 +93,7 @@ final class LocalSession implements Session {
 
   @Override
   public String reason() {
-    long quietNanos = clock.getAsLong() - (answered ? answeredNanos : startedNanos);
+    long quietNanos = quietNanos();
     if (answered && quietNanos < settings.electionTimeout().toNanos() / 2) {
       return "";
     }
@@ -105,7 +105,17 @@ final class LocalSession implements Session {
         + (answered ? " ms" : " ms since it started");
   }
 
+  /** Returns the time since a leader last answered, or since the start if none has. */
+  long quietNanos() {
+    return clock.getAsLong() - (answered ? answeredNanos : startedNanos);
+  }
+
   // --- names that are assigned
+
+  /** Returns the names that are assigned to this process and not yet released. */
+  synchronized List<String> assigned() {
+    return holding.assigned().stream().map(Grant::name).toList();
+  }
 
   @Override
   public void offer(String name, Offer offer) {

@@ -1,6 +1,8 @@
 package io.pekkoraft.downing.actor;
 
 import io.pekkoraft.downing.NodeAgent.State;
+import io.pekkoraft.mailbox.PausableQueue;
+import io.pekkoraft.mailbox.PauseBudget;
 import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
 import java.util.HashMap;
@@ -11,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -34,9 +35,6 @@ final class Gate implements Extension {
         }
       };
 
-  /** A paused node gives up when one message waits for each so many bytes of its heap. */
-  private static final long HEAP_BYTES_PER_MESSAGE = 4096;
-
   private record Request(CompletableFuture<Boolean> answer, Runnable onLost, long deadlineNanos) {}
 
   private final ActorSystem<?> system;
@@ -44,8 +42,7 @@ final class Gate implements Extension {
   private final Set<ActorRef> waiting = ConcurrentHashMap.newKeySet();
   private final Map<String, Request> wanted = new HashMap<>();
   private final Map<String, Runnable> held = new HashMap<>();
-  private final LongAdder arrivedInPause = new LongAdder();
-  private final long mostInPause = Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_MESSAGE;
+  private final PauseBudget budget;
   private final AtomicBoolean hasWarnedOfStore = new AtomicBoolean();
   private final OrderlyStop stop;
   private volatile State state = State.WAITING;
@@ -55,6 +52,7 @@ final class Gate implements Extension {
 
   private Gate(ActorSystem<?> system) {
     this.system = system;
+    budget = PauseBudget.of(system);
     stop = new OrderlyStop(system);
   }
 
@@ -102,14 +100,12 @@ final class Gate implements Extension {
   }
 
   void onArrival() {
-    if (state == State.PAUSED) {
-      arrivedInPause.increment();
-    }
+    budget.onArrival();
   }
 
   /** Whether the present pause, or the one that ended in a stop, has reached its bound. */
   boolean isFull() {
-    return arrivedInPause.sum() >= mostInPause;
+    return budget.isSpent();
   }
 
   /** Whether Pekko's stop messages pass although the gate is closed. */
@@ -142,14 +138,16 @@ final class Gate implements Extension {
    */
   void update(State present, long nowNanos) {
     boolean beginsToStop = !hasGivenUp() && (present == State.STOPPED || present == State.ENDED);
-    if (present == State.RUNNING && state != State.RUNNING) {
-      arrivedInPause.reset();
+    if (present == State.PAUSED) {
+      budget.measure();
+    } else if (present == State.RUNNING) {
+      budget.reset();
     }
     state = present;
     if (!waiting.isEmpty() && (beginsToStop || isOpen.getAsBoolean())) {
       for (ActorRef actor : List.copyOf(waiting)) {
         waiting.remove(actor);
-        actor.tell(GatedMailbox.Wake.WAKE, ActorRef.noSender());
+        PausableQueue.wake(actor);
       }
     }
     stop.tick(nowNanos);

@@ -1,30 +1,19 @@
 package io.pekkoraft.downing.actor;
 
 import com.typesafe.config.Config;
-import java.util.Queue;
+import io.pekkoraft.mailbox.PausableQueue;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorRefWithCell;
 import org.apache.pekko.actor.ActorSystem;
-import org.apache.pekko.actor.DeadLetterSuppression;
-import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.apache.pekko.dispatch.BoundedControlAwareMessageQueueSemantics;
-import org.apache.pekko.dispatch.BoundedDequeBasedMessageQueueSemantics;
-import org.apache.pekko.dispatch.BoundedMessageQueueSemantics;
-import org.apache.pekko.dispatch.ControlAwareMessageQueueSemantics;
-import org.apache.pekko.dispatch.DequeBasedMessageQueueSemantics;
 import org.apache.pekko.dispatch.Envelope;
 import org.apache.pekko.dispatch.MailboxType;
 import org.apache.pekko.dispatch.MessageQueue;
 import org.apache.pekko.dispatch.ProducesMessageQueue;
-import org.apache.pekko.dispatch.QueueBasedMessageQueue;
-import org.apache.pekko.dispatch.UnboundedControlAwareMessageQueueSemantics;
 import org.apache.pekko.dispatch.UnboundedDequeBasedMailbox;
-import org.apache.pekko.dispatch.UnboundedDequeBasedMessageQueueSemantics;
 import org.jspecify.annotations.Nullable;
 import scala.Option;
-import scala.concurrent.duration.Duration;
 
 /**
  * Wraps the mailbox that an actor would have otherwise, and hands out its messages only while the
@@ -35,11 +24,6 @@ public final class GatedMailbox
 
   private static final String STORE = "RememberEntitiesStore";
   private static final String STOPPER = "HandOffStopper";
-
-  /** Makes the dispatcher look at a mailbox again. The actor never sees it. */
-  enum Wake implements DeadLetterSuppression, NoSerializationVerificationNeeded {
-    WAKE
-  }
 
   private final ChosenMailbox chosen = new ChosenMailbox();
 
@@ -90,19 +74,9 @@ public final class GatedMailbox
         && !type.endsWith("ShardCoordinator");
   }
 
-  /**
-   * The messages of one actor. It claims to be each of Pekko's kinds of queue, because {@link
-   * ChosenMailbox} checks the actor's requirement against the wrapped one.
-   */
-  public static final class GatedQueue
-      implements MessageQueue,
-          UnboundedDequeBasedMessageQueueSemantics,
-          BoundedDequeBasedMessageQueueSemantics,
-          UnboundedControlAwareMessageQueueSemantics,
-          BoundedControlAwareMessageQueueSemantics {
+  /** The messages of one actor. */
+  public static final class GatedQueue extends PausableQueue {
     private final Gate gate;
-    private final ActorRef owner;
-    private final MessageQueue messages;
 
     /** A stop message that waits in {@link #messages}. */
     private volatile @Nullable Envelope stop;
@@ -111,21 +85,21 @@ public final class GatedMailbox
     private @Nullable Envelope passed;
 
     private GatedQueue(Gate gate, ActorRef owner, MessageQueue messages) {
+      super(owner, messages);
       this.gate = gate;
-      this.owner = owner;
-      this.messages = messages;
     }
 
     @Override
-    public void enqueue(ActorRef receiver, Envelope envelope) {
-      if (envelope.message() instanceof Wake) {
-        return;
-      }
+    protected boolean admits() {
+      return gate.admits(owner);
+    }
+
+    @Override
+    protected void onArrival(Envelope envelope) {
       if (sendsStopMessages(envelope.sender())) {
         stop = envelope;
       }
       gate.onArrival();
-      messages.enqueue(receiver, envelope);
     }
 
     /** Shards and managers forward all other messages with their original senders. */
@@ -141,37 +115,19 @@ public final class GatedMailbox
     }
 
     @Override
-    public Duration pushTimeOut() {
-      return messages instanceof BoundedMessageQueueSemantics bounded
-          ? bounded.pushTimeOut()
-          : Duration.Zero();
-    }
-
-    @Override
-    public Queue<Envelope> queue() {
-      return ((QueueBasedMessageQueue) messages).queue();
-    }
-
-    @Override
-    public Queue<Envelope> controlQueue() {
-      return ((ControlAwareMessageQueueSemantics) messages).controlQueue();
-    }
-
-    @Override
     public void enqueueFirst(ActorRef receiver, Envelope envelope) {
       passed = null; // The actor may have stashed it.
-      ((DequeBasedMessageQueueSemantics) messages).enqueueFirst(receiver, envelope);
+      super.enqueueFirst(receiver, envelope);
     }
 
     @Override
     @SuppressWarnings("ReferenceEquality") // Equal envelopes can be different messages.
     public @Nullable Envelope dequeue() {
-      while (mayTakeAny()) {
-        Envelope next = messages.dequeue();
-        if (next != null && next == stop) {
+      for (Envelope next = super.dequeue(); next != null; next = super.dequeue()) {
+        if (next == stop) {
           stop = null;
         }
-        if (next == null || next != passed) {
+        if (next != passed) {
           return next;
         }
       }
@@ -186,16 +142,7 @@ public final class GatedMailbox
 
     @Override
     public boolean hasMessages() {
-      return mayTakeAny() || (stop != null && gate.passesStopMessageTo(owner));
-    }
-
-    private boolean mayTakeAny() {
-      return messages.hasMessages() && gate.admits(owner);
-    }
-
-    @Override
-    public int numberOfMessages() {
-      return messages.numberOfMessages();
+      return super.hasMessages() || (stop != null && gate.passesStopMessageTo(owner));
     }
 
     @Override

@@ -220,22 +220,6 @@ class GateTest {
   }
 
   @Test
-  void a_pause_is_full_with_one_message_for_each_four_kibibytes_of_the_heap() {
-    var classic = kit.system().classicSystem();
-    MessageQueue queue = queueBelow(shard());
-    Envelope command = Envelope.apply("command", classic.deadLetters(), classic);
-    gate.update(State.PAUSED, System.nanoTime());
-    for (long i = 1; i < Runtime.getRuntime().maxMemory() / 4096; i++) {
-      queue.enqueue(classic.deadLetters(), command);
-    }
-    assertThat(gate.isFull()).isFalse();
-    queue.enqueue(classic.deadLetters(), command);
-    assertThat(gate.isFull()).isTrue();
-    gate.update(State.RUNNING, System.nanoTime());
-    assertThat(gate.isFull()).isFalse();
-  }
-
-  @Test
   void an_actor_that_goes_on_after_its_stop_message_is_stopped_at_once() {
     ActorRef shard = shard();
     Props ignoresIt = Props.create(Parent.class, Parent::new).withMailbox(MAILBOX);

@@ -1,0 +1,222 @@
+package io.pekkoraft.coordination.actor;
+
+import io.pekkoraft.coordination.CoordinationTable;
+import io.pekkoraft.time.TimeAndChance;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.AbstractActorWithTimers;
+import org.apache.pekko.actor.ActorIdentity;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.Deploy;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.Identify;
+import org.apache.pekko.actor.NoSerializationVerificationNeeded;
+import org.apache.pekko.actor.Props;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Holds up a coordinated shutdown in the phase in which Pekko waits for its own singletons, until
+ * the singletons of this process have stopped. A member also waits for the singletons of other
+ * processes that shut down, because those need a majority for their leases and their journal.
+ *
+ * <p>The actor exists from the start of the shutdown, so a member learns of another process's
+ * shutdown by looking it up there. No instance waits for a barrier, so barriers cannot block each
+ * other. The end of the wait releases nothing: a name is released only when its instance has
+ * stopped.
+ */
+final class HandOverBarrier extends AbstractActorWithTimers {
+  private static final Logger LOG = LoggerFactory.getLogger(HandOverBarrier.class);
+  private static final String PHASE = CoordinatedShutdown.PhaseClusterExiting();
+  private static final Duration INTERVAL = Duration.ofMillis(25);
+  private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(2);
+
+  /** After so many election timeouts without a leader, the majority is assumed to be gone. */
+  private static final int LONGEST_ELECTION = 6;
+
+  private enum Command implements NoSerializationVerificationNeeded {
+    AWAIT,
+    CHECK,
+    TIME_IS_UP
+  }
+
+  private final CoordinationSettings settings;
+  private final LocalSession session;
+  private final @Nullable CoordinationTable table;
+  private final TimeAndChance clock;
+  private final CompletableFuture<Done> passed;
+  private final Set<String> answered = new HashSet<>();
+  private final Set<String> shuttingDown = new HashSet<>();
+  private long awaitedNanos;
+  private boolean hasSeenOtherHost;
+
+  /** The start of the shutdown, or the last time at which another process needed this member. */
+  private long neededNanos;
+
+  private HandOverBarrier(
+      CoordinationSettings settings,
+      LocalSession session,
+      @Nullable CoordinationTable table,
+      TimeAndChance clock,
+      CompletableFuture<Done> passed) {
+    this.settings = settings;
+    this.session = session;
+    this.table = table;
+    this.clock = clock;
+    this.passed = passed;
+    neededNanos = clock.monotonicNanos();
+  }
+
+  /**
+   * @param table the state of this process's member; null in a client
+   */
+  static void register(
+      ActorSystem<?> system,
+      CoordinationSettings settings,
+      LocalSession session,
+      @Nullable CoordinationTable table) {
+    String name = settings.sessionName() + "-shutdown";
+    CompletableFuture<Done> passed = new CompletableFuture<>();
+    Props props =
+        Props.create(
+                HandOverBarrier.class,
+                () ->
+                    new HandOverBarrier(settings, session, table, TimeAndChance.of(system), passed))
+            .withDispatcher("pekko.actor.internal-dispatcher")
+            .withDeploy(Deploy.local());
+    CompletableFuture<ActorRef> barrier = new CompletableFuture<>();
+    Runnable start =
+        () -> {
+          if (!barrier.isDone()) {
+            barrier.complete(
+                ((ExtendedActorSystem) system.classicSystem()).systemActorOf(props, name));
+          }
+        };
+    CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
+    shutdown.addTask(
+        CoordinatedShutdown.PhaseBeforeServiceUnbind(),
+        name,
+        () -> {
+          start.run();
+          return CompletableFuture.completedFuture(Done.done());
+        });
+    shutdown.addTask(
+        PHASE,
+        name,
+        () -> {
+          start.run(); // A shutdown can skip its first phases.
+          return barrier
+              .thenAccept(actor -> actor.tell(Command.AWAIT, ActorRef.noSender()))
+              .thenCompose(told -> passed);
+        });
+  }
+
+  @Override
+  public Receive createReceive() {
+    return receiveBuilder()
+        .matchEquals(Command.AWAIT, command -> await())
+        .matchEquals(Command.CHECK, command -> check())
+        .matchEquals(
+            Command.TIME_IS_UP,
+            command ->
+                giveUp(
+                    "Raise pekko.coordinated-shutdown.phases."
+                        + PHASE
+                        + ".timeout to give them more time."))
+        .match(ActorIdentity.class, this::onIdentity)
+        .build();
+  }
+
+  private void await() {
+    awaitedNanos = clock.monotonicNanos();
+    // A phase that times out aborts the shutdown if it has `recover = off`.
+    long millis = CoordinatedShutdown.get(getContext().getSystem()).timeout(PHASE).toMillis();
+    Duration limit = Duration.ofMillis(millis - Math.min(millis / 10, 500));
+    getTimers().startSingleTimer(Command.TIME_IS_UP, Command.TIME_IS_UP, limit);
+    getTimers().startTimerWithFixedDelay(Command.CHECK, Command.CHECK, INTERVAL);
+    check();
+  }
+
+  private void check() {
+    if (session.quietNanos() > LONGEST_ELECTION * settings.electionTimeout().toNanos()) {
+      giveUp(
+          "They have no lease, because "
+              + session.reason()
+              + ". To let them finish, stop all processes at once, or stop a majority of the"
+              + " members last and together.");
+    } else if (!isNeededByOthers() && ownSingletons().isEmpty()) {
+      pass();
+    }
+  }
+
+  private boolean isNeededByOthers() {
+    long now = clock.monotonicNanos();
+    boolean awaitsAnswer = false;
+    for (String host : otherHosts()) {
+      hasSeenOtherHost = true;
+      if (shuttingDown.contains(host)) {
+        neededNanos = now;
+      } else {
+        getContext()
+            .actorSelection(host + getSelf().path().toStringWithoutAddress())
+            .tell(new Identify(host), getSelf());
+        awaitsAnswer |= !answered.contains(host) && now - awaitedNanos < LOOKUP_TIMEOUT.toNanos();
+      }
+    }
+    // The signals of a full stop do not arrive at the same instant. After a release, the host and
+    // the other members still have to learn that it is committed.
+    boolean isInGrace = now - neededNanos < settings.electionTimeout().toNanos() / 2;
+    return awaitsAnswer || (hasSeenOtherHost && isInGrace);
+  }
+
+  private void onIdentity(ActorIdentity identity) {
+    String host = identity.correlationId().toString();
+    answered.add(host);
+    if (identity.getActorRef().isPresent()) {
+      shuttingDown.add(host);
+    }
+  }
+
+  private List<String> otherHosts() {
+    return table == null
+        ? List.of()
+        : table.view().entries().stream()
+            .filter(entry -> entry.isChained() && isSingleton(entry.name()))
+            .map(entry -> entry.holder().name())
+            .filter(host -> !host.equals(session.id().name()))
+            .distinct()
+            .toList();
+  }
+
+  private List<String> ownSingletons() {
+    return session.assigned().stream().filter(HandOverBarrier::isSingleton).toList();
+  }
+
+  private static boolean isSingleton(String name) {
+    return name.startsWith(Coordination.SINGLETON_PREFIX);
+  }
+
+  private void giveUp(String advice) {
+    List<String> running = ownSingletons();
+    if (!running.isEmpty()) {
+      LOG.warn(
+          "The shutdown goes on although the singletons {} have not stopped, so their waiting"
+              + " messages and stop messages may be lost. {}",
+          running,
+          advice);
+    }
+    pass();
+  }
+
+  private void pass() {
+    getTimers().cancelAll();
+    passed.complete(Done.done());
+  }
+}

@@ -1,0 +1,115 @@
+package io.pekkoraft.mailbox;
+
+import java.util.Queue;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.DeadLetterSuppression;
+import org.apache.pekko.actor.NoSerializationVerificationNeeded;
+import org.apache.pekko.dispatch.BoundedControlAwareMessageQueueSemantics;
+import org.apache.pekko.dispatch.BoundedDequeBasedMessageQueueSemantics;
+import org.apache.pekko.dispatch.BoundedMessageQueueSemantics;
+import org.apache.pekko.dispatch.ControlAwareMessageQueueSemantics;
+import org.apache.pekko.dispatch.DequeBasedMessageQueueSemantics;
+import org.apache.pekko.dispatch.Envelope;
+import org.apache.pekko.dispatch.MessageQueue;
+import org.apache.pekko.dispatch.QueueBasedMessageQueue;
+import org.apache.pekko.dispatch.UnboundedControlAwareMessageQueueSemantics;
+import org.apache.pekko.dispatch.UnboundedDequeBasedMessageQueueSemantics;
+import org.jspecify.annotations.Nullable;
+import scala.concurrent.duration.Duration;
+
+/**
+ * Wraps the queue that an actor would have otherwise, and hands out its messages only while the
+ * actor may act. Pekko checks timers and watches after it has taken a message from here, so a pause
+ * looks like a slow thread to the actor.
+ *
+ * <p>The class claims to be each of Pekko's kinds of queue. Its creator has to check the actor's
+ * requirement against the wrapped queue.
+ */
+public abstract class PausableQueue
+    implements MessageQueue,
+        UnboundedDequeBasedMessageQueueSemantics,
+        BoundedDequeBasedMessageQueueSemantics,
+        UnboundedControlAwareMessageQueueSemantics,
+        BoundedControlAwareMessageQueueSemantics {
+
+  private enum Wake implements DeadLetterSuppression, NoSerializationVerificationNeeded {
+    WAKE
+  }
+
+  protected final ActorRef owner;
+  protected final MessageQueue messages;
+  private final ReceiveTimeouts timeouts;
+
+  protected PausableQueue(ActorRef owner, MessageQueue messages) {
+    this.owner = owner;
+    this.messages = messages;
+    timeouts = new ReceiveTimeouts(owner);
+  }
+
+  /** Makes the dispatcher look at the actor's queue again. The actor receives nothing. */
+  public static void wake(ActorRef actor) {
+    actor.tell(Wake.WAKE, ActorRef.noSender());
+  }
+
+  /**
+   * Returns whether the actor may take a message now. A refusal has to lead to a later call of
+   * {@link #wake}. Any thread may ask.
+   */
+  protected abstract boolean admits();
+
+  /** Called on the sender's thread, before the message is added. */
+  protected abstract void onArrival(Envelope envelope);
+
+  @Override
+  public final void enqueue(ActorRef receiver, Envelope envelope) {
+    if (envelope.message() != Wake.WAKE) {
+      onArrival(envelope);
+      timeouts.onArrival(envelope);
+      messages.enqueue(receiver, envelope);
+    }
+  }
+
+  @Override
+  public void enqueueFirst(ActorRef receiver, Envelope envelope) {
+    timeouts.onArrival(envelope);
+    ((DequeBasedMessageQueueSemantics) messages).enqueueFirst(receiver, envelope);
+  }
+
+  @Override
+  public @Nullable Envelope dequeue() {
+    while (messages.hasMessages() && admits()) {
+      Envelope next = messages.dequeue();
+      if (next == null || timeouts.passes(next)) {
+        return next;
+      }
+    }
+    return null;
+  }
+
+  @Override
+  public boolean hasMessages() {
+    return messages.hasMessages() && admits();
+  }
+
+  @Override
+  public final int numberOfMessages() {
+    return messages.numberOfMessages();
+  }
+
+  @Override
+  public final Duration pushTimeOut() {
+    return messages instanceof BoundedMessageQueueSemantics bounded
+        ? bounded.pushTimeOut()
+        : Duration.Zero();
+  }
+
+  @Override
+  public final Queue<Envelope> queue() {
+    return ((QueueBasedMessageQueue) messages).queue();
+  }
+
+  @Override
+  public final Queue<Envelope> controlQueue() {
+    return ((ControlAwareMessageQueueSemantics) messages).controlQueue();
+  }
+}

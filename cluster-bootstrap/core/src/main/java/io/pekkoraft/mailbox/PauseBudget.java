@@ -1,0 +1,92 @@
+package io.pekkoraft.mailbox;
+
+import io.pekkoraft.time.TimeAndChance;
+import java.util.concurrent.atomic.LongAdder;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when a pause has to end because its waiting messages could fill the heap.
+ *
+ * <p>The size of a message is unknown, so the budget is half of the heap that was free in the
+ * pause. Only the figure after a garbage collection can exceed it. Garbage therefore ends no pause,
+ * and neither does a heap that was well filled before.
+ *
+ * <p>One actor calls {@link #measure} and {@link #reset}. Any thread may call the other methods.
+ */
+public final class PauseBudget {
+  /** A simulation counts messages instead, because a seed has to repeat its run. */
+  static final int SIMULATED_MESSAGES = 100_000;
+
+  /** The figures of a heap. */
+  interface Heap {
+    long maxBytes();
+
+    /** Includes garbage. */
+    long usedBytes();
+
+    long collections();
+
+    long usedBytesAfterLastCollection();
+  }
+
+  private final @Nullable Heap heap;
+  private final LongAdder arrivals = new LongAdder();
+  private volatile boolean isPaused;
+  private volatile boolean isSpent;
+  private long collections;
+  private long leastUsedBytes;
+
+  PauseBudget(@Nullable Heap heap) {
+    this.heap = heap;
+  }
+
+  public static PauseBudget of(ActorSystem<?> system) {
+    boolean isReal = TimeAndChance.of(system).equals(TimeAndChance.ofProcess());
+    boolean isMeasurable = ModuleLayer.boot().findModule("jdk.management").isPresent();
+    return new PauseBudget(isReal && isMeasurable ? new ProcessHeap() : null);
+  }
+
+  public void onArrival() {
+    if (isPaused) {
+      arrivals.increment();
+    }
+  }
+
+  /** Called at the start of a pause, and then many times a second. */
+  public void measure() {
+    if (heap == null
+        ? arrivals.sum() >= SIMULATED_MESSAGES
+        : hasGrown(heap) && arrivals.sum() > 0) {
+      isSpent = true;
+    }
+    isPaused = true;
+  }
+
+  private boolean hasGrown(Heap measured) {
+    long before = collections;
+    collections = measured.collections();
+    if (!isPaused) {
+      leastUsedBytes = measured.usedBytes();
+      return false;
+    }
+    if (collections == before) {
+      return false;
+    }
+    long used = measured.usedBytesAfterLastCollection();
+    leastUsedBytes = Math.min(leastUsedBytes, used);
+    return used - leastUsedBytes > (measured.maxBytes() - leastUsedBytes) / 2;
+  }
+
+  /** Stays true until {@link #reset}. */
+  public boolean isSpent() {
+    return isSpent;
+  }
+
+  /** Called when the actors work again. */
+  public void reset() {
+    isPaused = false;
+    isSpent = false;
+    arrivals.reset();
+  }
+}

@@ -1,0 +1,196 @@
+package io.pekkoraft.singleton;
+
+import io.pekkoraft.mailbox.PausableQueue;
+import io.pekkoraft.mailbox.PauseBudget;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.EmptyLocalActorRef;
+import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.dispatch.BoundedMessageQueueSemantics;
+import org.apache.pekko.dispatch.Envelope;
+import org.apache.pekko.dispatch.MessageQueue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The mailbox of a singleton's instance. It hands out messages only while the lease is valid, and
+ * the first one starts the behavior. When the instance has stopped, the waiting messages that came
+ * through a proxy go back to this process's proxy. All others were meant for this instance alone.
+ */
+final class InstanceQueue extends PausableQueue {
+  private enum Start {
+    START
+  }
+
+  /**
+   * Marks a waiting message that came through a proxy. The mark replaces the sender, because a
+   * priority mailbox has to see the message itself.
+   */
+  private static final class ViaProxy extends EmptyLocalActorRef {
+    private static final long serialVersionUID = 1;
+    private final ActorRef sender;
+
+    ViaProxy(ExtendedActorSystem system, ActorRef sender) {
+      super(system.provider(), system.deadLetters().path(), system.eventStream());
+      this.sender = sender;
+    }
+  }
+
+  private final ExtendedActorSystem system;
+  private final ActorRef tenure;
+  private final ActorRef proxy;
+  private final long token;
+  private final BooleanSupplier mayAct;
+  private final PauseBudget budget;
+  private final ViaProxy withoutSender;
+  private final AtomicBoolean isWakeScheduled = new AtomicBoolean();
+  private volatile boolean isStarted;
+  private volatile boolean isClosed;
+  private volatile @Nullable Envelope stop;
+
+  /** True while {@link #stop} waits beside a bounded queue, which could have dropped it. */
+  private volatile boolean isStopAside;
+
+  /** The number of messages ahead of a stop message that waits aside; negative until counted. */
+  private int aheadOfStop = -1;
+
+  InstanceQueue(
+      ExtendedActorSystem system,
+      ActorRef owner,
+      MessageQueue messages,
+      ActorRef tenure,
+      long token,
+      BooleanSupplier mayAct,
+      Tenure.Local local) {
+    super(owner, messages);
+    this.system = system;
+    this.tenure = tenure;
+    this.token = token;
+    this.mayAct = mayAct;
+    proxy = Adapter.toClassic(local.proxy());
+    budget = local.budget();
+    withoutSender = new ViaProxy(system, system.deadLetters());
+  }
+
+  ActorRef instance() {
+    return owner;
+  }
+
+  /** Sends a message of a proxy to the instance. Returns false if the queue is closed. */
+  @SuppressWarnings("ReferenceEquality") // Comparing paths would register a temporary actor.
+  synchronized boolean offer(Object message, ActorRef sender) {
+    if (isClosed) {
+      return false;
+    }
+    owner.tell(
+        message, sender == withoutSender.sender ? withoutSender : new ViaProxy(system, sender));
+    return true;
+  }
+
+  /** Refuses all further messages of proxies. */
+  synchronized void close() {
+    refuseOffers();
+  }
+
+  /** The proxy has to know before a message comes back, or it would send that here again. */
+  private void refuseOffers() {
+    if (!isClosed) {
+      proxy.tell(new SingletonProxy.Ended(token), ActorRef.noSender());
+      isClosed = true;
+    }
+  }
+
+  /** Adds the stop message. The tenure is told when the instance takes it. */
+  void sendStop(Object message) {
+    Envelope envelope = Envelope.apply(message, ActorRef.noSender(), system);
+    stop = envelope;
+    if (messages instanceof BoundedMessageQueueSemantics) {
+      isStopAside = true;
+    } else {
+      enqueue(owner, envelope);
+    }
+    wake(owner);
+  }
+
+  @Override
+  protected void onArrival(Envelope envelope) {
+    budget.onArrival();
+  }
+
+  @Override
+  protected boolean admits() {
+    if (mayAct.getAsBoolean()) {
+      return true;
+    }
+    if (isWakeScheduled.compareAndSet(false, true)) {
+      tenure.tell(Tenure.Command.LOOK, ActorRef.noSender());
+      // The tenure may not be able to wake the instance, because a full mailbox can block it.
+      var unused =
+          system
+              .scheduler()
+              .scheduleOnce(
+                  Tenure.LOOK_AGAIN_AFTER,
+                  this::lookAgain,
+                  system.dispatchers().internalDispatcher());
+    }
+    return false;
+  }
+
+  private void lookAgain() {
+    isWakeScheduled.set(false);
+    wake(owner);
+  }
+
+  @Override
+  public boolean hasMessages() {
+    return !isStarted || isStopAside ? admits() : super.hasMessages();
+  }
+
+  @Override
+  @SuppressWarnings("ReferenceEquality") // Equal envelopes can be different messages.
+  public @Nullable Envelope dequeue() {
+    if (!isStarted) {
+      isStarted = admits();
+      return isStarted ? Envelope.apply(Start.START, ActorRef.noSender(), system) : null;
+    }
+    Envelope next = isStopAside ? dequeueUpToStop() : super.dequeue();
+    if (next == null) {
+      return null;
+    }
+    if (next == stop) {
+      tenure.tell(Tenure.Command.STOP_TAKEN, ActorRef.noSender());
+    }
+    return next.sender() instanceof ViaProxy via
+        ? Envelope.apply(next.message(), via.sender, system)
+        : next;
+  }
+
+  private @Nullable Envelope dequeueUpToStop() {
+    if (aheadOfStop < 0) {
+      aheadOfStop = messages.numberOfMessages();
+    }
+    if (aheadOfStop == 0 || !messages.hasMessages()) {
+      isStopAside = !admits();
+      return isStopAside ? null : stop;
+    }
+    Envelope next = super.dequeue();
+    if (next != null) {
+      aheadOfStop--;
+    }
+    return next;
+  }
+
+  @Override
+  public void cleanUp(ActorRef actor, MessageQueue deadLetters) {
+    refuseOffers(); // Without the lock, whose holder may be waiting for room in this queue.
+    for (Envelope left = messages.dequeue(); left != null; left = messages.dequeue()) {
+      if (left.sender() instanceof ViaProxy via) {
+        proxy.tell(left.message(), via.sender);
+      } else {
+        deadLetters.enqueue(actor, left);
+      }
+    }
+    messages.cleanUp(actor, deadLetters);
+  }
+}
