@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PauseBudget {
   /** A simulation counts messages instead, because a seed has to repeat its run. */
-  static final int SIMULATED_MESSAGES = 100_000;
+  private static final int SIMULATED_MESSAGES = 100_000;
 
   /** The figures of a heap. */
   interface Heap {

@@ -95,7 +95,7 @@ class SingletonFaultsTest {
   @Test
   void its_process_ends_in_a_long_handler_and_nobody_acts_before_that_is_done() {
     leaderElsewhere();
-    invoicing.endAtWork(home, Duration.ofSeconds(5));
+    invoicing.endAtWork(home, Duration.ofSeconds(15));
     movesIn("termination in a long handler", Duration.ofSeconds(1));
     heals();
   }
@@ -103,7 +103,7 @@ class SingletonFaultsTest {
   @Test
   void its_process_ends_in_a_long_handler_and_leads_the_group() {
     invoicing.lead(home);
-    invoicing.endAtWork(home, Duration.ofSeconds(5));
+    invoicing.endAtWork(home, Duration.ofSeconds(15));
     movesIn("termination of the leader in a long handler", Duration.ofSeconds(1));
     heals();
   }

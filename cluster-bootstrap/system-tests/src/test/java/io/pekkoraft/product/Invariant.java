@@ -15,6 +15,8 @@ enum Invariant {
   ONE_HOLDER("a permit has one holder"),
   HOLDER_LEARNS("a holder learns of its loss"),
   SHUTDOWN_FREES("an orderly shutdown frees the holdings"),
+  PAUSE_IS_UNSEEN("a living singleton keeps its messages and timers"),
+  SINGLETON_FINISHES("a singleton with a lease has time to stop"),
   EXPELLED_NEVER_RUNS("no node runs after its expulsion"),
   SESSION_IDENTITY("a session keeps its id"),
   EFFECT_IDS("an effect id is never reused"),

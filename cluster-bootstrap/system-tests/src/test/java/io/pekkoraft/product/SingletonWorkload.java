@@ -1,5 +1,7 @@
 package io.pekkoraft.product;
 
+import io.pekkoraft.cluster.PekkoRaft;
+import io.pekkoraft.session.Session;
 import io.pekkoraft.singleton.RaftSingleton;
 import io.pekkoraft.singleton.RaftSingletonActor;
 import io.pekkoraft.testkit.fullstack.Instances;
@@ -8,12 +10,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** A singleton of which one instance acts at a time, and which every process has to reach. */
 final class SingletonWorkload implements Workload {
   private static final String NAME = "singleton";
-  private static final String STOP = "stop";
 
   private final Instances instances = Instances.of(NAME);
   private final Run run;
@@ -31,8 +31,11 @@ final class SingletonWorkload implements Workload {
         RaftSingleton.get(process.system)
             .init(
                 RaftSingletonActor.of(
-                        token -> instances.observed(ordered(token.value()), instance()), NAME)
-                    .withStopMessage(STOP));
+                        token ->
+                            instances.observed(
+                                ordered(token.value()), instance(process, token.value())),
+                        NAME)
+                    .withStopMessage(SingletonInstance.STOP));
     process.expect(Group.COORDINATION, NAME);
     process.every(
         300,
@@ -43,6 +46,15 @@ final class SingletonWorkload implements Workload {
         });
   }
 
+  private Behavior<String> instance(AppProcess process, long token) {
+    Session session = PekkoRaft.get(process.system).session();
+    return SingletonInstance.create(
+        run,
+        process,
+        () -> session.holds("singleton/" + NAME, token),
+        number -> arrivals.get(number).run());
+  }
+
   /**
    * A group that was restored or formed again takes its tokens from the time of day. With wrong
    * clocks they may go back, as the manual says, so each era then counts three hours more.
@@ -50,16 +62,5 @@ final class SingletonWorkload implements Workload {
   private long ordered(long token) {
     long hours = EntityWorkload.setsClocksWrong(run) ? 3L * run.journal.era() : 0;
     return token + TimeUnit.HOURS.toMicros(hours);
-  }
-
-  private Behavior<String> instance() {
-    return Behaviors.receiveMessage(
-        message -> {
-          if (message.equals(STOP)) {
-            return Behaviors.stopped();
-          }
-          arrivals.get(Integer.parseInt(message)).run();
-          return Behaviors.same();
-        });
   }
 }

@@ -35,6 +35,14 @@ import org.slf4j.LoggerFactory;
 final class HandOverBarrier extends AbstractActorWithTimers {
   private static final Logger LOG = LoggerFactory.getLogger(HandOverBarrier.class);
   private static final String PHASE = CoordinatedShutdown.PhaseClusterExiting();
+
+  /** A member waits for others in two more phases, because it may be ahead of their shutdowns. */
+  private static final List<String> PHASES =
+      List.of(
+          PHASE,
+          CoordinatedShutdown.PhaseClusterExitingDone(),
+          CoordinatedShutdown.PhaseClusterShutdown());
+
   private static final Duration INTERVAL = Duration.ofMillis(25);
   private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(2);
 
@@ -42,18 +50,21 @@ final class HandOverBarrier extends AbstractActorWithTimers {
   private static final int LONGEST_ELECTION = 6;
 
   private enum Command implements NoSerializationVerificationNeeded {
-    AWAIT,
     CHECK,
     TIME_IS_UP
   }
+
+  private record Await(String phase, CompletableFuture<Done> passed)
+      implements NoSerializationVerificationNeeded {}
 
   private final CoordinationSettings settings;
   private final LocalSession session;
   private final @Nullable CoordinationTable table;
   private final TimeAndChance clock;
-  private final CompletableFuture<Done> passed;
   private final Set<String> answered = new HashSet<>();
   private final Set<String> shuttingDown = new HashSet<>();
+  private CompletableFuture<Done> passed = new CompletableFuture<>();
+  private boolean awaitsOwn;
   private long awaitedNanos;
   private boolean hasSeenOtherHost;
 
@@ -64,13 +75,11 @@ final class HandOverBarrier extends AbstractActorWithTimers {
       CoordinationSettings settings,
       LocalSession session,
       @Nullable CoordinationTable table,
-      TimeAndChance clock,
-      CompletableFuture<Done> passed) {
+      TimeAndChance clock) {
     this.settings = settings;
     this.session = session;
     this.table = table;
     this.clock = clock;
-    this.passed = passed;
     neededNanos = clock.monotonicNanos();
   }
 
@@ -83,12 +92,10 @@ final class HandOverBarrier extends AbstractActorWithTimers {
       LocalSession session,
       @Nullable CoordinationTable table) {
     String name = settings.sessionName() + "-shutdown";
-    CompletableFuture<Done> passed = new CompletableFuture<>();
     Props props =
         Props.create(
                 HandOverBarrier.class,
-                () ->
-                    new HandOverBarrier(settings, session, table, TimeAndChance.of(system), passed))
+                () -> new HandOverBarrier(settings, session, table, TimeAndChance.of(system)))
             .withDispatcher("pekko.actor.internal-dispatcher")
             .withDeploy(Deploy.local());
     CompletableFuture<ActorRef> barrier = new CompletableFuture<>();
@@ -107,21 +114,24 @@ final class HandOverBarrier extends AbstractActorWithTimers {
           start.run();
           return CompletableFuture.completedFuture(Done.done());
         });
-    shutdown.addTask(
-        PHASE,
-        name,
-        () -> {
-          start.run(); // A shutdown can skip its first phases.
-          return barrier
-              .thenAccept(actor -> actor.tell(Command.AWAIT, ActorRef.noSender()))
-              .thenCompose(told -> passed);
-        });
+    for (String phase : PHASES) {
+      shutdown.addTask(
+          phase,
+          name,
+          () -> {
+            start.run(); // A shutdown can skip its first phases.
+            Await await = new Await(phase, new CompletableFuture<>());
+            return barrier
+                .thenAccept(actor -> actor.tell(await, ActorRef.noSender()))
+                .thenCompose(told -> await.passed());
+          });
+    }
   }
 
   @Override
   public Receive createReceive() {
     return receiveBuilder()
-        .matchEquals(Command.AWAIT, command -> await())
+        .match(Await.class, this::onAwait)
         .matchEquals(Command.CHECK, command -> check())
         .matchEquals(
             Command.TIME_IS_UP,
@@ -134,10 +144,18 @@ final class HandOverBarrier extends AbstractActorWithTimers {
         .build();
   }
 
-  private void await() {
-    awaitedNanos = clock.monotonicNanos();
+  private void onAwait(Await await) {
+    passed = await.passed();
+    awaitsOwn = await.phase().equals(PHASE);
+    if (awaitsOwn) {
+      awaitedNanos = clock.monotonicNanos();
+    } else if (shuttingDown.isEmpty()) {
+      pass();
+      return;
+    }
     // A phase that times out aborts the shutdown if it has `recover = off`.
-    long millis = CoordinatedShutdown.get(getContext().getSystem()).timeout(PHASE).toMillis();
+    long millis =
+        CoordinatedShutdown.get(getContext().getSystem()).timeout(await.phase()).toMillis();
     Duration limit = Duration.ofMillis(millis - Math.min(millis / 10, 500));
     getTimers().startSingleTimer(Command.TIME_IS_UP, Command.TIME_IS_UP, limit);
     getTimers().startTimerWithFixedDelay(Command.CHECK, Command.CHECK, INTERVAL);
@@ -151,7 +169,7 @@ final class HandOverBarrier extends AbstractActorWithTimers {
               + session.reason()
               + ". To let them finish, stop all processes at once, or stop a majority of the"
               + " members last and together.");
-    } else if (!isNeededByOthers() && ownSingletons().isEmpty()) {
+    } else if (!isNeededByOthers() && awaitedSingletons().isEmpty()) {
       pass();
     }
   }
@@ -195,8 +213,10 @@ final class HandOverBarrier extends AbstractActorWithTimers {
             .toList();
   }
 
-  private List<String> ownSingletons() {
-    return session.assigned().stream().filter(HandOverBarrier::isSingleton).toList();
+  private List<String> awaitedSingletons() {
+    return awaitsOwn
+        ? session.assigned().stream().filter(HandOverBarrier::isSingleton).toList()
+        : List.of();
   }
 
   private static boolean isSingleton(String name) {
@@ -204,7 +224,7 @@ final class HandOverBarrier extends AbstractActorWithTimers {
   }
 
   private void giveUp(String advice) {
-    List<String> running = ownSingletons();
+    List<String> running = awaitedSingletons();
     if (!running.isEmpty()) {
       LOG.warn(
           "The shutdown goes on although the singletons {} have not stopped, so their waiting"

@@ -1,0 +1,134 @@
+package io.pekkoraft.simulated;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.singleton.RaftSingleton;
+import io.pekkoraft.singleton.RaftSingletonActor;
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import io.pekkoraft.testkit.fullstack.Instances;
+import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A singleton that needs ten seconds and its timers after its stop message. */
+@Tag("slow")
+@ExtendWith(QuietLog.class)
+class SingletonStopTest {
+  private static final Duration LIMIT = Duration.ofSeconds(30);
+
+  private final Instances instances = Instances.of("slow");
+  private final List<String> heard = new ArrayList<>();
+
+  private ActorRef<String> proxy(ActorSystem<?> system) {
+    Behavior<String> slow =
+        Behaviors.withTimers(
+            timers ->
+                Behaviors.receiveMessage(
+                    message -> {
+                      heard.add(message);
+                      if (message.equals("stop")) {
+                        timers.startSingleTimer("finished", Duration.ofSeconds(10));
+                      }
+                      return message.equals("finished") ? Behaviors.stopped() : Behaviors.same();
+                    }));
+    return RaftSingleton.get(system)
+        .init(
+            RaftSingletonActor.of(token -> instances.observed(token.value(), slow), "slow")
+                .withStopMessage("stop"));
+  }
+
+  private ApplicationCluster start(int processes, long seed) {
+    ApplicationCluster cluster =
+        ApplicationTestKit.of(this::proxy).processes(processes).seed(seed).start();
+    cluster.await("an instance", LIMIT, () -> instances.alive() == 1);
+    cluster.always("instances do not overlap", () -> instances.alive() <= 1);
+    cluster.elapse(Duration.ofSeconds(1));
+    return cluster;
+  }
+
+  private String host() {
+    return instances.processes().get(0);
+  }
+
+  private static Duration timeToTerminate(ApplicationCluster cluster, String name) {
+    Duration before = cluster.now();
+    cluster.terminate(name);
+    return cluster.now().minus(before);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void it_has_as_much_time_as_pekko_gives_it(int processes) {
+    try (ApplicationCluster cluster = start(processes, 1)) {
+      assertThat(timeToTerminate(cluster, host())).isLessThan(Duration.ofSeconds(11));
+      assertThat(heard).containsExactly("stop", "finished");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, 1, 0", "3, 2, 0", "3, 3, 150", "5, 4, 50"})
+  void it_finishes_when_all_processes_stop_and_its_host_is_the_last_to_begin(
+      int processes, long seed, long laterMillis) {
+    try (ApplicationCluster cluster = start(processes, seed)) {
+      cluster.others(host()).forEach(name -> cluster.machine(name).beginTermination(() -> {}));
+      cluster.elapse(Duration.ofMillis(laterMillis));
+      cluster.terminate(host());
+      assertThat(heard).containsExactly("stop", "finished");
+      cluster.await(
+          "all have ended",
+          Duration.ofSeconds(1),
+          () -> cluster.names().stream().noneMatch(cluster::isRunning));
+    }
+  }
+
+  @Test
+  void a_member_does_not_wait_for_a_host_that_stays() {
+    try (ApplicationCluster cluster = start(3, 1)) {
+      assertThat(timeToTerminate(cluster, cluster.others(host()).get(0)))
+          .isLessThan(Duration.ofMillis(500));
+      assertThat(heard).isEmpty();
+    }
+  }
+
+  @Test
+  void without_a_majority_it_gets_no_stop_message_and_the_shutdown_does_not_wait_in_vain() {
+    try (ApplicationCluster cluster = start(3, 1)) {
+      cluster.others(host()).forEach(cluster::crash);
+      cluster.elapse(Duration.ofSeconds(1));
+      assertThat(timeToTerminate(cluster, host())).isLessThan(Duration.ofSeconds(5));
+      assertThat(heard).isEmpty();
+    }
+  }
+
+  @Test
+  void a_pause_with_too_many_messages_stops_it_and_the_name_is_assigned_again() {
+    try (ApplicationCluster cluster = start(3, 1)) {
+      String host = host();
+      cluster.others(host).forEach(cluster::pause);
+      cluster.elapse(Duration.ofSeconds(1));
+      ActorRef<String> proxy = cluster.on(host, this::proxy);
+      for (int batch = 0; batch < 100; batch++) {
+        assertThat(instances.alive()).isOne();
+        cluster.machine(host).run(() -> Collections.nCopies(1000, "job").forEach(proxy::tell));
+        cluster.elapse(Duration.ofMillis(60));
+      }
+      assertThat(instances.alive()).isZero();
+      cluster.others(host).forEach(cluster::resume);
+      cluster.await("a successor gets the proxy's buffer", LIMIT, () -> heard.size() == 1000);
+      assertThat(instances.tokens()).hasSize(2);
+    }
+  }
+}

@@ -1,0 +1,124 @@
+package io.pekkoraft.singleton;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.testkit.fullstack.ApplicationCluster;
+import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
+import io.pekkoraft.testkit.fullstack.QuietLog;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.MailboxSelector;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.dispatch.ControlMessage;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** The start and the end of an instance with the mailbox that the application has chosen. */
+@Tag("pekko-internals")
+@ExtendWith(QuietLog.class)
+class InstanceMailboxTest {
+  private static final String NAME = "singleton/one";
+
+  private record Urgent() implements ControlMessage {}
+
+  private final ScriptedSession session = new ScriptedSession();
+  private final List<Object> heard = new ArrayList<>();
+  private final ApplicationCluster cluster =
+      ApplicationTestKit.of(system -> {})
+          .processes(1)
+          .config(
+              """
+              pekko.actor.deployment."/*/2/instance".mailbox = pekko.actor.mailbox.unbounded-control-aware-queue-based
+              """)
+          .start();
+
+  /** Swallows all signals. */
+  private final Behavior<Object> listener =
+      Behaviors.setup(
+          context -> {
+            heard.add("started");
+            return Behaviors.receive(
+                (unused, message) -> {
+                  heard.add(message);
+                  return Behaviors.same();
+                },
+                (unused, signal) -> Behaviors.same());
+          });
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  private void run(Runnable step) {
+    cluster.machine("a").run(step);
+    cluster.elapse(Duration.ofMillis(200));
+  }
+
+  private ActorRef<Object> startPaused(RaftSingletonActor<Object> singleton, long token) {
+    ActorRef<Object> proxy =
+        cluster.on("a", system -> new RaftSingleton(system, session).init(singleton));
+    run(() -> session.offered(NAME).assigned(token));
+    run(() -> session.located(NAME, Optional.of(session.acting.remove())));
+    return proxy;
+  }
+
+  @Test
+  void the_mailbox_of_a_deployment_applies_and_pauses_and_nothing_overtakes_the_start() {
+    ActorRef<Object> proxy =
+        startPaused(
+            RaftSingletonActor.of(listener, "one")
+                .withStopMessage("stop")
+                .withProps(DispatcherSelector.sameAsParent()),
+            2);
+    run(() -> List.of("job", new Urgent()).forEach(proxy::tell));
+    assertThat(heard).isEmpty();
+    run(() -> session.hold(NAME, 2));
+    assertThat(heard).containsExactly("started", new Urgent(), "job");
+  }
+
+  @Test
+  void a_full_mailbox_keeps_its_bound_but_does_not_drop_the_stop_message() {
+    ActorRef<Object> proxy =
+        startPaused(
+            RaftSingletonActor.of(listener, "one")
+                .withStopMessage("stop")
+                .withProps(MailboxSelector.bounded(2)),
+            1);
+    run(() -> List.of(1, 2, 3).forEach(proxy::tell));
+    run(() -> session.offered(NAME).handOver(1));
+    assertThat(heard).isEmpty();
+    run(() -> session.hold(NAME, 1));
+    assertThat(heard).containsExactly("started", 1, 2, "stop");
+  }
+
+  @Test
+  void an_instance_that_ignores_the_stop_signal_is_stopped_after_ten_seconds_with_a_lease() {
+    startPaused(RaftSingletonActor.of(listener, "one"), 1);
+    run(() -> session.hold(NAME, 1));
+    run(() -> session.offered(NAME).handOver(1));
+    session.holdNothing(NAME);
+    run(() -> session.offered(NAME).lapsed(1));
+    cluster.elapse(Duration.ofSeconds(20));
+    session.hold(NAME, 1);
+    cluster.elapse(Duration.ofSeconds(9));
+    assertThat(session.released).isEmpty();
+    cluster.elapse(Duration.ofSeconds(2));
+    assertThat(session.released).containsExactly(1L);
+  }
+
+  @Test
+  void a_setup_that_stops_ends_the_instance() {
+    startPaused(RaftSingletonActor.of(Behaviors.setup(context -> Behaviors.stopped()), "one"), 1);
+    run(() -> session.hold(NAME, 1));
+    run(() -> session.offered(NAME).handOver(1));
+    assertThat(session.released).containsExactly(1L);
+  }
+}

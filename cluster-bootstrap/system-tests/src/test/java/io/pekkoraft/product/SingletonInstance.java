@@ -1,0 +1,148 @@
+package io.pekkoraft.product;
+
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+
+/**
+ * The instance of {@link SingletonWorkload}. Its process sends it numbered jobs, and a burst of
+ * them in its first pause. Each job restarts a timer and switches a receive timeout, so both are
+ * out of date after a pause. Some instances need five seconds to stop at a shutdown.
+ */
+final class SingletonInstance {
+  static final String STOP = "stop";
+
+  private static final int JOB_EVERY_MILLIS = 150;
+  private static final Duration TIMEOUT = Duration.ofMillis(200);
+
+  /** More than a proxy buffers. */
+  private static final int BURST = 1100;
+
+  private record Job(int number) {}
+
+  private record Overdue(int jobs) {}
+
+  private record Idle(int jobs) {}
+
+  private record Finished() {}
+
+  private final Run run;
+  private final AppProcess process;
+  private final BooleanSupplier hasLease;
+  private final ActorContext<Object> context;
+  private final TimerScheduler<Object> timers;
+  private int sent;
+  private int handled;
+  private boolean hasPaused;
+  private boolean isStopped;
+
+  /** True from the stop message until the instance has finished, or has been without a lease. */
+  private boolean isOwedTime;
+
+  private SingletonInstance(
+      Run run,
+      AppProcess process,
+      BooleanSupplier hasLease,
+      ActorContext<Object> context,
+      TimerScheduler<Object> timers) {
+    this.run = run;
+    this.process = process;
+    this.hasLease = hasLease;
+    this.context = context;
+    this.timers = timers;
+  }
+
+  /**
+   * @param onRequest gets the number in each message of a proxy
+   */
+  static Behavior<String> create(
+      Run run, AppProcess process, BooleanSupplier hasLease, IntConsumer onRequest) {
+    return Behaviors.<Object>setup(
+            context ->
+                Behaviors.withTimers(
+                    timers ->
+                        new SingletonInstance(run, process, hasLease, context, timers)
+                            .start(onRequest)))
+        .narrow();
+  }
+
+  private Behavior<Object> start(IntConsumer onRequest) {
+    sendJobs(context.getSelf());
+    return Behaviors.receive(Object.class)
+        .onMessage(Job.class, this::onJob)
+        .onMessage(Overdue.class, timer -> requireCurrent(timer, timer.jobs()))
+        .onMessage(Idle.class, timeout -> requireCurrent(timeout, timeout.jobs()))
+        .onMessageEquals(STOP, this::onStop)
+        .onMessage(
+            Finished.class,
+            finished -> {
+              isOwedTime = false;
+              return Behaviors.stopped();
+            })
+        .onMessage(
+            String.class,
+            request -> {
+              onRequest.accept(Integer.parseInt(request));
+              return Behaviors.same();
+            })
+        .onSignal(PostStop.class, signal -> onStopped())
+        .build();
+  }
+
+  private void sendJobs(ActorRef<Object> self) {
+    if (isStopped) {
+      return;
+    }
+    boolean isPaused = !hasLease.getAsBoolean();
+    for (int left = isPaused && !hasPaused ? BURST : 1; left > 0; left--) {
+      self.tell(new Job(sent++));
+    }
+    hasPaused |= isPaused;
+    isOwedTime &= !isPaused;
+    process.finishAfter(JOB_EVERY_MILLIS, () -> sendJobs(self));
+  }
+
+  private Behavior<Object> onJob(Job job) {
+    requireCurrent(job, job.number());
+    handled++;
+    timers.startSingleTimer(Overdue.class, new Overdue(handled), TIMEOUT);
+    if (handled % 2 == 0) {
+      context.setReceiveTimeout(TIMEOUT, new Idle(handled));
+    } else {
+      context.cancelReceiveTimeout();
+    }
+    return Behaviors.same();
+  }
+
+  private Behavior<Object> requireCurrent(Object message, int jobs) {
+    run.require(
+        jobs == handled,
+        Invariant.PAUSE_IS_UNSEEN,
+        () -> "the singleton at %s got %s after %d jobs".formatted(process.node, message, handled));
+    return Behaviors.same();
+  }
+
+  private Behavior<Object> onStop() {
+    if (process.isAlive() || handled % 2 == 0) {
+      return Behaviors.stopped();
+    }
+    isOwedTime = true;
+    timers.startSingleTimer(new Finished(), Duration.ofSeconds(5));
+    return Behaviors.same();
+  }
+
+  private Behavior<Object> onStopped() {
+    isStopped = true;
+    run.require(
+        !isOwedTime || !hasLease.getAsBoolean(),
+        Invariant.SINGLETON_FINISHES,
+        () -> "the singleton at " + process.node + " was stopped before it had finished");
+    return Behaviors.same();
+  }
+}
