@@ -2,6 +2,7 @@ package io.pekkoraft.downing;
 
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.coordination.TableCommand;
+import io.pekkoraft.downing.DowningMessage.HandOff;
 import io.pekkoraft.downing.DowningMessage.Report;
 import io.pekkoraft.downing.DowningMessage.Verdict;
 import io.pekkoraft.downing.Expulsion.Cause;
@@ -102,7 +103,7 @@ public final class Arbiter {
       onOtherEpoch(node, nowNanos);
     }
     if (report.resigned() != null) {
-      barred.onResigned(node, nowNanos);
+      barred.onResigned(report, nowNanos);
       bar(node, report.resigned(), nowNanos);
     }
     if (!getsLeases(node)) {
@@ -110,6 +111,7 @@ public final class Arbiter {
       return verdict(report, report.sentNanos(), 0, refusal(report));
     }
     report.departed().forEach(other -> bar(other, Cause.DOWNED, nowNanos));
+    report.margins().forEach(margin -> barred.onMargin(margin, nowNanos));
     barred.onGrant(report, nowNanos);
     // A verdict has no room for a negative length, so a lease that has ended begins earlier.
     long earlierNanos = Math.max(0, 1 - leaseNanos);
@@ -127,7 +129,12 @@ public final class Arbiter {
         roster.expulsionsAmong(report.mentioned()),
         !attendance.hasHeardOlder(
             node -> !roster.isExpelled(node) && port.hasMember(node.address())),
-        barred.has(report.node()));
+        barred.has(report.node()),
+        attendance.withHandOff(HandOff.OVERDUE).stream().anyMatch(roster::isAdmitted),
+        report.departed().stream()
+            .filter(node -> attendance.withHandOff(HandOff.COMPLETE).contains(node))
+            .map(ClusterNode::uid)
+            .toList());
   }
 
   /**
@@ -332,7 +339,7 @@ public final class Arbiter {
     for (ClusterNode node : logDecides ? silent : unknownTo(holders, silent)) {
       bar(node, Cause.SILENT, nowNanos);
     }
-    dead.forEach(barred::shortenWait);
+    dead.forEach(barred::onEnded);
     if (logDecides) {
       Predicate<ClusterNode> isAbsent = node -> getsLeases(node) && !recent.containsKey(node);
       Predicate<ClusterNode> isStranger = node -> isNew(node) && !recent.containsKey(node);
@@ -408,7 +415,7 @@ public final class Arbiter {
     if (!roster.isExpelled(node) && (barred.has(node) || !isNeeded(node, nowNanos))) {
       barred.add(node, cause);
       if (!roster.isAdmitted(node)) {
-        barred.shortenWait(node); // It has never had any work.
+        barred.onEnded(node); // It has never had any work.
       }
     }
   }

@@ -1,5 +1,6 @@
 package io.pekkoraft.downing;
 
+import io.pekkoraft.downing.DowningMessage.HandOff;
 import io.pekkoraft.downing.DowningMessage.Report;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -100,6 +101,15 @@ final class Attendance {
   boolean hasHeardOlder(Predicate<ClusterNode> which) {
     return heard.values().stream()
         .anyMatch(one -> !one.report().canWait() && which.test(one.report().node()));
+  }
+
+  /** The nodes whose latest report has this state. */
+  List<ClusterNode> withHandOff(HandOff state) {
+    return heard.values().stream()
+        .map(Heard::report)
+        .filter(report -> report.handOff() == state)
+        .map(Report::node)
+        .toList();
   }
 
   /**

@@ -1,6 +1,8 @@
 package io.pekkoraft.downing;
 
 import io.pekkoraft.api.Leadership;
+import io.pekkoraft.downing.DowningMessage.HandOff;
+import io.pekkoraft.downing.DowningMessage.Margin;
 import io.pekkoraft.downing.DowningMessage.Report;
 import io.pekkoraft.downing.Expulsion.Cause;
 import java.util.HashMap;
@@ -15,7 +17,8 @@ import java.util.function.Predicate;
  * The nodes that get no more leases, and how long their expulsions have to wait.
  *
  * <p>The short wait always applies, so gated handlers are safe by the clocks alone. A node that may
- * still run without knowing of its bar gets the long wait, for its streams and other work.
+ * still run without knowing of its bar gets the long wait, for its streams and other work. One that
+ * has left gets its removal margin, unless its work is known to have ended.
  */
 final class Bars {
   /**
@@ -29,6 +32,10 @@ final class Bars {
   private final Set<ClusterNode> withShortWait = new HashSet<>();
   private final Set<ClusterNode> proposed = new HashSet<>();
   private final Map<ClusterNode, Long> resignedNanos = new HashMap<>();
+  private final Map<ClusterNode, Long> marginEndNanos = new HashMap<>();
+
+  /** The nodes that need no margin. */
+  private final Set<ClusterNode> ended = new HashSet<>();
 
   /**
    * Kept across terms, because voters elect the same leader again without waiting for its lease.
@@ -54,9 +61,30 @@ final class Bars {
     }
   }
 
-  void shortenWait(ClusterNode node) {
+  private void shortenWait(ClusterNode node) {
     if (has(node)) {
       withShortWait.add(node);
+    }
+  }
+
+  /** The node has evidently ended, or has never had any work. */
+  void onEnded(ClusterNode node) {
+    if (has(node)) {
+      withShortWait.add(node);
+      ended.add(node);
+    }
+  }
+
+  /** The cause {@code LEFT} tells the nodes that the arbiter has kept the margin. */
+  void onMargin(Margin margin, long nowNanos) {
+    if (has(margin.node())) {
+      causes.replace(margin.node(), Cause.DOWNED, Cause.LEFT);
+      if (margin.leftNanos() > 0) {
+        marginEndNanos.merge(
+            margin.node(),
+            nowNanos + margin.leftNanos(),
+            (known, told) -> told - known > 0 ? told : known);
+      }
     }
   }
 
@@ -82,6 +110,8 @@ final class Bars {
     withShortWait.retainAll(causes.keySet());
     proposed.retainAll(causes.keySet());
     resignedNanos.keySet().retainAll(causes.keySet());
+    marginEndNanos.keySet().removeIf(roster::isExpelled);
+    ended.retainAll(causes.keySet());
     grants.keySet().removeIf(node -> !roster.isAdmitted(node));
   }
 
@@ -94,8 +124,12 @@ final class Bars {
     grants.put(report.node(), new Grant(nowNanos, echoNanos));
   }
 
-  void onResigned(ClusterNode node, long nowNanos) {
-    resignedNanos.putIfAbsent(node, nowNanos);
+  /** A busy node before 0.5.0 resigns too, but only some seconds after its removal. */
+  void onResigned(Report report, long nowNanos) {
+    resignedNanos.putIfAbsent(report.node(), nowNanos);
+    if (report.handOff() != HandOff.UNKNOWN || !marginEndNanos.containsKey(report.node())) {
+      ended.add(report.node());
+    }
   }
 
   /** A node that says that it has stopped stays so, unless a lease can still reach it in time. */
@@ -123,6 +157,9 @@ final class Bars {
   }
 
   private boolean hasStopped(ClusterNode node, Leadership present, long nowNanos) {
+    if (!ended.contains(node) && marginEndNanos.getOrDefault(node, nowNanos) - nowNanos > 0) {
+      return false;
+    }
     Long resigned = resignedNanos.get(node);
     if (resigned != null) {
       return nowNanos - resigned >= times.graceNanos();

@@ -38,8 +38,23 @@ public interface ClusterPort {
    */
   void stopWork(long withinNanos);
 
-  /** Whether some actors are left that {@link #stopWork} has told to stop. */
+  /** Whether {@link #stopWork} still waits for some actors. It does so until its time is over. */
   default boolean isStopping() {
+    return false;
+  }
+
+  /** Whether some entity has not ended. One that was told to stop can still be in a handler. */
+  default boolean hasEntities() {
+    return false;
+  }
+
+  /** The same for Pekko's singletons. */
+  default boolean hasSingletons() {
+    return false;
+  }
+
+  /** Whether some entity has outlasted Sharding's phase of the shutdown. */
+  default boolean hasOverdueEntities() {
     return false;
   }
 

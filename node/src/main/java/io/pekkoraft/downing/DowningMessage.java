@@ -13,6 +13,21 @@ public sealed interface DowningMessage {
   /** The epoch of the coordination group that the sender belongs to. */
   long epoch();
 
+  /** The state of a node's entities while it leaves. */
+  enum HandOff {
+    /** The node, or a member that relays its report, is older than 0.5.0. */
+    UNKNOWN,
+    /** None of the other cases applies, as on a node that does not leave. */
+    OPEN,
+    /** Its shutdown goes on although some entities have not ended. */
+    OVERDUE,
+    /** All its entities have ended in time, and no further one can run. */
+    COMPLETE
+  }
+
+  /** How much longer a node that has left may still work, unless it is known to have ended. */
+  record Margin(ClusterNode node, long leftNanos) {}
+
   /**
    * A node's request for a lease, with its view of the Cluster.
    *
@@ -31,6 +46,7 @@ public sealed interface DowningMessage {
    * @param hasStopped true if none of its entities and singletons is left
    * @param lost those unreachable members that it has not reached for {@code stop-after}
    * @param groups those with a member in its process; empty while the node sees no fault
+   * @param margins of those departed members that Pekko has removed without downing them
    */
   record Report(
       ClusterNode node,
@@ -47,7 +63,9 @@ public sealed interface DowningMessage {
       boolean canWait,
       boolean hasStopped,
       List<ClusterNode> lost,
-      List<Majorities.Group> groups)
+      List<Majorities.Group> groups,
+      HandOff handOff,
+      List<Margin> margins)
       implements DowningMessage {
 
     /** The UIDs of all nodes whose expulsion the sender has to learn; some may repeat. */
@@ -67,6 +85,8 @@ public sealed interface DowningMessage {
    * @param expelled the expelled nodes among those that the report mentions
    * @param isPatient false while a member of 0.3.0 could become the leader
    * @param isBarred true if the node is about to be expelled
+   * @param holdsShards true while the handoff of some node is overdue
+   * @param handedOff the UIDs of those departed nodes whose handoff is complete
    */
   record Verdict(
       ClusterNode node,
@@ -76,6 +96,8 @@ public sealed interface DowningMessage {
       String refusal,
       List<Expulsion> expelled,
       boolean isPatient,
-      boolean isBarred)
+      boolean isBarred,
+      boolean holdsShards,
+      List<Long> handedOff)
       implements DowningMessage {}
 }

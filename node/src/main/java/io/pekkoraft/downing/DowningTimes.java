@@ -62,6 +62,14 @@ public record DowningTimes(
     return stopAfterNanos / 10;
   }
 
+  /**
+   * How long a node that has left may work on after its removal. With the default settings this is
+   * the resolver's margin, and it grows in proportion with {@code stop-after}.
+   */
+  long removalMarginNanos() {
+    return Math.min(stopAfterNanos, Math.max(RESOLVER_MARGIN_NANOS, stopAfterNanos / 9 * 4));
+  }
+
   // --- on the arbiter's clock, which may be fast
 
   long graceNanos() {

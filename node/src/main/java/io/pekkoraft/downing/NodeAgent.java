@@ -1,5 +1,7 @@
 package io.pekkoraft.downing;
 
+import io.pekkoraft.downing.DowningMessage.HandOff;
+import io.pekkoraft.downing.DowningMessage.Margin;
 import io.pekkoraft.downing.DowningMessage.Report;
 import io.pekkoraft.downing.DowningMessage.Verdict;
 import io.pekkoraft.downing.Expulsion.Cause;
@@ -9,6 +11,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +33,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A node that could never learn of its expulsion ends by itself: when it has stopped on the side
  * of a cut that the Split Brain Resolver would end, or when most arbiters have quarantined it. The
  * lack of a lease alone ends no node.
+ *
+ * <p>Pekko removes a node that shuts down when the phases time out, whether its work has ended or
+ * not. So a node reports its resignation only if its entities and singletons have ended in time.
+ * Otherwise the others wait for evidence of its end, or for the removal margin.
  *
  * <p>Any thread may call {@link #mayRun}. The other methods are for one thread at a time.
  */
@@ -57,6 +64,14 @@ public final class NodeAgent {
   private final Set<ClusterNode> expelled = new HashSet<>();
   private final Set<ClusterNode> quarantinedBy = new HashSet<>();
 
+  /** The end of the removal margin of each departed node that has left without being downed. */
+  private final Map<ClusterNode, Long> marginEndNanos = new LinkedHashMap<>();
+
+  /** Whether a shutdown has had to stop such actors by force, so that their futures may run on. */
+  private boolean hasAbortedEntities;
+
+  private boolean hasAbortedSingletons;
+
   /** The end of the latest lease that came in time. */
   private long untilNanos;
 
@@ -74,6 +89,8 @@ public final class NodeAgent {
   /** What the latest verdict has said. */
   private boolean isPatient;
 
+  private boolean holdsShards;
+  private List<Long> handedOff = List.of();
   private long latestEchoNanos;
 
   /** How long the node has run since the end of its lease, which leaves out a freeze. */
@@ -130,11 +147,26 @@ public final class NodeAgent {
   }
 
   /**
-   * Whether a shard or singleton may start. A member that was downed without the log may still run
-   * it, until that member is expelled.
+   * Whether a singleton may start. A member that was downed without the log may still run it, until
+   * that member is expelled.
    */
   public boolean mayStart(long nowNanos) {
     return mayRun(nowNanos) && departed.isEmpty();
+  }
+
+  /**
+   * Whether a shard may start. It need not wait for a node that has only singletons left. But its
+   * coordinator can learn of a removal before this node does, so overdue entities hold it earlier.
+   */
+  public boolean mayStartShard(long nowNanos) {
+    return mayRun(nowNanos)
+        && !holdsShards
+        && departed.stream().allMatch(node -> handedOff.contains(node.uid()));
+  }
+
+  /** Whether the node's shutdown has not let all its entities and singletons finish. */
+  public boolean hasAbortedWork() {
+    return hasAbortedEntities || hasAbortedSingletons;
   }
 
   public State state() {
@@ -181,6 +213,14 @@ public final class NodeAgent {
     }
   }
 
+  /** Pekko has removed a member that was leaving, without downing it. */
+  public void onLeft(ClusterNode member, long nowNanos) {
+    onRemoved(member);
+    if (departed.contains(member)) {
+      marginEndNanos.put(member, nowNanos + configured.removalMarginNanos());
+    }
+  }
+
   /** The member drops everything that Pekko's remoting brings from this node, for good. */
   public void onQuarantinedBy(ClusterNode member) {
     if (members.contains(member)) {
@@ -219,8 +259,33 @@ public final class NodeAgent {
     if (resigned == null) {
       resigned = cause;
       state = State.ENDED;
-      cluster.stopWork(times().stoppingNanos());
+      stopWork();
     }
+  }
+
+  private void stopWork() {
+    if (resigned == Cause.LEFT || cluster.isShuttingDown()) {
+      hasAbortedEntities |= cluster.hasEntities();
+      hasAbortedSingletons |= cluster.hasSingletons();
+    }
+    cluster.stopWork(times().stoppingNanos());
+  }
+
+  private boolean hasWorkEnded() {
+    return !(cluster.isStopping() || cluster.hasEntities() || cluster.hasSingletons());
+  }
+
+  private HandOff handOff() {
+    if (cluster.hasOverdueEntities()) {
+      return HandOff.OVERDUE;
+    }
+    return resigned == Cause.LEFT && !hasAbortedEntities ? HandOff.COMPLETE : HandOff.OPEN;
+  }
+
+  private List<Margin> margins(long nowNanos) {
+    return marginEndNanos.entrySet().stream()
+        .map(end -> new Margin(end.getKey(), Math.max(0, end.getValue() - nowNanos)))
+        .toList();
   }
 
   /** Returns the next report, or null if the node has not joined a Cluster or is expelled. */
@@ -242,15 +307,17 @@ public final class NodeAgent {
         isInOutage(nowNanos) || nowNanos - reconnectedByNanos < 0,
         logDecides,
         cluster.hasFailedMember(),
-        cluster.isStopping() ? null : resigned,
+        resigned != null && hasWorkEnded() && !hasAbortedWork() ? resigned : null,
         members.stream().map(ClusterNode::uid).toList(),
         // An ending node is told that all members are removed, and its resignation may not be out.
         resigned == null ? List.copyOf(departed) : List.of(),
         unreachable,
         true,
-        hasNoWork && !cluster.isStopping(),
+        hasNoWork && hasWorkEnded(),
         unreachable.stream().filter(this::isLost).toList(),
-        lacksLease || !unreachable.isEmpty() ? cluster.groups() : List.of());
+        lacksLease || !unreachable.isEmpty() ? cluster.groups() : List.of(),
+        handOff(),
+        resigned == null ? margins(nowNanos) : List.of());
   }
 
   private boolean isLost(ClusterNode member) {
@@ -282,18 +349,29 @@ public final class NodeAgent {
     // A node that is expelled must not down others: its view of the Cluster may be old.
     verdict.expelled().stream().filter(one -> one.node().equals(self)).forEach(this::carryOut);
     if (resigned == null) {
-      verdict.expelled().forEach(this::carryOut);
+      verdict.expelled().stream().filter(one -> !isEarly(one, nowNanos)).forEach(this::carryOut);
     }
     if (resigned != null || verdict.echoNanos() - latestEchoNanos < 0) {
       return;
     }
     latestEchoNanos = verdict.echoNanos();
     isPatient = verdict.isPatient();
+    holdsShards = verdict.holdsShards();
+    handedOff = verdict.handedOff();
     if (verdict.isBarred()) {
       giveUp(nowNanos);
     } else if (verdict.leaseNanos() > 0) {
       renew(verdict.echoNanos() + verdict.leaseNanos(), nowNanos);
     }
+  }
+
+  /**
+   * An arbiter before 0.5.0 knows no margin, and expels a busy node that has left as {@code
+   * DOWNED}. This node then keeps the margin itself, while the verdicts repeat that expulsion.
+   */
+  private boolean isEarly(Expulsion expulsion, long nowNanos) {
+    return expulsion.cause() == Cause.DOWNED
+        && marginEndNanos.getOrDefault(expulsion.node(), nowNanos) - nowNanos > 0;
   }
 
   /** Every arbiter waits for the time that the gate stays open beyond the lease. */
@@ -332,6 +410,7 @@ public final class NodeAgent {
   private void carryOut(Expulsion expulsion) {
     ClusterNode node = expulsion.node();
     boolean wasAwaited = departed.remove(node);
+    marginEndNanos.remove(node);
     // The UID is compared here, because Pekko downs whichever node has the address.
     boolean isNews = members.contains(node) && expelled.add(node);
     if (isNews || wasAwaited) {
@@ -380,7 +459,7 @@ public final class NodeAgent {
     if (state == State.RUNNING || state == State.PAUSED) {
       openUntilNanos = nowNanos;
       state = State.STOPPED;
-      cluster.stopWork(times().stoppingNanos());
+      stopWork();
     }
   }
 

@@ -28,7 +28,9 @@ final class DowningRun {
     /** The victim and the third voter do not reach each other, but both get leases. */
     LINK,
     /** A new process starts at the same address when the fault ends. */
-    CRASH
+    CRASH,
+    /** The victim shuts down and is removed, but its singleton works until the fault ends. */
+    LEAVE
   }
 
   /**
@@ -99,6 +101,9 @@ final class DowningRun {
     if (fault.victim() == leader && fault.kind() != Kind.LINK) {
       change(false);
     }
+    if (fault.kind() == Kind.LEAVE) {
+      leave(nodes.get(fault.victim()));
+    }
     int ends = BEGINS + fault.millis();
     for (Change change : changes) {
       if (BEGINS + change.atMillis() < ends) {
@@ -121,11 +126,34 @@ final class DowningRun {
     return violation;
   }
 
+  private void leave(Node victim) {
+    victim.agent.resign(Expulsion.Cause.LEFT);
+    for (Node node : nodes) {
+      if (node.isOlder) {
+        node.agent.onRemoved(victim.id);
+      } else {
+        node.agent.onLeft(victim.id, node.clock(now));
+      }
+    }
+  }
+
+  /** An older node takes over as soon as an older leader lets it. */
+  private void checkSuccessors() {
+    boolean hasOlderVoter = older.stream().anyMatch(one -> one < 3 && one != fault.victim());
+    for (Node node : nodes) {
+      require(
+          (node.isOlder && hasOlderVoter) || !node.agent.mayStart(node.clock(now)),
+          "no successor starts beside a node that has left");
+    }
+  }
+
   private void checkProgress(Node victim) {
     boolean isExpelled = !roster.expulsions().isEmpty();
     long led = now - Math.max(BEGINS, electedAt);
     if (fault.kind() == Kind.CRASH && fault.refuses()) {
       require(isExpelled, "a crash has the short wait");
+    } else if (fault.kind() == Kind.LEAVE) {
+      require(isExpelled || fault.millis() < 26_000, "no election prolongs the removal margin");
     } else if (fault.kind() == Kind.LINK || fault.kind() == Kind.DEAF) {
       require(isExpelled || led < 45_000, "a partial cut ends sooner than under the resolver");
     } else {
@@ -141,6 +169,8 @@ final class DowningRun {
     int patience = fault.kind() == Kind.FREEZE ? 40_000 : 22_000;
     if (fault.kind() == Kind.CRASH) {
       require(roster.isExpelled(victim.id), "a restart at the same address has the short wait");
+    } else if (fault.kind() == Kind.LEAVE) {
+      require(roster.isExpelled(victim.id) || !fault.refuses(), "evidence ends the margin");
     } else if (fault.millis() <= patience && !fault.refuses()) {
       require(nodes.stream().allMatch(Node::isUnharmed), "a short fault costs nothing");
     }
@@ -209,6 +239,10 @@ final class DowningRun {
           .tick(leadership, leading.clock(now))
           .forEach(one -> table.apply(++index, one.toBytes()));
     }
+    // The margin of 20 s is shorter on a fast clock.
+    if (nodes.get(fault.victim()).is(Kind.LEAVE) && now > BEGINS && now < BEGINS + 18_000) {
+      checkSuccessors();
+    }
     Roster before = roster;
     roster = roster.updatedTo(table.view());
     for (Node node : nodes) {
@@ -263,7 +297,9 @@ final class DowningRun {
     }
 
     boolean isAlive() {
-      return !(isVictim() && fault.kind() == Kind.CRASH && now >= BEGINS);
+      boolean hasCrashed = fault.kind() == Kind.CRASH && now >= BEGINS;
+      boolean hasExited = fault.kind() == Kind.LEAVE && now >= BEGINS + fault.millis();
+      return !(isVictim() && (hasCrashed || hasExited));
     }
 
     boolean mayRun() {
@@ -337,6 +373,11 @@ final class DowningRun {
     }
 
     @Override
+    public boolean hasSingletons() {
+      return is(Kind.LEAVE);
+    }
+
+    @Override
     public void expelled(Expulsion expulsion) {}
 
     @Override
@@ -366,7 +407,9 @@ final class DowningRun {
 
     @Override
     public Sign signOf(ClusterNode node) {
-      boolean refuses = node.uid() == fault.victim() + 1 && fault.refuses() && isFaulty();
+      boolean isClosed =
+          fault.kind() == Kind.LEAVE ? !nodes.get(fault.victim()).isAlive() : isFaulty();
+      boolean refuses = node.uid() == fault.victim() + 1 && fault.refuses() && isClosed;
       return refuses ? Sign.REFUSES : Sign.NONE;
     }
   }
@@ -380,6 +423,8 @@ final class DowningRun {
         one.refusal(),
         one.expelled(),
         false,
-        false);
+        false,
+        false,
+        List.of());
   }
 }

@@ -90,6 +90,15 @@ class DowningSearchTest {
   }
 
   @Test
+  void a_shutdown_that_a_singleton_outlasts() {
+    search(Set.of(), Kind.LEAVE, List.of(true), 6000);
+    searchNew(Kind.LEAVE, 27_000);
+    for (int older : VICTIMS) {
+      search(Set.of(older), Kind.LEAVE, List.of(true), 6000);
+    }
+  }
+
+  @Test
   void false_evidence_of_a_crash() {
     search(Set.of(), Kind.FREEZE, List.of(true), 1000, 1900, 6000);
     search(Set.of(), Kind.CUT, List.of(true), 1000, 1900, 6000);

@@ -3,6 +3,7 @@ package io.pekkoraft.downing;
 import io.pekkoraft.api.Leadership;
 import io.pekkoraft.coordination.CoordinationTable;
 import io.pekkoraft.coordination.TableView;
+import io.pekkoraft.downing.DowningMessage.HandOff;
 import io.pekkoraft.downing.DowningMessage.Report;
 import io.pekkoraft.downing.DowningMessage.Verdict;
 import io.pekkoraft.log.Configuration;
@@ -37,6 +38,8 @@ final class DowningWorld implements ArbiterPort {
     boolean isShuttingDown;
     boolean isFull;
     boolean isStopping;
+    boolean hasEntities;
+    boolean hasSingletons;
     Sign sign = Sign.NONE;
     List<Majorities.Group> groups = List.of();
     int stops;
@@ -74,6 +77,21 @@ final class DowningWorld implements ArbiterPort {
     @Override
     public boolean isStopping() {
       return isStopping;
+    }
+
+    @Override
+    public boolean hasEntities() {
+      return hasEntities;
+    }
+
+    @Override
+    public boolean hasSingletons() {
+      return hasSingletons;
+    }
+
+    @Override
+    public boolean hasOverdueEntities() {
+      return hasEntities && isShuttingDown;
     }
 
     @Override
@@ -267,6 +285,8 @@ final class DowningWorld implements ArbiterPort {
         false,
         false,
         List.of(),
+        List.of(),
+        HandOff.UNKNOWN,
         List.of());
   }
 

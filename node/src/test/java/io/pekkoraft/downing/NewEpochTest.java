@@ -35,7 +35,17 @@ class NewEpochTest {
   private void answerFrom(long epoch, Node node) {
     List<Expulsion> expelled = List.of(new Expulsion(e.id, Cause.SILENT));
     node.agent.onVerdict(
-        new Verdict(node.id, epoch, world.now, 400 * MILLI_IN_NANOS, "", expelled, true, false),
+        new Verdict(
+            node.id,
+            epoch,
+            world.now,
+            400 * MILLI_IN_NANOS,
+            "",
+            expelled,
+            true,
+            false,
+            false,
+            List.of()),
         world.now);
   }
 
@@ -96,6 +106,8 @@ class NewEpochTest {
             true,
             true,
             List.of(),
+            List.of(),
+            DowningMessage.HandOff.OPEN,
             List.of());
     assertThat(world.arbiter.onReport(first, world.leadership, world.now))
         .extracting(Verdict::leaseNanos)

@@ -190,7 +190,9 @@ class PatienceTest {
   void a_late_verdict_does_not_undo_a_newer_one() {
     long before = world.now;
     world.elapse(100);
-    d.agent.onVerdict(new Verdict(d.id, 1, before, 0, "barred", List.of(), true, true), world.now);
+    d.agent.onVerdict(
+        new Verdict(d.id, 1, before, 0, "barred", List.of(), true, true, false, List.of()),
+        world.now);
     assertThat(d.stops).isZero();
   }
 

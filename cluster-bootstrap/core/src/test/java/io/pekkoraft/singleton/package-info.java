@@ -1,4 +1,4 @@
-/** Start at {@link io.pekkoraft.singleton.LeaseInterceptorTest}. */
+/** Start at {@link io.pekkoraft.singleton.RaftClusterSingletonTest}. */
 @NullMarked
 package io.pekkoraft.singleton;
 

@@ -287,7 +287,7 @@ class UpgradeIT {
 
   private long stops(String id) throws IOException {
     return Files.readAllLines(log(id)).stream()
-        .filter(line -> line.contains("has stopped its entities"))
+        .filter(line -> line.matches(".*(has stopped|stops) its entities.*"))
         .count();
   }
 

@@ -11,21 +11,26 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.MailboxSelector;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Each process is a node of a Cluster, with the real arbiter, agent and gate, and an actor behind
  * that gate. A node that ends starts again in the same process, so that the operations of the run
- * keep their processes.
+ * keep their processes. In some runs, one node leaves while its singleton is busy.
  */
 final class DowningWorkload implements Workload {
   static final Kind KIND = new Kind("node leases", 0.5, Group.COORDINATION, DowningWorkload::new);
   static final String CONFIG =
       "downing { mode = grant-only, stop-after = 3 s, heal-within = 3 s }\n";
+
+  /** This is longer than the short wait, and shorter than the removal margin on any clock. */
+  private static final long BUSY_NANOS = 2_400_000_000L;
 
   private final Run run;
 
@@ -36,6 +41,12 @@ final class DowningWorkload implements Workload {
   private final Set<ClusterNode> expelled = new HashSet<>();
   private long lastUid;
 
+  /** Counts the ticks of running nodes down to the one in which a node leaves. */
+  private long ticksUntilLeave;
+
+  private @Nullable Instance leaver;
+  private long leftNanos;
+
   private record Instance(AppProcess process, StandInClusterNode node, ActorRef<Long> entity) {
     boolean is(State state) {
       return DowningStatus.of(process.system).state() == state;
@@ -44,6 +55,8 @@ final class DowningWorkload implements Workload {
 
   private DowningWorkload(Run run) {
     this.run = run;
+    SplittableRandom random = run.mix.stream("busy shutdown");
+    ticksUntilLeave = random.nextInt(4) == 0 ? random.nextInt(1, 200) : Long.MAX_VALUE;
   }
 
   @Override
@@ -87,7 +100,14 @@ final class DowningWorkload implements Workload {
   }
 
   private void tick(Instance own) {
-    if (own.is(State.ENDED) || isInSecondCluster(own)) {
+    if (own.is(State.RUNNING) && --ticksUntilLeave == 0) {
+      run.story.tell(own.node.self() + " leaves with a busy singleton");
+      run.story.reached(Situation.BUSY_NODE_LEFT);
+      leaver = own;
+      leftNanos = run.now();
+      own.node.leaveBusy();
+    }
+    if ((own.is(State.ENDED) || isInSecondCluster(own)) && !isBusy(own.node.self())) {
       instances.remove(own.node.self());
       own.process.system.classicSystem().stop(Adapter.toClassic(own.entity));
       own.node.stop();
@@ -101,6 +121,13 @@ final class DowningWorkload implements Workload {
     }
     own.entity.tell(run.now());
     own.process.after(200, () -> tick(own));
+  }
+
+  private boolean isBusy(ClusterNode node) {
+    return leaver != null
+        && leaver.node.self().equals(node)
+        && leaver.process.isAlive()
+        && run.now() - leftNanos < BUSY_NANOS;
   }
 
   /** The manual has the operator correct the seed nodes of such a node, and restart it. */
@@ -131,6 +158,12 @@ final class DowningWorkload implements Workload {
   private void onExpulsion(Expulsion expulsion) {
     if (haveRun.contains(expulsion.node()) && expelled.add(expulsion.node())) {
       run.story.tell(expulsion.toString());
+      boolean isForRemoval =
+          Set.of(Expulsion.Cause.LEFT, Expulsion.Cause.DOWNED).contains(expulsion.cause());
+      run.require(
+          !isForRemoval || !isBusy(expulsion.node()),
+          Invariant.BUSY_NODE_IS_AWAITED,
+          () -> expulsion.node() + " still works");
       if (expulsion.cause() == Expulsion.Cause.DOWNED) {
         run.story.reached(Situation.NODE_DOWNED);
       }

@@ -18,6 +18,7 @@ enum Invariant {
   PAUSE_IS_UNSEEN("a living singleton keeps its messages and timers"),
   SINGLETON_FINISHES("a singleton with a lease has time to stop"),
   EXPELLED_NEVER_RUNS("no node runs after its expulsion"),
+  BUSY_NODE_IS_AWAITED("no successor starts beside a node that has left"),
   SESSION_IDENTITY("a session keeps its id"),
   EFFECT_IDS("an effect id is never reused"),
   WATCH_IS_COMPLETE("a watch delivers every change"),

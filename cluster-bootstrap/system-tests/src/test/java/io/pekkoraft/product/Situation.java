@@ -59,6 +59,8 @@ enum Situation {
   SERVED_BY_TWO_RELEASES,
   JOURNAL_UPGRADED,
   NODE_DOWNED,
+  /** A Cluster node was removed while its singleton still worked. */
+  BUSY_NODE_LEFT,
   FELL_ASLEEP,
   FAULT_IN_SLEEP,
   SLEEPING_LEADER_LOST,

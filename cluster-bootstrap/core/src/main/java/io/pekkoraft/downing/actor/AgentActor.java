@@ -31,8 +31,8 @@ final class AgentActor extends AbstractBehavior<Object> {
   private static final int PATIENCE = 2;
 
   /**
-   * The node is shutting down. The future completes when its work has stopped, and the log has
-   * recorded that or no leader has answered for an election timeout.
+   * The node is shutting down. The future completes when the log has recorded that, or after an
+   * election timeout. A downed node first stops its work, for which Pekko has not waited.
    */
   record Resign(CompletableFuture<Done> recorded) implements NoSerializationVerificationNeeded {}
 
@@ -122,7 +122,9 @@ final class AgentActor extends AbstractBehavior<Object> {
       receivers.forEach(member -> sender.send(member, settings.arbiterName(), false, report));
     }
     boolean isOver = report == null || now - resignedNanos >= settings.times().electionNanos();
-    if (resign != null && isOver && !gate.isStopping()) {
+    // A node that has left must end within its removal margin, and its actors have had their time.
+    boolean awaitsStop = gate.isStopping() && agent.resigned() != Expulsion.Cause.LEFT;
+    if (resign != null && isOver && !awaitsStop) {
       resign.recorded().complete(Done.done());
     }
     if (now - lookedNanos >= settings.times().electionNanos()) {
@@ -153,13 +155,16 @@ final class AgentActor extends AbstractBehavior<Object> {
     resign = request;
     resignedNanos = clock.monotonicNanos();
     agent.resign(Expulsion.Cause.LEFT);
+    if (agent.hasAbortedWork()) {
+      status.abortedWork();
+    }
     return onTick();
   }
 
   /** This actor answers, so that it has seen the Cluster's events from before the request. */
   private Behavior<Object> answerLeases() {
     long now = clock.monotonicNanos();
-    gate.answerLeases(agent.mayStart(now), now);
+    gate.answerLeases(agent.mayStart(now), agent.mayStartShard(now), now);
     return this;
   }
 

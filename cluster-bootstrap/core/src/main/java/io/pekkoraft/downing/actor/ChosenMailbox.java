@@ -31,9 +31,8 @@ import scala.jdk.javaapi.CollectionConverters;
  */
 final class ChosenMailbox {
   private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
-  private static final String SHARD = "org.apache.pekko.cluster.sharding.Shard";
-  private static final String MANAGER =
-      "org.apache.pekko.cluster.singleton.ClusterSingletonManager";
+  static final String SHARD = "org.apache.pekko.cluster.sharding.Shard";
+  static final String MANAGER = "org.apache.pekko.cluster.singleton.ClusterSingletonManager";
   private static final String OF_SHARDS = "pekko.cluster.sharding.use-dispatcher";
   private static final String INTERNAL = "pekko.actor.internal-dispatcher";
   private static final String SAME_AS_PARENT = "..";

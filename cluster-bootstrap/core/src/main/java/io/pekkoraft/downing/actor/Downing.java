@@ -78,12 +78,14 @@ public final class Downing {
       GateCheck.require(system);
       GateCheck.announceInclude(system);
       ChosenMailbox.resolveSameAsParent(system.classicSystem());
-      ShutdownBarrier.register(system, hosted != null);
+      PekkoCluster cluster =
+          new PekkoCluster(system, groups.hasFailedMember(), voters, hosted != null);
+      ShutdownBarrier.register(system, hosted != null, cluster::isPreparedForFullShutdown);
       ActorRef<Object> unused =
           startAgent(
               system,
               settings,
-              new PekkoCluster(system, groups.hasFailedMember(), voters, hosted != null),
+              cluster,
               () -> groups.addresses().get().values(),
               hosted == null ? () -> 0 : hosted.group()::epoch);
     }
@@ -122,7 +124,7 @@ public final class Downing {
             settings.agentName(),
             Behaviors.setup(context -> new AgentActor(context, settings, cluster, members, epoch)),
             envelope -> members.addresses().contains(envelope.from()));
-    // Shards and singletons have been handed over in the phases before this one.
+    // The phases that hand shards and singletons over have ended, possibly by their timeouts.
     CoordinatedShutdown.get(system)
         .addTask(
             CoordinatedShutdown.PhaseClusterExitingDone(),

@@ -6,6 +6,8 @@ import io.pekkoraft.codec.FrameSerializer;
 import io.pekkoraft.coordination.CoordinationLimits;
 import io.pekkoraft.downing.ClusterNode;
 import io.pekkoraft.downing.DowningMessage;
+import io.pekkoraft.downing.DowningMessage.HandOff;
+import io.pekkoraft.downing.DowningMessage.Margin;
 import io.pekkoraft.downing.DowningMessage.Report;
 import io.pekkoraft.downing.DowningMessage.Verdict;
 import io.pekkoraft.downing.Expulsion;
@@ -25,6 +27,8 @@ public final class DowningSerializer extends FrameSerializer {
   private static final byte VERDICT = 2;
   private static final int MAX_ADDRESS_BYTES = CoordinationLimits.MAX_SESSION_NAME_BYTES;
   private static final int MAX_TEXT_BYTES = 1024;
+  private static final List<HandOff> HAND_OFFS =
+      List.of(HandOff.UNKNOWN, HandOff.OPEN, HandOff.OVERDUE, HandOff.COMPLETE);
 
   public DowningSerializer() {
     super(1_746_203_941, "downing", 'd', 1, "downing message");
@@ -57,6 +61,8 @@ public final class DowningSerializer extends FrameSerializer {
       Fields.writeBoolean(output, report.hasStopped());
       writeAll(output, report.lost(), DowningSerializer::writeNode);
       writeAll(output, report.groups(), DowningSerializer::writeGroup);
+      output.writeByte(HAND_OFFS.indexOf(report.handOff()));
+      writeAll(output, report.margins(), DowningSerializer::writeMargin);
     } else if (envelope.message() instanceof Verdict verdict) {
       output.writeByte(VERDICT);
       output.writeLong(verdict.echoNanos());
@@ -65,6 +71,8 @@ public final class DowningSerializer extends FrameSerializer {
       writeAll(output, verdict.expelled(), DowningSerializer::writeExpulsion);
       Fields.writeBoolean(output, verdict.isPatient());
       Fields.writeBoolean(output, verdict.isBarred());
+      Fields.writeBoolean(output, verdict.holdsShards());
+      writeAll(output, verdict.handedOff(), Output::writeLong);
     }
   }
 
@@ -95,7 +103,9 @@ public final class DowningSerializer extends FrameSerializer {
               readAppended(input, "can wait"),
               readAppended(input, "has stopped"),
               input.end() ? List.of() : readAll(input, DowningSerializer::readNode),
-              input.end() ? List.of() : readAll(input, DowningSerializer::readGroup));
+              input.end() ? List.of() : readAll(input, DowningSerializer::readGroup),
+              readHandOff(input),
+              input.end() ? List.of() : readAll(input, DowningSerializer::readMargin));
       case VERDICT ->
           new Verdict(
               node,
@@ -105,14 +115,30 @@ public final class DowningSerializer extends FrameSerializer {
               Fields.readText(input, "refusal", MAX_TEXT_BYTES),
               readAll(input, in -> new Expulsion(readNode(in), readCause(in))),
               readAppended(input, "patient"),
-              readAppended(input, "barred"));
+              readAppended(input, "barred"),
+              readAppended(input, "holds shards"),
+              input.end() ? List.of() : readAll(input, Input::readLong));
       default -> throw new MalformedBytesException("no downing message has the type " + type);
     };
   }
 
-  /** The messages of 0.3.0 end before such a flag. */
+  /** The messages of earlier releases end before such a flag. */
   private static boolean readAppended(Input input, String what) {
     return !input.end() && Fields.readBoolean(input, what);
+  }
+
+  private static HandOff readHandOff(Input input) {
+    int code = input.end() ? 0 : input.readByteUnsigned();
+    return code < HAND_OFFS.size() ? HAND_OFFS.get(code) : HandOff.UNKNOWN;
+  }
+
+  private static void writeMargin(Output output, Margin margin) {
+    writeNode(output, margin.node());
+    Fields.writeCounter(output, "margin", margin.leftNanos());
+  }
+
+  private static Margin readMargin(Input input) {
+    return new Margin(readNode(input), Fields.readCounter(input, "margin"));
   }
 
   private static void writeGroup(Output output, Group group) {

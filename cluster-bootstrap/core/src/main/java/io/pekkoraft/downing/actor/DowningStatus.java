@@ -85,6 +85,14 @@ public final class DowningStatus implements Extension {
     }
   }
 
+  synchronized void abortedWork() {
+    note(
+        "this Cluster node shuts down before all its entities and singletons have finished, which"
+            + " delays their successors. If they need more time, raise the timeouts of the phases"
+            + " cluster-sharding-shutdown-region and cluster-exiting",
+        true);
+  }
+
   /** The leader's process learns most expulsions twice: from its arbiter and from its agent. */
   synchronized void expelled(Expulsion expulsion) {
     if (announced.contains(expulsion)) {
@@ -145,7 +153,8 @@ public final class DowningStatus implements Extension {
           case RUNNING -> "holds its lease, and runs entities and singletons";
           case WAITING -> "runs no entities or singletons because " + reason;
           case PAUSED -> "has paused its entities and singletons because " + reason;
-          case STOPPED, ENDED -> "has stopped its entities and singletons because " + reason;
+          case STOPPED -> "has stopped its entities and singletons because " + reason;
+          case ENDED -> "stops its entities and singletons for good because " + reason;
         };
   }
 

@@ -6,6 +6,7 @@ import io.pekkoraft.mailbox.PauseBudget;
 import io.pekkoraft.time.TimeAndChance;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -14,7 +15,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.InternalActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
@@ -45,6 +48,14 @@ final class Gate implements Extension {
   private final PauseBudget budget;
   private final AtomicBoolean hasWarnedOfStore = new AtomicBoolean();
   private final OrderlyStop stop;
+  private final LeaseNames names;
+  private final LocalWork work;
+  private final ActorCheck check;
+
+  /** The actors that were stopped by force when the node had ended. Only the agent uses it. */
+  private final Set<ActorRef> killed = new HashSet<>();
+
+  private boolean refusesSingletons;
   private volatile State state = State.WAITING;
   private volatile BooleanSupplier isOpen = () -> false;
   private volatile Runnable onRequest = () -> {};
@@ -53,7 +64,10 @@ final class Gate implements Extension {
   private Gate(ActorSystem<?> system) {
     this.system = system;
     budget = PauseBudget.of(system);
-    stop = new OrderlyStop(system);
+    names = new LeaseNames(system);
+    stop = new OrderlyStop(system, names);
+    work = new LocalWork(system, actors);
+    check = new ActorCheck(names, actors);
   }
 
   static Gate of(ActorSystem<?> system) {
@@ -77,20 +91,22 @@ final class Gate implements Extension {
     return !hasAgent || isOpen.getAsBoolean();
   }
 
-  /** Whether a sharded entity runs on this node. Any thread may ask. */
-  boolean hasEntities() {
-    String sharding = "/system/" + GateCheck.guardian(system.settings().config()) + "/";
-    return actors.stream()
-        .map(actor -> actor.path().toStringWithoutAddress())
-        .anyMatch(
-            path ->
-                path.startsWith(sharding) && !path.endsWith("Coordinator/singleton/coordinator"));
+  LocalWork work() {
+    return work;
   }
 
   // --- mailboxes
 
   void add(ActorRef actor) {
     actors.add(actor);
+    ActorRef parent = ((InternalActorRef) actor).getParent();
+    String parentClass = LocalWork.className(parent);
+    if (parentClass.equals(ChosenMailbox.SHARD)) {
+      check.onEntity(actor);
+    } else if (parentClass.equals(ChosenMailbox.MANAGER)) {
+      work.addManager(parent);
+      check.onSingleton(actor);
+    }
   }
 
   void remove(ActorRef actor) {
@@ -151,11 +167,10 @@ final class Gate implements Extension {
       }
     }
     stop.tick(nowNanos);
+    check.tick();
     if (present == State.ENDED && !stop.isUnderWay()) {
       // The gate never opens again, so the shutdown would wait in vain for the others.
-      List<ActorRef> left = List.copyOf(actors);
-      left.forEach(actors::remove);
-      left.forEach(system.classicSystem()::stop);
+      actors.stream().filter(killed::add).forEach(system.classicSystem()::stop);
     }
   }
 
@@ -174,12 +189,14 @@ final class Gate implements Extension {
 
   // --- leases
 
-  /** Pekko appends the path of the singleton's manager. */
-  static String singletonLeasePrefix(String system) {
-    return system + "-singleton-";
-  }
-
   synchronized CompletionStage<Boolean> acquire(String name, Runnable onLost, Duration timeout) {
+    if (names.isOfShardCoordinator(name)) {
+      // It never loses this lease, because it would shut the node's shard region down for good.
+      return CompletableFuture.completedFuture(true);
+    }
+    if (refusesSingletons && names.isOfManager(name)) {
+      return new CompletableFuture<>(); // Pekko would ask again after each refusal.
+    }
     Request earlier = wanted.get(name);
     Request request =
         earlier == null
@@ -191,6 +208,18 @@ final class Gate implements Extension {
     wanted.put(name, request);
     onRequest.run();
     return request.answer();
+  }
+
+  /** Pekko's shutdown would not wait for a singleton that starts on an exiting node. */
+  synchronized void refuseFurtherSingletons() {
+    refusesSingletons = true;
+  }
+
+  /** Whether a singleton runs on this node, or is about to start. */
+  synchronized boolean hostsSingleton() {
+    return work.hasSingletons()
+        || Stream.concat(wanted.keySet().stream(), held.keySet().stream())
+            .anyMatch(name -> names.isOfManager(name) && !names.managerOf(name).isTerminated());
   }
 
   synchronized void release(String name) {
@@ -206,19 +235,28 @@ final class Gate implements Extension {
   }
 
   /** A request waits until its deadline, because Pekko logs an error for each refusal. */
-  synchronized void answerLeases(boolean granted, long nowNanos) {
+  synchronized void answerLeases(boolean toSingletons, boolean toShards, long nowNanos) {
     new HashMap<>(wanted)
         .forEach(
             (name, request) -> {
+              boolean granted = names.isOfManager(name) ? toSingletons : toShards;
               if (granted) {
                 held.put(name, request.onLost());
-                stop.onGranted(name);
+                onGranted(name);
               }
               if (granted || nowNanos - request.deadlineNanos() >= 0) {
                 wanted.remove(name);
                 request.answer().complete(granted);
               }
             });
+  }
+
+  private void onGranted(String lease) {
+    check.onGranted(lease);
+    if (names.isOfManager(lease)) {
+      stop.onGrantedToManager(lease);
+      work.addManager(names.managerOf(lease));
+    }
   }
 
   /** Takes all leases away, and stops the actors of their holders. */

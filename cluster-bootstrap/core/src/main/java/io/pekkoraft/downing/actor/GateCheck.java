@@ -4,11 +4,11 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigObject;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.ActorPath;
-import org.apache.pekko.actor.ActorPaths;
 import org.apache.pekko.actor.Deploy;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -22,9 +22,9 @@ import scala.Option;
  */
 final class GateCheck {
   private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
-  private static final String MAILBOX = "pekko-raft.downing.mailbox";
-  private static final String LEASE = "pekko-raft.downing.lease";
-  static final String SINGLETONS = "singletonManager";
+  static final String MAILBOX = "pekko-raft.downing.mailbox";
+  static final String LEASE = "pekko-raft.downing.lease";
+  private static final String SINGLETONS = "singletonManager";
   private static final String GUARDIAN = "pekko.cluster.sharding.guardian-name";
 
   private GateCheck() {}
@@ -49,11 +49,6 @@ final class GateCheck {
       requireValue(config, sharding + "use-lease", LEASE, stops);
       requireValue(
           config,
-          sharding + "coordinator-singleton.use-lease",
-          "",
-          "a lost lease would shut the node's shard regions down for good");
-      requireValue(
-          config,
           sharding + "coordinator-state.write-majority-plus",
           "all",
           "an entity could run twice when only a minority of the nodes remains");
@@ -76,6 +71,14 @@ final class GateCheck {
           key,
           Origins.INCLUDE);
     }
+    List<String> unused = unusedResolverSettings(config);
+    if (!unused.isEmpty()) {
+      LOG.warn(
+          "These settings have no effect, because the log decides in place of the Split Brain"
+              + " Resolver: {}. Remove them. The times are now pekko-raft.downing.stop-after and"
+              + " heal-within.",
+          String.join(", ", unused));
+    }
     LOG.info(
         "{} decides these settings: {}",
         Origins.INCLUDE,
@@ -84,6 +87,19 @@ final class GateCheck {
     if (config.hasPath(remember) && config.getBoolean(remember)) {
       Gate.of(system).warnOfRememberedEntities();
     }
+  }
+
+  static List<String> unusedResolverSettings(Config config) {
+    String provider = config.getString("pekko.cluster.downing-provider-class");
+    if (!provider.equals(RaftDowningProvider.class.getName())) {
+      return List.of();
+    }
+    return Stream.of("split-brain-resolver", "down-removal-margin")
+        .flatMap(key -> config.withOnlyPath("pekko.cluster." + key).entrySet().stream())
+        .map(Map.Entry::getKey)
+        .filter(key -> !Origins.isDefault(config, key))
+        .sorted()
+        .toList();
   }
 
   /** The keys that end in two stars, and whose choice an entry with the gate replaces. */
@@ -130,21 +146,6 @@ final class GateCheck {
       throw new ConfigurationException(
           "%s must be \"%s\", as pekko-raft-cluster.conf sets it, but is \"%s\". With that value, %s."
               .formatted(key, value, config.getString(key), otherwise));
-    }
-  }
-
-  /** The path of a classic singleton is known only when its manager asks for a lease. */
-  static void warnOfClassicSingleton(ExtendedActorSystem system, String lease) {
-    String prefix = Gate.singletonLeasePrefix(system.name());
-    if (lease.startsWith(prefix)) {
-      ActorPath manager = ActorPaths.fromString(lease.substring(prefix.length()));
-      String name = system.settings().config().getString("pekko.cluster.singleton.singleton-name");
-      if (!hasGate(system, manager.child(name))) {
-        LOG.warn(
-            "The singleton of {} does not pause when this node loses its lease, and its proxies do"
-                + " not find it after a stop. Give both the mailboxes that docs/cluster.md names.",
-            manager);
-      }
     }
   }
 

@@ -37,7 +37,7 @@ public final class GatedMailbox
     if (servesShard(actor) && actor.path().name().equals(STORE)) {
       gate.warnOfRememberedEntities();
     }
-    if (tracksOldestMember(actor.path()) || servesShard(actor)) {
+    if (tracksOldestMember(actor) || servesShard(actor)) {
       return new UnboundedDequeBasedMailbox().create(owner, system);
     }
     MailboxType own =
@@ -52,12 +52,12 @@ public final class GatedMailbox
   }
 
   /**
-   * The deployment for typed singletons also matches their manager's unnamed child, which tells it
-   * who the oldest member is. A manager that learns this late asks the wrong node for the handover,
-   * and starts a second instance.
+   * The deployment for singletons also matches their manager's unnamed child, which tells it who
+   * the oldest member is. A manager that learns this late asks the wrong node for the handover, and
+   * starts a second instance.
    */
-  private static boolean tracksOldestMember(ActorPath path) {
-    return path.name().startsWith("$") && path.parent().name().startsWith(GateCheck.SINGLETONS);
+  private static boolean tracksOldestMember(ActorRef actor) {
+    return LocalWork.className(actor).startsWith(ChosenMailbox.MANAGER + "$");
   }
 
   /**
@@ -66,10 +66,7 @@ public final class GatedMailbox
    * It matches the coordinator too, which has no lease and needs the gate.
    */
   private static boolean servesShard(ActorRef actor) {
-    String type =
-        actor instanceof ActorRefWithCell local
-            ? local.underlying().props().actorClass().getName()
-            : "";
+    String type = LocalWork.className(actor);
     return type.startsWith("org.apache.pekko.cluster.sharding.")
         && !type.endsWith("ShardCoordinator");
   }

@@ -20,7 +20,6 @@ public final class LocalLease extends Lease {
   /** Called by Pekko. */
   public LocalLease(LeaseSettings settings, ExtendedActorSystem system) {
     RaftDowningProvider.requireNodeLease(system.settings().config());
-    GateCheck.warnOfClassicSingleton(system, settings.leaseName());
     this.settings = settings;
     gate = Gate.of(Adapter.toTyped(system));
   }

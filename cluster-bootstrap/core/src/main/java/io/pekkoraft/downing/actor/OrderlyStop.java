@@ -1,7 +1,5 @@
 package io.pekkoraft.downing.actor;
 
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -10,7 +8,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorRefWithCell;
 import org.apache.pekko.actor.InternalActorRef;
@@ -32,6 +29,7 @@ final class OrderlyStop {
       "org.apache.pekko.cluster.sharding.ShardCoordinator$Internal$HandOff";
 
   private final ActorSystem<?> system;
+  private final LeaseNames names;
   private final Set<ActorRef> remaining = ConcurrentHashMap.newKeySet();
 
   /** Entities that get no stop message, because they may have successors. */
@@ -46,8 +44,9 @@ final class OrderlyStop {
   private long deadlineNanos;
   private boolean handsOff = true;
 
-  OrderlyStop(ActorSystem<?> system) {
+  OrderlyStop(ActorSystem<?> system, LeaseNames names) {
     this.system = system;
+    this.names = names;
   }
 
   /**
@@ -64,8 +63,8 @@ final class OrderlyStop {
             .collect(Collectors.groupingBy(actor -> ((InternalActorRef) actor).getParent()));
     byParent.forEach(
         (parent, children) -> {
-          Runnable shard = toldAtOnce.remove(shardLease(parent.path()));
-          if (shard != null || singletons.contains(singletonPrefix() + parent.path())) {
+          Runnable shard = toldAtOnce.remove(names.ofShard(parent.path()));
+          if (shard != null || singletons.contains(names.ofManager(parent.path()))) {
             remaining.addAll(children);
           }
           if (shard != null && !handsOff) {
@@ -81,14 +80,8 @@ final class OrderlyStop {
     toldAtOnce.values().forEach(Runnable::run);
   }
 
-  void onGranted(String lease) {
-    if (lease.startsWith(singletonPrefix())) {
-      singletons.add(lease);
-    }
-  }
-
-  private String singletonPrefix() {
-    return Gate.singletonLeasePrefix(system.name());
+  void onGrantedToManager(String lease) {
+    singletons.add(lease);
   }
 
   void skipHandOffs() {
@@ -132,19 +125,10 @@ final class OrderlyStop {
       Object handOff =
           Class.forName(HAND_OFF, true, loader)
               .getConstructor(String.class)
-              .newInstance(decoded(shard.path().name()));
+              .newInstance(LeaseNames.decoded(shard.path().name()));
       shard.tell(handOff, Adapter.toClassic(system.ignoreRef()));
     } catch (ReflectiveOperationException otherPekko) {
       LOG.warn("The entities of {} stop without their stop messages.", shard.path(), otherPekko);
     }
-  }
-
-  /** The name that Pekko would give to the lease of a shard at this path. */
-  private String shardLease(ActorPath shard) {
-    return system.name() + "-shard-" + decoded(shard.parent().name() + "-" + shard.name());
-  }
-
-  private static String decoded(String name) {
-    return URLDecoder.decode(name, StandardCharsets.UTF_8);
   }
 }

@@ -4,6 +4,7 @@ import io.pekkoraft.downing.ClusterNode;
 import io.pekkoraft.downing.Expulsion;
 import io.pekkoraft.downing.Majorities;
 import io.pekkoraft.downing.NodeAgent;
+import io.pekkoraft.time.TimeAndChance;
 import io.pekkoraft.transport.Transport;
 import java.time.Duration;
 import java.util.HashMap;
@@ -33,6 +34,9 @@ final class PekkoCluster implements ClusterMembership {
   /** The other nodes have learned of an expulsion by then. */
   private static final Duration ALL_KNOW = Duration.ofMillis(500);
 
+  private static final Set<MemberStatus> LEAVING =
+      Set.of(MemberStatus.leaving(), MemberStatus.exiting());
+
   private final ActorSystem<?> system;
   private final Cluster cluster;
   private final BooleanSupplier hasFailedMember;
@@ -44,6 +48,7 @@ final class PekkoCluster implements ClusterMembership {
   private final Map<Long, Member> members = new HashMap<>();
   private final Set<Long> quarantined = new HashSet<>();
   private boolean isExpelledForCut;
+  private volatile boolean isPreparedForFullShutdown;
 
   PekkoCluster(
       ActorSystem<?> system,
@@ -89,7 +94,7 @@ final class PekkoCluster implements ClusterMembership {
   @Override
   public void onEvent(Object event, NodeAgent agent) {
     if (event instanceof ClusterEvent.MemberEvent change) {
-      onMember(change.member(), agent);
+      onMember(change, agent);
     } else if (event instanceof ClusterEvent.ClusterShuttingDown$) {
       // Pekko announces next that all members are removed, which must not be reported as true.
       agent.resign(Expulsion.Cause.LEFT);
@@ -103,14 +108,23 @@ final class PekkoCluster implements ClusterMembership {
     quarantined.retainAll(members.keySet());
   }
 
-  private void onMember(Member member, NodeAgent agent) {
+  private void onMember(ClusterEvent.MemberEvent change, NodeAgent agent) {
+    Member member = change.member();
+    if (change instanceof ClusterEvent.MemberPreparingForShutdown
+        || change instanceof ClusterEvent.MemberReadyForShutdown) {
+      isPreparedForFullShutdown = true;
+    }
     ClusterNode node =
         new ClusterNode(member.address().toString(), member.uniqueAddress().longUid());
     members.put(node.uid(), member);
-    if (member.status().equals(MemberStatus.removed())) {
+    if (change instanceof ClusterEvent.MemberRemoved removal) {
       members.remove(node.uid());
       expelledAddresses.remove(node.address());
-      agent.onRemoved(node);
+      if (LEAVING.contains(removal.previousStatus())) {
+        agent.onLeft(node, TimeAndChance.of(system).monotonicNanos());
+      } else {
+        agent.onRemoved(node);
+      }
     } else if (member.status().equals(MemberStatus.down())) {
       Transport.of(system).expectQuarantine(node.uid());
       if (node.equals(self())) {
@@ -121,6 +135,11 @@ final class PekkoCluster implements ClusterMembership {
     } else {
       agent.onMember(node);
     }
+  }
+
+  /** Whether {@code prepareForFullClusterShutdown} was called. Any thread may ask. */
+  boolean isPreparedForFullShutdown() {
+    return isPreparedForFullShutdown;
   }
 
   /** A quarantine is a cut that never heals. */
@@ -194,6 +213,21 @@ final class PekkoCluster implements ClusterMembership {
   @Override
   public boolean isStopping() {
     return gate.isStopping();
+  }
+
+  @Override
+  public boolean hasEntities() {
+    return gate.work().hasEntities();
+  }
+
+  @Override
+  public boolean hasSingletons() {
+    return gate.work().hasSingletons();
+  }
+
+  @Override
+  public boolean hasOverdueEntities() {
+    return gate.work().hasOverdueEntities();
   }
 
   @Override

@@ -31,9 +31,9 @@ public final class RaftDowningProvider extends DowningProvider {
   }
 
   /**
-   * Safety needs no margin, because the wait comes before the expulsion. But Sharding's replicator
-   * has to hear of the removal before the coordinator does, or its write waits for the removed
-   * node.
+   * Shards and singletons wait for the expulsion of a removed node by their leases, and that
+   * includes the margin of a node that has left. But Sharding's replicator has to hear of the
+   * removal before the coordinator does, or its write waits for the removed node.
    */
   @Override
   public FiniteDuration downRemovalMargin() {

@@ -3,6 +3,7 @@ package io.pekkoraft.downing.actor;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.CoordinatedShutdown;
@@ -17,48 +18,74 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a node with a member in the Cluster until the nodes that shut down with it have stopped
- * their entities. When all nodes are stopped at once, the quickest would otherwise take the journal
- * and the leases away from entities that are still finishing their work.
+ * their entities, and then their singletons. When all nodes are stopped at once, the quickest would
+ * otherwise take the journal and the leases away from actors that are still finishing their work.
  *
- * <p>Each node has a marker actor from the start of its shutdown until its entities have stopped. A
- * node removes its own marker before it waits for those of others, so no two wait for each other.
- * The wait is part of Sharding's phase, whose timeout limits it. A phase of its own would replace
- * the order that an application has configured.
+ * <p>Each of the two kinds has a barrier. A node has a marker actor from the start of its shutdown
+ * until its actors of that kind have stopped. It removes its own marker before it waits for those
+ * of others, so no two wait for each other. The wait is part of the phase in which Pekko stops that
+ * kind, whose timeout limits it. A phase of its own would replace the order that an application has
+ * configured.
  */
 final class ShutdownBarrier {
   /** Entities may block the default dispatcher. */
   private static final String DISPATCHER = "pekko.actor.internal-dispatcher";
 
-  private static final String MARKER = "pekko-raft-stopping-entities";
+  private static final String ENTITIES = "pekko-raft-stopping-entities";
+  private static final String SINGLETONS = "pekko-raft-stopping-pekko-singletons";
   private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration INTERVAL = Duration.ofMillis(50);
 
   private final ExtendedActorSystem system;
   private final Cluster cluster;
-  private final Gate gate;
+  private final String name;
+  private final BooleanSupplier hasActors;
   private final boolean hasMember;
   private final CompletableFuture<Done> passed = new CompletableFuture<>();
   private volatile @Nullable ActorRef marker;
 
-  private ShutdownBarrier(ActorSystem<?> system, boolean hasMember) {
+  private ShutdownBarrier(
+      ActorSystem<?> system, boolean hasMember, String name, BooleanSupplier hasActors) {
     this.system = (ExtendedActorSystem) system.classicSystem();
     this.hasMember = hasMember;
     cluster = Cluster.get(system);
-    gate = Gate.of(system);
+    this.name = name;
+    this.hasActors = hasActors;
   }
 
-  static void register(ActorSystem<?> system, boolean hasMember) {
-    ShutdownBarrier barrier = new ShutdownBarrier(system, hasMember);
+  /**
+   * @param keepsSingletons whether Pekko lets the singletons run until the actor system ends
+   */
+  static void register(ActorSystem<?> system, boolean hasMember, BooleanSupplier keepsSingletons) {
+    Gate gate = Gate.of(system);
+    ShutdownBarrier entities =
+        new ShutdownBarrier(system, hasMember, ENTITIES, gate.work()::hasEntities);
+    // The last tenth of the phase lets all nodes learn of overdue entities before the removal.
+    entities.addTo(CoordinatedShutdown.PhaseClusterShardingShutdownRegion(), 90, () -> {});
+    var unused = entities.passed.thenRun(gate.work()::onHandOffOver);
+    BooleanSupplier stopsSingleton = () -> !keepsSingletons.getAsBoolean() && gate.hostsSingleton();
+    new ShutdownBarrier(system, hasMember, SINGLETONS, stopsSingleton)
+        .addTo(CoordinatedShutdown.PhaseClusterExiting(), 98, gate::refuseFurtherSingletons);
+  }
+
+  /**
+   * @param percent of the phase's timeout, which would abort a shutdown with {@code recover = off}
+   */
+  private void addTo(String phase, int percent, Runnable beforeWait) {
     CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
-    shutdown.addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), MARKER, barrier::mark);
-    String phase = CoordinatedShutdown.PhaseClusterShardingShutdownRegion();
-    // A phase that times out aborts the shutdown if it has `recover = off`.
-    Duration limit = Duration.ofMillis(shutdown.timeout(phase).toMillis() * 9 / 10);
-    shutdown.addTask(phase, MARKER, () -> barrier.await(limit));
+    shutdown.addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), name, this::mark);
+    Duration limit = Duration.ofMillis(shutdown.timeout(phase).toMillis() * percent / 100);
+    shutdown.addTask(
+        phase,
+        name,
+        () -> {
+          beforeWait.run();
+          return await(limit);
+        });
   }
 
   private CompletionStage<Done> mark() {
-    marker = system.systemActorOf(Props.empty().withDispatcher(DISPATCHER), MARKER);
+    marker = system.systemActorOf(Props.empty().withDispatcher(DISPATCHER), name);
     return CompletableFuture.completedFuture(Done.done());
   }
 
@@ -79,7 +106,7 @@ final class ShutdownBarrier {
   private void check() {
     if (passed.isDone() || cluster.isTerminated() || !isPresent(cluster.selfMember())) {
       pass();
-    } else if (gate.hasEntities()) {
+    } else if (hasActors.getAsBoolean()) {
       after(INTERVAL, this::check);
     } else if (hasMember) {
       unmark();
@@ -121,7 +148,7 @@ final class ShutdownBarrier {
 
   private CompletionStage<Boolean> isMarked(Member node) {
     return system
-        .actorSelection(node.address() + "/system/" + MARKER)
+        .actorSelection(node.address() + "/system/" + name)
         .resolveOne(LOOKUP_TIMEOUT)
         .handle((found, absentOrSilent) -> found != null);
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.downing.ClusterNode;
 import io.pekkoraft.downing.DowningMessage;
+import io.pekkoraft.downing.DowningMessage.HandOff;
 import io.pekkoraft.downing.DowningMessage.Report;
 import io.pekkoraft.downing.DowningMessage.Verdict;
 import java.util.List;
@@ -24,10 +25,27 @@ class DowningSerializerTest {
     assertThat(
             bytes(
                 new Report(
-                    NODE, 1, 1, false, false, true, false, null, members, List.of(), List.of(),
-                    true, false, List.of(), List.of())))
+                    NODE,
+                    1,
+                    1,
+                    false,
+                    false,
+                    true,
+                    false,
+                    null,
+                    members,
+                    List.of(),
+                    List.of(),
+                    true,
+                    false,
+                    List.of(),
+                    List.of(),
+                    HandOff.OPEN,
+                    List.of())))
         .hasSizeBetween(480, 520);
-    assertThat(bytes(new Verdict(NODE, 1, 1, 400_000_000, "", List.of(), true, false)))
+    assertThat(
+            bytes(
+                new Verdict(NODE, 1, 1, 400_000_000, "", List.of(), true, false, false, List.of())))
         .hasSizeLessThan(120);
   }
 }

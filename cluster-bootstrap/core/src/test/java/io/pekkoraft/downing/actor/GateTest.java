@@ -19,6 +19,7 @@ import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.cluster.sharding.ClusterShardingSettings;
 import org.apache.pekko.cluster.sharding.ShardRegion;
@@ -66,17 +67,6 @@ class GateTest {
     }
   }
 
-  /** Has a child without a name, as Pekko's singleton manager does. */
-  private static final class Manager extends AbstractActor {
-    private final ActorRef child =
-        getContext().actorOf(Props.create(Stashing.class, Stashing::new).withMailbox(MAILBOX));
-
-    @Override
-    public Receive createReceive() {
-      return receiveBuilder().matchAny(any -> child.forward(any, getContext())).build();
-    }
-  }
-
   /**
    * Creates a child for each name that it gets. Like a shard in a handoff, it ignores its lease.
    */
@@ -107,7 +97,7 @@ class GateTest {
     Props parent = Props.create(Parent.class, Parent::new);
     ActorRef region = child(classic.systemActorOf(parent, "sharding"), "my+type", parent);
     var unused = gate.acquire(classic.name() + "-shard-my type-a/b", () -> {}, Duration.ofHours(1));
-    gate.answerLeases(true, System.nanoTime());
+    gate.answerLeases(true, true, System.nanoTime());
     return child(region, "a%2Fb", parent);
   }
 
@@ -247,21 +237,46 @@ class GateTest {
   }
 
   @Test
-  void the_child_that_tells_a_singleton_manager_of_members_is_neither_paused_nor_stopped() {
+  void an_entity_that_is_stopped_by_force_counts_until_its_handler_returns() {
     var probe = kit.createTestProbe();
-    ActorRef replyTo = Adapter.toClassic(probe.ref());
-    ExtendedActorSystem classic = (ExtendedActorSystem) kit.system().classicSystem();
-    ActorRef manager =
-        classic.systemActorOf(Props.create(Manager.class, Manager::new), "singletonManagerOne");
-    String lease = Gate.singletonLeasePrefix(classic.name()) + manager.path();
-    var unused = gate.acquire(lease, () -> {}, Duration.ofHours(1));
-    gate.answerLeases(true, System.nanoTime());
+    CountDownLatch mayReturn = new CountDownLatch(1);
+    Props busy =
+        Adapter.props(
+            () ->
+                Behaviors.receiveMessage(
+                    any -> {
+                      probe.ref().tell(any);
+                      mayReturn.await();
+                      return Behaviors.same();
+                    }));
+    open = true;
+    ActorRef entity = child(shard(), "entity", busy.withMailbox(MAILBOX));
+    entity.tell("work", ActorRef.noSender());
+    probe.expectMessage(Duration.ofSeconds(20), "work");
 
-    manager.tell("paused", replyTo);
-    probe.expectMessage(Duration.ofSeconds(20), "paused");
-    giveUp();
-    manager.tell("stopped", replyTo);
-    probe.expectMessage(Duration.ofSeconds(20), "stopped");
+    gate.stopWork(0);
+    gate.update(State.ENDED, System.nanoTime());
+    assertThat(gate.isStopping()).isFalse();
+    assertThat(gate.work().hasEntities()).isTrue();
+
+    mayReturn.countDown();
+    probe.expectTerminated(Adapter.toTyped(entity), Duration.ofSeconds(20));
+    assertThat(gate.work().hasEntities()).isFalse();
+  }
+
+  @Test
+  void an_exiting_node_starts_only_those_singletons_that_have_asked_before() {
+    LeaseNames names = new LeaseNames(kit.system());
+    var manager = kit.spawn(Behaviors.empty());
+    var early = gate.acquire(names.ofManager(manager.path()), () -> {}, Duration.ofHours(1));
+    gate.refuseFurtherSingletons();
+    var late =
+        gate.acquire(names.ofManager(manager.path().parent()), () -> {}, Duration.ofHours(1));
+    assertThat(gate.hostsSingleton()).isTrue();
+
+    gate.answerLeases(true, false, System.nanoTime());
+    assertThat(early).isCompletedWithValue(true);
+    assertThat(late).isNotDone();
   }
 
   @Test
@@ -311,10 +326,10 @@ class GateTest {
     var patient = gate.acquire("a", losses::incrementAndGet, Duration.ofHours(1));
     var hasty = gate.acquire("b", losses::incrementAndGet, Duration.ZERO);
 
-    gate.answerLeases(false, System.nanoTime());
+    gate.answerLeases(false, false, System.nanoTime());
     assertThat(hasty).isCompletedWithValue(false);
     assertThat(patient).isNotDone();
-    gate.answerLeases(true, System.nanoTime());
+    gate.answerLeases(true, true, System.nanoTime());
     assertThat(patient).isCompletedWithValue(true);
     giveUp();
     giveUp();

@@ -94,6 +94,17 @@ class ClusterIncludeTest {
   }
 
   @Test
+  void the_settings_of_the_resolver_are_named_once_the_log_decides() {
+    String margin = "pekko.cluster.down-removal-margin";
+    String chosen = INCLUDE + margin + " = 1 m\n";
+    assertThat(GateCheck.unusedResolverSettings(load(chosen))).containsExactly(margin);
+    assertThat(
+            GateCheck.unusedResolverSettings(
+                load(chosen + "pekko.cluster.downing-provider-class = Other")))
+        .isEmpty();
+  }
+
+  @Test
   void no_shard_coordinator_inherits_a_lease() {
     assertThat(load(INCLUDE).entrySet())
         .filteredOn(entry -> entry.getKey().endsWith("coordinator-singleton.use-lease"))
@@ -149,7 +160,6 @@ class ClusterIncludeTest {
     "cluster.sharding.guardian-name = shards, /shards/*/*/*",
     "cluster.sharding.use-lease = \"\", sharding.use-lease must be",
     "cluster.singleton.use-lease = pekko-raft.lease, singleton.use-lease must be",
-    "cluster.sharding.coordinator-singleton.use-lease = mine, coordinator-singleton.use-lease",
     "cluster.sharding.coordinator-state.write-majority-plus = 3, write-majority-plus must be",
     "cluster.sharded-daemon-process.sharding.use-lease = mine, process.sharding.use-lease",
     "cluster.failure-detector.implementation-class = Mine, implementation-class must be"

@@ -137,7 +137,7 @@ class DowningIT {
       ActorRef<String> other = running.receiveMessage(Duration.ofMinutes(1));
 
       Gate gate = Gate.of(system);
-      gate.release(Gate.singletonLeasePrefix(system.name()) + draining.path().parent());
+      gate.release(new LeaseNames(system).ofManager(draining.path().parent()));
       gate.stopWork(0);
 
       running.expectTerminated(draining, Duration.ofSeconds(20));
@@ -151,9 +151,17 @@ class DowningIT {
   @Tag("pekko-internals")
   void a_node_that_shuts_down_alone_waits_neither_for_others_nor_for_its_shard_coordinators() {
     try (GatedSystems nodes = new GatedSystems(temp)) {
-      nodes.startAll(3, INCLUDE + SHARDING_PHASE + ".timeout = 1 h");
+      // Without direct connections, only its resignation can end the long removal margin.
+      nodes.startAll(
+          3,
+          INCLUDE
+              + "pekko-raft.downing.stop-after = 1 h\n"
+              + "pekko.coordinated-shutdown.phases.cluster-exiting.timeout = 1 h\n"
+              + SHARDING_PHASE
+              + ".timeout = 1 h");
       nodes.leave(0);
       nodes.untilAllAnswer(1);
+      nodes.until("it is expelled", () -> nodes.status(1).expulsions(Cause.LEFT) == 1);
     }
   }
 

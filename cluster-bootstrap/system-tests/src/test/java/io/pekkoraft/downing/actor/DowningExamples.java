@@ -2,6 +2,8 @@ package io.pekkoraft.downing.actor;
 
 import io.pekkoraft.downing.ClusterNode;
 import io.pekkoraft.downing.DowningMessage;
+import io.pekkoraft.downing.DowningMessage.HandOff;
+import io.pekkoraft.downing.DowningMessage.Margin;
 import io.pekkoraft.downing.DowningMessage.Report;
 import io.pekkoraft.downing.DowningMessage.Verdict;
 import io.pekkoraft.downing.Expulsion;
@@ -44,7 +46,9 @@ public final class DowningExamples {
                     true,
                     true,
                     List.of(B),
-                    List.of(new Group(VOTERS, null), new Group(VOTERS, NodeId.of("a"))))),
+                    List.of(new Group(VOTERS, null), new Group(VOTERS, NodeId.of("a"))),
+                    HandOff.OVERDUE,
+                    List.of())),
         "downing resignation",
             bytes(
                 new Report(
@@ -62,9 +66,13 @@ public final class DowningExamples {
                     true,
                     false,
                     List.of(),
-                    List.of())),
-        "downing lease", bytes(new Verdict(A, -9, -1, 400, "", expelled, true, false)),
-        "downing refusal", bytes(new Verdict(A, -9, 1, 0, "no", List.of(), false, true)));
+                    List.of(),
+                    HandOff.COMPLETE,
+                    List.of(new Margin(B, 300)))),
+        "downing lease",
+            bytes(new Verdict(A, -9, -1, 400, "", expelled, true, false, true, List.of(8L))),
+        "downing refusal",
+            bytes(new Verdict(A, -9, 1, 0, "no", List.of(), false, true, false, List.of())));
   }
 
   private static byte[] bytes(DowningMessage message) {

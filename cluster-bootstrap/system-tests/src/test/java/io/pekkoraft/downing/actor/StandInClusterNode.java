@@ -3,10 +3,13 @@ package io.pekkoraft.downing.actor;
 import io.pekkoraft.downing.ClusterNode;
 import io.pekkoraft.downing.Expulsion;
 import io.pekkoraft.downing.NodeAgent;
+import io.pekkoraft.time.TimeAndChance;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -36,6 +39,9 @@ public final class StandInClusterNode implements ClusterMembership {
   /** The part of the view that the agent knows. */
   private final Map<ClusterNode, Boolean> announced = new LinkedHashMap<>();
 
+  /** The nodes that were removed at the end of their shutdown. */
+  private final Set<ClusterNode> left = new HashSet<>();
+
   private @Nullable ActorRef<Object> actor;
 
   public StandInClusterNode(
@@ -55,6 +61,7 @@ public final class StandInClusterNode implements ClusterMembership {
     seed.view.replaceAll((node, isMember) -> isMember && !node.address().equals(self.address()));
     seed.view.put(self, true);
     view.putAll(seed.view);
+    left.addAll(seed.left);
     // Pekko tells a new node nothing about earlier members.
     view.keySet().stream().filter(node -> !has(node)).forEach(node -> announced.put(node, false));
   }
@@ -70,6 +77,18 @@ public final class StandInClusterNode implements ClusterMembership {
     system.classicSystem().stop(Adapter.toClassic(Objects.requireNonNull(actor)));
   }
 
+  /** Leaves the Cluster with a singleton that works until {@link #stop}. */
+  public void leaveBusy() {
+    left.add(self);
+    view.put(self, false);
+    Objects.requireNonNull(actor).tell(Gossip.ARRIVED);
+  }
+
+  @Override
+  public boolean hasSingletons() {
+    return left.contains(self);
+  }
+
   public boolean has(ClusterNode member) {
     return view.getOrDefault(member, false);
   }
@@ -78,6 +97,7 @@ public final class StandInClusterNode implements ClusterMembership {
   public void hear(StandInClusterNode other) {
     if (has(other.self) && other.has(self)) {
       other.view.forEach((node, isMember) -> view.merge(node, isMember, Boolean::logicalAnd));
+      left.addAll(other.left);
     }
     Objects.requireNonNull(actor).tell(Gossip.ARRIVED);
   }
@@ -106,8 +126,12 @@ public final class StandInClusterNode implements ClusterMembership {
           }
           if (isMember) {
             agent.onMember(node);
-          } else {
+          } else if (!left.contains(node)) {
             agent.onRemoved(node);
+          } else if (node.equals(self)) {
+            agent.resign(Expulsion.Cause.LEFT);
+          } else {
+            agent.onLeft(node, TimeAndChance.of(system).monotonicNanos());
           }
         });
   }

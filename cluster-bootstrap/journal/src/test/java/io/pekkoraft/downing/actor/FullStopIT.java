@@ -1,0 +1,103 @@
+package io.pekkoraft.downing.actor;
+
+import static io.pekkoraft.downing.actor.GatedSystems.INCLUDE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.typed.ClusterSingleton;
+import org.apache.pekko.cluster.typed.SingletonActor;
+import org.apache.pekko.persistence.typed.PersistenceId;
+import org.apache.pekko.persistence.typed.javadsl.CommandHandler;
+import org.apache.pekko.persistence.typed.javadsl.EventHandler;
+import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Pekko's singleton when all nodes of the Cluster shut down at once. */
+@Tag("slow")
+@Tag("downing")
+@Tag("pekko-internals")
+class FullStopIT {
+  private static final String JOURNAL = "include classpath(\"pekko-raft-journal.conf\")\n";
+  private static final String EXITING = "pekko.coordinated-shutdown.phases.cluster-exiting.timeout";
+
+  private final Set<String> written = ConcurrentHashMap.newKeySet();
+
+  @TempDir Path temp;
+
+  /** Writes each command, and makes a last write some seconds after its stop message. */
+  private final class Writer extends EventSourcedBehavior<String, String, String> {
+    private final TimerScheduler<String> timers;
+
+    Writer(TimerScheduler<String> timers) {
+      super(PersistenceId.ofUniqueId("writer"));
+      this.timers = timers;
+      timers.startSingleTimer("first", Duration.ZERO);
+    }
+
+    @Override
+    public String emptyState() {
+      return "";
+    }
+
+    @Override
+    public CommandHandler<String, String, String> commandHandler() {
+      return (state, command) -> {
+        if (command.equals("stop")) {
+          timers.startSingleTimer("last", Duration.ofSeconds(3));
+        }
+        var write = Effect().persist(command).thenRun(() -> written.add(command));
+        return command.equals("last") ? write.thenStop() : write;
+      };
+    }
+
+    @Override
+    public EventHandler<String, String> eventHandler() {
+      return (state, event) -> event;
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 1})
+  void a_singleton_has_the_journal_until_it_has_stopped(int count) {
+    int[] all = IntStream.range(0, count).toArray();
+    try (GatedSystems nodes = new GatedSystems(temp)) {
+      nodes.startAll(count, INCLUDE + JOURNAL + nodes.members(all) + EXITING + " = 20 s");
+      Behavior<String> writer = Behaviors.withTimers(Writer::new);
+      for (int node : all) {
+        ClusterSingleton.get(nodes.get(node))
+            .init(SingletonActor.of(writer, "writer").withStopMessage("stop"));
+      }
+      nodes.until("the singleton has written", () -> written.contains("first"));
+
+      nodes.leave(all);
+
+      assertThat(written).containsExactlyInAnyOrder("first", "stop", "last");
+    }
+  }
+
+  @Test
+  void a_prepared_shutdown_does_not_wait_for_the_singleton_because_pekko_does_not_stop_it() {
+    try (GatedSystems nodes = new GatedSystems(temp)) {
+      nodes.startAll(1, INCLUDE + nodes.members(0) + EXITING + " = 1 h");
+      Cluster cluster = Cluster.get(nodes.get(0));
+      cluster.prepareForFullClusterShutdown();
+      nodes.until(
+          "the node is prepared", () -> !cluster.selfMember().status().equals(MemberStatus.up()));
+
+      nodes.leave(0);
+    }
+  }
+}

@@ -1,0 +1,125 @@
+package io.pekkoraft.downing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.pekkoraft.downing.ArbiterPort.Sign;
+import io.pekkoraft.downing.DowningWorld.Node;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** When the work of a node that shuts down may move, with the default settings. */
+class LeavingTest {
+  private final DowningWorld world = DowningWorld.withDefaults();
+  private final List<Node> all = world.cluster("a", "b", "c", "d");
+  private final Node a = all.get(0);
+  private final Node d = all.get(3);
+
+  private void leave() {
+    d.agent.resign(Expulsion.Cause.LEFT);
+    world.elapse(50);
+    all.forEach(node -> node.agent.onLeft(d.id, world.now));
+  }
+
+  private void assertThatSingletonsStartBetween(int earliestMillis, int latestMillis) {
+    world.elapse(earliestMillis);
+    assertThat(a.agent.mayStart(world.now)).as("too early").isFalse();
+    world.elapse(latestMillis - earliestMillis);
+    assertThat(a.agent.mayStart(world.now)).as("in time").isTrue();
+  }
+
+  @Test
+  void an_idle_node_is_replaced_at_once() {
+    leave();
+    assertThatSingletonsStartBetween(0, 250);
+  }
+
+  @Test
+  void an_idle_node_of_an_earlier_release_is_replaced_at_once() {
+    d.isOlder = true;
+    leave();
+    assertThatSingletonsStartBetween(0, 250);
+  }
+
+  @Test
+  void a_singleton_that_was_stopped_by_force_gets_the_margin_for_its_futures() {
+    d.hasSingletons = true;
+    leave();
+    d.hasSingletons = false;
+    assertThatSingletonsStartBetween(19_900, 20_200);
+    assertThat(world.expulsions()).containsExactly("d LEFT");
+  }
+
+  @Test
+  void the_end_of_the_process_ends_the_margin() {
+    d.hasSingletons = true;
+    leave();
+    world.elapse(5000);
+    d.silent = true;
+    d.sign = Sign.REFUSES;
+    assertThatSingletonsStartBetween(1500, 1800);
+  }
+
+  @Test
+  void the_late_resignation_of_an_earlier_release_does_not_end_the_margin() {
+    d.isOlder = true;
+    d.isStopping = true;
+    leave();
+    world.elapse(4500);
+    d.isStopping = false;
+    assertThatSingletonsStartBetween(15_400, 15_700);
+  }
+
+  @Test
+  void a_node_keeps_the_margin_itself_if_the_leader_does_not_know_of_it() {
+    all.forEach(node -> node.isOlder = true);
+    d.hasSingletons = true;
+    leave();
+    assertThatSingletonsStartBetween(19_900, 20_200);
+    assertThat(world.expulsions()).containsExactly("d DOWNED");
+  }
+
+  @Test
+  void a_busy_node_that_an_operator_downs_gets_the_short_wait() {
+    d.hasSingletons = true;
+    all.forEach(node -> node.agent.onDowned(d.id));
+    assertThatSingletonsStartBetween(1500, 1800);
+  }
+
+  @Test
+  void shards_do_not_wait_for_a_busy_singleton() {
+    d.hasSingletons = true;
+    leave();
+    world.elapse(50);
+    assertThat(a.agent.mayStartShard(world.now)).isTrue();
+  }
+
+  @Test
+  void shards_wait_for_overdue_entities_even_before_their_node_learns_of_the_removal() {
+    d.hasEntities = true;
+    d.isShuttingDown = true;
+    world.elapse(100);
+    assertThat(a.agent.mayStartShard(world.now)).isFalse();
+    assertThat(a.agent.mayStart(world.now)).isTrue();
+
+    leave();
+    d.hasEntities = false;
+    world.elapse(19_900);
+    assertThat(a.agent.mayStartShard(world.now)).isFalse();
+    world.elapse(300);
+    assertThat(a.agent.mayStartShard(world.now)).isTrue();
+  }
+
+  @Test
+  void a_node_that_loses_a_cut_has_not_stopped_until_its_last_handler_returns() {
+    d.hasEntities = true;
+    d.cutFrom.add(a.id);
+    a.cutFrom.add(d.id);
+    world.elapse(40_000);
+    assertThat(d.agent.state()).isEqualTo(NodeAgent.State.STOPPED);
+    assertThat(world.expulsions()).isEmpty();
+
+    d.hasEntities = false;
+    world.elapse(100);
+    assertThat(world.expulsions()).containsExactly("d CUT");
+  }
+}
