@@ -144,7 +144,7 @@ final class InstanceQueue extends PausableQueue {
 
   @Override
   public boolean hasMessages() {
-    return !isStarted || isStopAside ? admits() : super.hasMessages();
+    return (!isStarted || isStopAside) ? admits() : super.hasMessages();
   }
 
   @Override

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.AbstractActorWithTimers;
 import org.apache.pekko.actor.ActorIdentity;
@@ -21,6 +22,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import scala.concurrent.ExecutionContext;
 
 /**
  * Holds up a coordinated shutdown in the phase in which Pekko waits for its own singletons, until
@@ -98,33 +100,47 @@ final class HandOverBarrier extends AbstractActorWithTimers {
                 () -> new HandOverBarrier(settings, session, table, TimeAndChance.of(system)))
             .withDispatcher("pekko.actor.internal-dispatcher")
             .withDeploy(Deploy.local());
-    CompletableFuture<ActorRef> barrier = new CompletableFuture<>();
-    Runnable start =
-        () -> {
-          if (!barrier.isDone()) {
-            barrier.complete(
-                ((ExtendedActorSystem) system.classicSystem()).systemActorOf(props, name));
-          }
-        };
+    Tasks tasks = new Tasks((ExtendedActorSystem) system.classicSystem(), props, name);
     CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
-    shutdown.addTask(
-        CoordinatedShutdown.PhaseBeforeServiceUnbind(),
-        name,
-        () -> {
-          start.run();
-          return CompletableFuture.completedFuture(Done.done());
-        });
-    for (String phase : PHASES) {
-      shutdown.addTask(
-          phase,
-          name,
-          () -> {
-            start.run(); // A shutdown can skip its first phases.
-            Await await = new Await(phase, new CompletableFuture<>());
-            return barrier
-                .thenAccept(actor -> actor.tell(await, ActorRef.noSender()))
-                .thenCompose(told -> await.passed());
-          });
+    shutdown.addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), name, tasks::start);
+    PHASES.forEach(phase -> shutdown.addTask(phase, name, () -> tasks.await(phase)));
+  }
+
+  /** The tasks of the shutdown, which runs them one after the other. */
+  private static final class Tasks {
+    private final ExtendedActorSystem system;
+    private final Props props;
+    private final String name;
+    private volatile @Nullable ActorRef barrier;
+
+    Tasks(ExtendedActorSystem system, Props props, String name) {
+      this.system = system;
+      this.props = props;
+      this.name = name;
+    }
+
+    CompletionStage<Done> start() {
+      try {
+        barrier = barrier == null ? system.systemActorOf(props, name) : barrier;
+      } catch (IllegalStateException terminating) {
+        // Pekko Cluster also runs the shutdown when the system is already stopping its actors.
+        LOG.debug("No singleton is left to wait for.", terminating);
+      }
+      return CompletableFuture.completedFuture(Done.done());
+    }
+
+    CompletionStage<Done> await(String phase) {
+      CompletionStage<Done> started = start(); // A shutdown can skip its first phases.
+      ActorRef actor = barrier;
+      if (actor == null) {
+        return started;
+      }
+      CompletableFuture<Done> passed = new CompletableFuture<>();
+      actor.tell(new Await(phase, passed), ActorRef.noSender());
+      system
+          .whenTerminated()
+          .onComplete(ended -> passed.complete(Done.done()), ExecutionContext.parasitic$.MODULE$);
+      return passed;
     }
   }
 
