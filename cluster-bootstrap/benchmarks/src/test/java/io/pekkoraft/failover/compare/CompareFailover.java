@@ -39,6 +39,10 @@ public final class CompareFailover {
       return;
     }
     try {
+      if (arguments.length > 0 && arguments[0].equals("messages")) {
+        MessageCost.run(Arrays.copyOfRange(arguments, 1, arguments.length));
+        return;
+      }
       new CompareFailover(
               Options.parse(
                   arguments,
