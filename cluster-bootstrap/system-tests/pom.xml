@@ -203,7 +203,7 @@
       </build>
     </profile>
     <profile>
-      <!-- The second tier also builds and tests these examples. TutorialIT and CartsIT then run theirs. -->
+      <!-- The second tier also builds and tests these examples. TutorialIT, SingletonExampleIT and CartsIT then run theirs. -->
       <id>ci</id>
       <build>
         <plugins>
@@ -223,6 +223,7 @@
                   <pomIncludes>
                     <pomInclude>inventory/pom.xml</pomInclude>
                     <pomInclude>tutorial/pom.xml</pomInclude>
+                    <pomInclude>singleton/pom.xml</pomInclude>
                     <pomInclude>carts/pom.xml</pomInclude>
                   </pomIncludes>
                   <goals>
@@ -238,6 +239,7 @@
             <configuration>
               <systemPropertyVariables>
                 <raft.tutorial>${project.build.directory}/it/tutorial</raft.tutorial>
+                <raft.singleton>${project.build.directory}/it/singleton</raft.singleton>
                 <raft.carts>${project.build.directory}/it/carts</raft.carts>
               </systemPropertyVariables>
             </configuration>
