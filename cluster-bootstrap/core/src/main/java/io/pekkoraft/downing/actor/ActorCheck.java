@@ -17,7 +17,7 @@ final class ActorCheck {
   private static final Logger LOG = LoggerFactory.getLogger(Downing.class);
   private static final String SUPERVISORS = "org.apache.pekko.pattern.";
 
-  private final LeaseNames names;
+  private final LeasePaths names;
   private final Set<ActorRef> gated;
   private final Set<String> grantedLeases = ConcurrentHashMap.newKeySet();
 
@@ -27,7 +27,7 @@ final class ActorCheck {
   /** The actors that are about to start a child, with the advice for a child without the gate. */
   private final Map<ActorRef, String> parents = new ConcurrentHashMap<>();
 
-  ActorCheck(LeaseNames names, Set<ActorRef> gated) {
+  ActorCheck(LeasePaths names, Set<ActorRef> gated) {
     this.names = names;
     this.gated = gated;
   }

@@ -48,7 +48,7 @@ final class Gate implements Extension {
   private final PauseBudget budget;
   private final AtomicBoolean hasWarnedOfStore = new AtomicBoolean();
   private final OrderlyStop stop;
-  private final LeaseNames names;
+  private final LeasePaths names;
   private final LocalWork work;
   private final ActorCheck check;
 
@@ -64,7 +64,7 @@ final class Gate implements Extension {
   private Gate(ActorSystem<?> system) {
     this.system = system;
     budget = PauseBudget.of(system);
-    names = new LeaseNames(system);
+    names = new LeasePaths(system);
     stop = new OrderlyStop(system, names);
     work = new LocalWork(system, actors);
     check = new ActorCheck(names, actors);

@@ -29,7 +29,7 @@ final class OrderlyStop {
       "org.apache.pekko.cluster.sharding.ShardCoordinator$Internal$HandOff";
 
   private final ActorSystem<?> system;
-  private final LeaseNames names;
+  private final LeasePaths names;
   private final Set<ActorRef> remaining = ConcurrentHashMap.newKeySet();
 
   /** Entities that get no stop message, because they may have successors. */
@@ -44,7 +44,7 @@ final class OrderlyStop {
   private long deadlineNanos;
   private boolean handsOff = true;
 
-  OrderlyStop(ActorSystem<?> system, LeaseNames names) {
+  OrderlyStop(ActorSystem<?> system, LeasePaths names) {
     this.system = system;
     this.names = names;
   }
@@ -125,7 +125,7 @@ final class OrderlyStop {
       Object handOff =
           Class.forName(HAND_OFF, true, loader)
               .getConstructor(String.class)
-              .newInstance(LeaseNames.decoded(shard.path().name()));
+              .newInstance(LeasePaths.decoded(shard.path().name()));
       shard.tell(handOff, Adapter.toClassic(system.ignoreRef()));
     } catch (ReflectiveOperationException otherPekko) {
       LOG.warn("The entities of {} stop without their stop messages.", shard.path(), otherPekko);

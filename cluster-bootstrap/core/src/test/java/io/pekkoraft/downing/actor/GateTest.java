@@ -266,7 +266,7 @@ class GateTest {
 
   @Test
   void an_exiting_node_starts_only_those_singletons_that_have_asked_before() {
-    LeaseNames names = new LeaseNames(kit.system());
+    LeasePaths names = new LeasePaths(kit.system());
     var manager = kit.spawn(Behaviors.empty());
     var early = gate.acquire(names.ofManager(manager.path()), () -> {}, Duration.ofHours(1));
     gate.refuseFurtherSingletons();

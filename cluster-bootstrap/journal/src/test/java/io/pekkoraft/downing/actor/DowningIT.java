@@ -137,7 +137,7 @@ class DowningIT {
       ActorRef<String> other = running.receiveMessage(Duration.ofMinutes(1));
 
       Gate gate = Gate.of(system);
-      gate.release(new LeaseNames(system).ofManager(draining.path().parent()));
+      gate.release(new LeasePaths(system).ofManager(draining.path().parent()));
       gate.stopWork(0);
 
       running.expectTerminated(draining, Duration.ofSeconds(20));

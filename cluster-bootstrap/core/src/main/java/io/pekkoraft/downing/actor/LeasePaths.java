@@ -8,12 +8,12 @@ import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** The names that Pekko gives to the leases of shards and of singletons' managers. */
-final class LeaseNames {
+/** Translates between the paths of shards and managers, and Pekko's names for their leases. */
+final class LeasePaths {
   private final ExtendedActorSystem system;
   private final String singletons;
 
-  LeaseNames(ActorSystem<?> system) {
+  LeasePaths(ActorSystem<?> system) {
     this.system = (ExtendedActorSystem) system.classicSystem();
     singletons = system.name() + "-singleton-";
   }
