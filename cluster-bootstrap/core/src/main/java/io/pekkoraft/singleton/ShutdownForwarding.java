@@ -22,6 +22,9 @@ final class ShutdownForwarding {
   /**
    * The delay is in the first of these phases at whose start the instance has stopped. One precedes
    * the node's exit from a Pekko Cluster, and the other follows the wait for a slow instance.
+   *
+   * <p>The second phase waits again if messages are left. During a move from Pekko's singleton, the
+   * next host offers itself only when this node exits.
    */
   private static final List<String> PHASES =
       List.of(
@@ -38,7 +41,9 @@ final class ShutdownForwarding {
               phase,
               "pekko-raft-forward-" + name,
               () ->
-                  counters.hasHosted() && !counters.isHosting() && !hasWaited.getAndSet(true)
+                  counters.hasHosted()
+                          && !counters.isHosting()
+                          && (!hasWaited.getAndSet(true) || !counters.isProxyEmpty())
                       ? awaitEmptyProxy(system, counters, step(system, phase), LONGEST_WAIT)
                       : CompletableFuture.completedFuture(Done.done()));
     }
