@@ -67,6 +67,9 @@ public final class NodeAgent {
   /** The end of the removal margin of each departed node that has left without being downed. */
   private final Map<ClusterNode, Long> marginEndNanos = new LinkedHashMap<>();
 
+  /** The departed nodes whose handoff is complete. A later leader may never hear from them. */
+  private final Set<ClusterNode> handedOff = new HashSet<>();
+
   /** Whether a shutdown has had to stop such actors by force, so that their futures may run on. */
   private boolean hasAbortedEntities;
 
@@ -90,7 +93,6 @@ public final class NodeAgent {
   private boolean isPatient;
 
   private boolean holdsShards;
-  private List<Long> handedOff = List.of();
   private long latestEchoNanos;
 
   /** How long the node has run since the end of its lease, which leaves out a freeze. */
@@ -159,9 +161,7 @@ public final class NodeAgent {
    * coordinator can learn of a removal before this node does, so overdue entities hold it earlier.
    */
   public boolean mayStartShard(long nowNanos) {
-    return mayRun(nowNanos)
-        && !holdsShards
-        && departed.stream().allMatch(node -> handedOff.contains(node.uid()));
+    return mayRun(nowNanos) && !holdsShards && handedOff.containsAll(departed);
   }
 
   /** Whether the node's shutdown has not let all its entities and singletons finish. */
@@ -357,7 +357,9 @@ public final class NodeAgent {
     latestEchoNanos = verdict.echoNanos();
     isPatient = verdict.isPatient();
     holdsShards = verdict.holdsShards();
-    handedOff = verdict.handedOff();
+    departed.stream()
+        .filter(one -> verdict.handedOff().contains(one.uid()))
+        .forEach(handedOff::add);
     if (verdict.isBarred()) {
       giveUp(nowNanos);
     } else if (verdict.leaseNanos() > 0) {
@@ -411,6 +413,7 @@ public final class NodeAgent {
     ClusterNode node = expulsion.node();
     boolean wasAwaited = departed.remove(node);
     marginEndNanos.remove(node);
+    handedOff.remove(node);
     // The UID is compared here, because Pekko downs whichever node has the address.
     boolean isNews = members.contains(node) && expelled.add(node);
     if (isNews || wasAwaited) {

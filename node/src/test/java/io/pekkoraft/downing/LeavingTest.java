@@ -94,6 +94,18 @@ class LeavingTest {
   }
 
   @Test
+  void shards_do_not_wait_for_a_busy_singleton_whose_node_the_next_leader_never_hears() {
+    d.hasSingletons = true;
+    leave();
+    world.elapse(500);
+    d.silent = true;
+    world.elect();
+    world.elapse(500);
+    assertThat(a.agent.mayStartShard(world.now)).isTrue();
+    assertThat(a.agent.mayStart(world.now)).isFalse();
+  }
+
+  @Test
   void shards_wait_for_overdue_entities_even_before_their_node_learns_of_the_removal() {
     d.hasEntities = true;
     d.isShuttingDown = true;
