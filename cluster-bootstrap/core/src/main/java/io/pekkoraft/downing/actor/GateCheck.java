@@ -49,6 +49,11 @@ final class GateCheck {
       requireValue(config, sharding + "use-lease", LEASE, stops);
       requireValue(
           config,
+          sharding + "coordinator-singleton.use-lease",
+          "",
+          "a lost lease would shut the node's shard regions down for good");
+      requireValue(
+          config,
           sharding + "coordinator-state.write-majority-plus",
           "all",
           "an entity could run twice when only a minority of the nodes remains");

@@ -160,6 +160,7 @@ class ClusterIncludeTest {
     "cluster.sharding.guardian-name = shards, /shards/*/*/*",
     "cluster.sharding.use-lease = \"\", sharding.use-lease must be",
     "cluster.singleton.use-lease = pekko-raft.lease, singleton.use-lease must be",
+    "cluster.sharding.coordinator-singleton.use-lease = mine, coordinator-singleton.use-lease",
     "cluster.sharding.coordinator-state.write-majority-plus = 3, write-majority-plus must be",
     "cluster.sharded-daemon-process.sharding.use-lease = mine, process.sharding.use-lease",
     "cluster.failure-detector.implementation-class = Mine, implementation-class must be"
