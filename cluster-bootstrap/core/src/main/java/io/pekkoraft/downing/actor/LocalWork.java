@@ -46,6 +46,10 @@ final class LocalWork {
     return managers.stream().anyMatch(manager -> !namedChildren(manager).isEmpty());
   }
 
+  boolean hasHostedSingleton() {
+    return !managers.isEmpty();
+  }
+
   /** Called when the shutdown no longer waits for the entities. */
   void onHandOffOver() {
     isHandOffOver = true;

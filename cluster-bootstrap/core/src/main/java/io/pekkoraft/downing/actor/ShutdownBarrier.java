@@ -40,14 +40,17 @@ final class ShutdownBarrier {
   private final Cluster cluster;
   private final String name;
   private final BooleanSupplier hasActors;
-  private final boolean hasMember;
+  private final BooleanSupplier waitsForOthers;
   private final CompletableFuture<Done> passed = new CompletableFuture<>();
   private volatile @Nullable ActorRef marker;
 
   private ShutdownBarrier(
-      ActorSystem<?> system, boolean hasMember, String name, BooleanSupplier hasActors) {
+      ActorSystem<?> system,
+      BooleanSupplier waitsForOthers,
+      String name,
+      BooleanSupplier hasActors) {
     this.system = (ExtendedActorSystem) system.classicSystem();
-    this.hasMember = hasMember;
+    this.waitsForOthers = waitsForOthers;
     cluster = Cluster.get(system);
     this.name = name;
     this.hasActors = hasActors;
@@ -59,12 +62,15 @@ final class ShutdownBarrier {
   static void register(ActorSystem<?> system, boolean hasMember, BooleanSupplier keepsSingletons) {
     Gate gate = Gate.of(system);
     ShutdownBarrier entities =
-        new ShutdownBarrier(system, hasMember, ENTITIES, gate.work()::hasEntities);
+        new ShutdownBarrier(system, () -> hasMember, ENTITIES, gate.work()::hasEntities);
     // The last tenth of the phase lets all nodes learn of overdue entities before the removal.
     entities.addTo(CoordinatedShutdown.PhaseClusterShardingShutdownRegion(), 90, () -> {});
     var unused = entities.passed.thenRun(gate.work()::onHandOffOver);
     BooleanSupplier stopsSingleton = () -> !keepsSingletons.getAsBoolean() && gate.hostsSingleton();
-    new ShutdownBarrier(system, hasMember, SINGLETONS, stopsSingleton)
+    // A node that stays asks the next host for a singleton only after the former host's removal.
+    BooleanSupplier waits =
+        () -> hasMember && !(gate.work().hasHostedSingleton() && isAnyOtherUp(Cluster.get(system)));
+    new ShutdownBarrier(system, waits, SINGLETONS, stopsSingleton)
         .addTo(CoordinatedShutdown.PhaseClusterExiting(), 98, gate::refuseFurtherSingletons);
   }
 
@@ -108,7 +114,7 @@ final class ShutdownBarrier {
       pass();
     } else if (hasActors.getAsBoolean()) {
       after(INTERVAL, this::check);
-    } else if (hasMember) {
+    } else if (waitsForOthers.getAsBoolean()) {
       unmark();
       var unused = isAnyOtherMarked().thenAccept(this::onLookup);
     } else {
@@ -139,6 +145,16 @@ final class ShutdownBarrier {
       }
     }
     return any;
+  }
+
+  private static boolean isAnyOtherUp(Cluster cluster) {
+    return cluster
+        .state()
+        .members()
+        .exists(
+            node ->
+                node.status().equals(MemberStatus.up())
+                    && !node.address().equals(cluster.selfAddress()));
   }
 
   private static boolean isPresent(Member node) {

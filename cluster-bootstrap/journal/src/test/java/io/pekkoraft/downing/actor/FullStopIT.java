@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
+import org.apache.pekko.Done;
+import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
@@ -25,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Pekko's singleton when all nodes of the Cluster shut down at once. */
+/** Pekko's singleton when several nodes of the Cluster shut down at once. */
 @Tag("slow")
 @Tag("downing")
 @Tag("pekko-internals")
@@ -85,6 +88,53 @@ class FullStopIT {
       nodes.leave(all);
 
       assertThat(written).containsExactlyInAnyOrder("first", "stop", "last");
+    }
+  }
+
+  @Test
+  void a_former_host_does_not_wait_for_a_successor_whose_handover_waits_for_its_removal() {
+    try (GatedSystems nodes = new GatedSystems(temp)) {
+      String endless =
+          EXITING + " = 1 h\npekko.cluster.singleton.min-number-of-hand-over-retries = 3600";
+      int[] byAge = {0, 3, 1, 2};
+      for (int i = 0; i < byAge.length; i++) {
+        nodes.start(byAge[i], 0, INCLUDE + endless);
+        nodes.untilUp(0, i + 1);
+      }
+      Set<Integer> hosts = ConcurrentHashMap.newKeySet();
+      CompletableFuture<Done> hasMoved = new CompletableFuture<>();
+      CompletableFuture<Done> shutsDown = new CompletableFuture<>();
+      CoordinatedShutdown.get(nodes.get(3))
+          .addTask(
+              CoordinatedShutdown.PhaseServiceUnbind(),
+              "await the singleton",
+              () -> {
+                shutsDown.complete(Done.done());
+                return hasMoved;
+              });
+      for (int node : byAge) {
+        Behavior<String> job =
+            Behaviors.setup(
+                context -> {
+                  hosts.add(node);
+                  if (node == 3) {
+                    hasMoved.complete(Done.done());
+                  }
+                  return Behaviors.receiveMessage(
+                      stop -> {
+                        nodes.beginShutdown(3);
+                        shutsDown.join();
+                        return Behaviors.stopped();
+                      });
+                });
+        ClusterSingleton.get(nodes.get(node))
+            .init(SingletonActor.of(job, "job").withStopMessage("stop"));
+      }
+      nodes.until("the singleton runs", () -> hosts.contains(0));
+
+      nodes.leave(0);
+
+      nodes.until("the singleton has moved twice", () -> hosts.contains(1));
     }
   }
 
