@@ -112,13 +112,19 @@ public final class Holding {
   }
 
   /**
-   * An instance can be reached; ignored if the name is not held under this grant.
+   * Reports where an instance can be reached, or with an empty path that it takes no more messages.
+   * The call is ignored if the name is not held under this grant.
    *
    * @throws IllegalStateException if the path is too long
    */
   public void acting(String name, long token, String path) {
     Lease lease = held.get(name);
-    if (lease != null && lease.token() == token) {
+    if (lease == null || lease.token() != token) {
+      return;
+    }
+    if (path.isEmpty()) {
+      needs.notActing(name);
+    } else {
       needs.acting(new Instance(name, token, path));
     }
   }

@@ -159,6 +159,8 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
       }
       handingOver = true;
       tell(asked, Tenure.Command.HAND_OVER);
+      // Other proxies keep their messages, because this process may end before a successor starts.
+      session.acting(sessionName, asked, "");
     }
     return this;
   }

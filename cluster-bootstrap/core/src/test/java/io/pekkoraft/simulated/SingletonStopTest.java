@@ -95,6 +95,21 @@ class SingletonStopTest {
   }
 
   @Test
+  void other_processes_keep_their_messages_for_the_successor_while_it_stops() {
+    try (ApplicationCluster cluster = start(3, 1)) {
+      String host = host();
+      String sender = cluster.others(host).get(0);
+      ActorRef<String> proxy = cluster.on(sender, this::proxy);
+      cluster.machine(host).beginTermination(() -> {});
+      cluster.elapse(Duration.ofMillis(200));
+      cluster.machine(sender).run(() -> proxy.tell("job"));
+      cluster.elapse(Duration.ofSeconds(1));
+      cluster.crash(host);
+      cluster.await("the successor gets the job", LIMIT, () -> heard.contains("job"));
+    }
+  }
+
+  @Test
   void a_member_does_not_wait_for_a_host_that_stays() {
     try (ApplicationCluster cluster = start(3, 1)) {
       assertThat(timeToTerminate(cluster, cluster.others(host()).get(0)))
