@@ -599,6 +599,9 @@
                 <include>src/**/*.xml</include>
                 <include>src/**/*.yml</include>
                 <include>src/**/*.conf</include>
+                <include>examples/*/pom.xml</include>
+                <include>examples/*/src/**/*.xml</include>
+                <include>examples/*/src/**/*.conf</include>
               </includes>
               <trimTrailingWhitespace/>
               <endWithNewline/>

@@ -27,7 +27,10 @@ public class Shop {
     return ActorSystem.create(Behaviors.empty(), "shop");
   }
 
-  /** On a thread of the common pool, whose class loader does not see what is in this jar. */
+  /**
+   * Your application can call {@code start} and {@code propose} directly. This one uses the common
+   * pool to show that they also work on a thread whose class loader does not see this jar.
+   */
   @Bean
   RaftGroup visitors(ActorSystem<Void> system) {
     return CompletableFuture.supplyAsync(
