@@ -86,6 +86,11 @@ public abstract class PausableQueue
     return null;
   }
 
+  /** Called for a message that may not have come from {@link #dequeue} of this class. */
+  protected final void onBypass(Envelope envelope) {
+    var unused = timeouts.passes(envelope);
+  }
+
   @Override
   public boolean hasMessages() {
     return messages.hasMessages() && admits();

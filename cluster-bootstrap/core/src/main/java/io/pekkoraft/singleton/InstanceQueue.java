@@ -7,10 +7,12 @@ import java.util.function.BooleanSupplier;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.EmptyLocalActorRef;
 import org.apache.pekko.actor.ExtendedActorSystem;
+import org.apache.pekko.actor.InternalActorRef;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.dispatch.BoundedMessageQueueSemantics;
 import org.apache.pekko.dispatch.Envelope;
 import org.apache.pekko.dispatch.MessageQueue;
+import org.apache.pekko.dispatch.UnboundedMailbox;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,8 +47,11 @@ final class InstanceQueue extends PausableQueue {
   private final PauseBudget budget;
   private final ViaProxy withoutSender;
   private final AtomicBoolean isWakeScheduled = new AtomicBoolean();
+  private final Object drainLock = new Object();
   private volatile boolean isStarted;
   private volatile boolean isClosed;
+  private volatile boolean isLost;
+  private volatile boolean isCleanedUp;
   private volatile @Nullable Envelope stop;
 
   /** True while {@link #stop} waits beside a bounded queue, which could have dropped it. */
@@ -85,7 +90,17 @@ final class InstanceQueue extends PausableQueue {
     }
     owner.tell(
         message, sender == withoutSender.sender ? withoutSender : new ViaProxy(system, sender));
+    if (isCleanedUp) { // The instance has stopped while this thread waited for room.
+      drain();
+    }
     return true;
+  }
+
+  /** Stops an instance that has lost its name. It does not wait for a sender that is blocked. */
+  void stopAsLost() {
+    isLost = true;
+    refuseOffers();
+    ((InternalActorRef) owner).stop();
   }
 
   /** Refuses all further messages of proxies. */
@@ -159,6 +174,7 @@ final class InstanceQueue extends PausableQueue {
       return null;
     }
     if (next == stop) {
+      onBypass(next);
       tenure.tell(Tenure.Command.STOP_TAKEN, ActorRef.noSender());
     }
     return next.sender() instanceof ViaProxy via
@@ -184,13 +200,28 @@ final class InstanceQueue extends PausableQueue {
   @Override
   public void cleanUp(ActorRef actor, MessageQueue deadLetters) {
     refuseOffers(); // Without the lock, whose holder may be waiting for room in this queue.
-    for (Envelope left = messages.dequeue(); left != null; left = messages.dequeue()) {
-      if (left.sender() instanceof ViaProxy via) {
-        proxy.tell(left.message(), via.sender);
-      } else {
-        deadLetters.enqueue(actor, left);
+    isCleanedUp = true;
+    drain();
+  }
+
+  /** Empties the wrapped queue, which may allow only one consumer at a time. */
+  private void drain() {
+    MessageQueue leftovers = new UnboundedMailbox.MessageQueue();
+    synchronized (drainLock) {
+      messages.cleanUp(owner, leftovers);
+      for (Envelope left = leftovers.dequeue(); left != null; left = leftovers.dequeue()) {
+        giveBack(left);
       }
     }
-    messages.cleanUp(actor, deadLetters);
+  }
+
+  private void giveBack(Envelope left) {
+    if (!(left.sender() instanceof ViaProxy via)) {
+      system.mailboxes().deadLetterMailbox().enqueue(owner, left);
+    } else if (isLost && !budget.isSpent()) {
+      proxy.tell(new SingletonProxy.Returned(left.message()), via.sender);
+    } else {
+      proxy.tell(left.message(), via.sender);
+    }
   }
 }

@@ -42,6 +42,10 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
   private final Session session;
   private final Tenure.Local local;
   private @Nullable ActorRef<Object> tenure;
+
+  /** Set on the tenure's thread, before any sender can reach the queue. */
+  private volatile @Nullable InstanceQueue queue;
+
   private long token = NONE;
   private boolean running;
   private boolean handingOver;
@@ -127,6 +131,7 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
 
   private void start(long assigned) {
     token = assigned;
+    queue = null;
     running = true;
     handingOver = false;
     // Before the instance runs: it may ask, and so may an actor that hears from it.
@@ -140,9 +145,10 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
                     assigned,
                     () -> session.holds(sessionName, assigned),
                     local,
-                    ready ->
-                        session.acting(
-                            sessionName, assigned, resolver.toSerializationFormat(ready))),
+                    (ready, itsQueue) -> {
+                      queue = itsQueue;
+                      session.acting(sessionName, assigned, resolver.toSerializationFormat(ready));
+                    }),
                 Long.toString(assigned));
     tenure = started;
     // Also if the tenure itself fails, which takes the instance with it.
@@ -153,12 +159,12 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
     if (asked == nextToken) {
       nextToken = NONE;
       session.released(sessionName, asked);
-    } else if (asked == token) {
+    } else if (asked == token && tenure != null) {
       if (!running) {
         session.released(sessionName, asked);
       }
       handingOver = true;
-      tell(asked, Tenure.Command.HAND_OVER);
+      local.proxy().tell(new SingletonProxy.HandOver(tenure));
       // Other proxies keep their messages, because this process may end before a successor starts.
       session.acting(sessionName, asked, "");
     }
@@ -171,6 +177,11 @@ final class SingletonHost<M> extends AbstractBehavior<SingletonHost.Command> {
     } else if (lost == token) {
       handingOver = false;
       tell(lost, Tenure.Command.LOST);
+      // The tenure may be waiting for room in the mailbox, which a lost instance never makes.
+      InstanceQueue current = queue;
+      if (current != null) {
+        current.stopAsLost();
+      }
     }
     return this;
   }

@@ -31,12 +31,22 @@ final class SingletonProxy extends AbstractBehavior<Object> {
   /** Said by this process's own tenures: this one takes nothing any more. */
   record Ended(long token) {}
 
+  /** Passed on to the tenure behind the messages that this proxy has received before. */
+  record HandOver(ActorRef<Object> tenure) implements NoSerializationVerificationNeeded {}
+
+  /** A message from the mailbox of a lost instance. */
+  record Returned(Object message) implements NoSerializationVerificationNeeded {}
+
   private record Waiting(Object message, org.apache.pekko.actor.ActorRef sender) {}
 
   private final String name;
   private final SingletonCounters counters;
   private final int bufferSize;
   private final Queue<Waiting> buffer = new ArrayDeque<>();
+
+  /** These are older than the buffer's messages, and the pause's budget has limited them. */
+  private final Queue<Waiting> returned = new ArrayDeque<>();
+
   private long locatedToken;
   private long endedToken;
   private @Nullable ActorRef<Object> tenure;
@@ -62,12 +72,28 @@ final class SingletonProxy extends AbstractBehavior<Object> {
         .onMessage(Located.class, this::onLocated)
         .onMessage(Ended.class, this::onEnded)
         .onMessage(Started.class, this::onStarted)
+        .onMessage(HandOver.class, this::onHandOver)
+        .onMessage(Returned.class, this::onReturned)
         .onAnyMessage(this::onMessage)
         .build();
   }
 
   private Behavior<Object> onMessage(Object message) {
     deliver(message, Adapter.toClassic(getContext()).sender());
+    return this;
+  }
+
+  private Behavior<Object> onHandOver(HandOver handOver) {
+    handOver.tenure().tell(Tenure.Command.HAND_OVER);
+    return this;
+  }
+
+  private Behavior<Object> onReturned(Returned one) {
+    if (tenure != null) {
+      return onMessage(one.message());
+    }
+    returned.add(new Waiting(one.message(), Adapter.toClassic(getContext()).sender()));
+    counters.buffered(1);
     return this;
   }
 
@@ -119,9 +145,14 @@ final class SingletonProxy extends AbstractBehavior<Object> {
             "Singleton '{}' acts at {}, {} messages were waiting",
             name,
             location.actorPath(),
-            buffer.size());
-    for (int left = buffer.size(); left > 0; left--) {
-      Waiting waiting = buffer.remove();
+            returned.size() + buffer.size());
+    flush(returned);
+    flush(buffer);
+  }
+
+  private void flush(Queue<Waiting> queue) {
+    for (int left = queue.size(); left > 0; left--) {
+      Waiting waiting = queue.remove();
       counters.buffered(-1);
       deliver(waiting.message(), waiting.sender());
     }

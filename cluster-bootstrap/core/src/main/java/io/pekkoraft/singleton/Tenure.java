@@ -3,8 +3,8 @@ package io.pekkoraft.singleton;
 import io.pekkoraft.mailbox.PausableQueue;
 import io.pekkoraft.mailbox.PauseBudget;
 import java.time.Duration;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -107,20 +107,20 @@ final class Tenure<M> extends AbstractBehavior<Object> {
   }
 
   /**
-   * @param onReady gets the tenure when proxies may learn of it
+   * @param onReady gets the tenure and its queue when proxies may learn of them
    */
   static <M> Behavior<Object> create(
       RaftSingletonActor<M> singleton,
       long token,
       BooleanSupplier mayAct,
       Local local,
-      Consumer<ActorRef<Object>> onReady) {
+      BiConsumer<ActorRef<Object>, InstanceQueue> onReady) {
     return Behaviors.setup(
         context ->
             Behaviors.withTimers(
                 timers -> {
                   Tenure<M> tenure = new Tenure<>(context, timers, singleton, token, mayAct, local);
-                  onReady.accept(context.getSelf());
+                  onReady.accept(context.getSelf(), tenure.queue);
                   return tenure;
                 }));
   }
@@ -246,6 +246,7 @@ final class Tenure<M> extends AbstractBehavior<Object> {
   }
 
   private Behavior<Object> lost() {
+    queue.stopAsLost();
     stopAtOnce("is lost");
     return forgetLater();
   }

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -112,6 +113,60 @@ class InstanceMailboxTest {
     assertThat(session.released).isEmpty();
     cluster.elapse(Duration.ofSeconds(2));
     assertThat(session.released).containsExactly(1L);
+  }
+
+  @Test
+  void the_stop_message_follows_a_burst_that_the_proxy_has_not_forwarded_yet() {
+    session.hold(NAME, 1);
+    ActorRef<Object> proxy =
+        startPaused(RaftSingletonActor.of(listener, "one").withStopMessage("stop"), 1);
+    run(
+        () -> {
+          IntStream.range(0, 2000).forEach(proxy::tell);
+          session.offered(NAME).handOver(1);
+        });
+    assertThat(heard.indexOf("stop")).isEqualTo(2001);
+  }
+
+  @Test
+  void the_successor_of_a_lost_instance_gets_its_whole_backlog_before_later_messages() {
+    ActorRef<Object> proxy = startPaused(RaftSingletonActor.of(listener, "one"), 1);
+    run(() -> IntStream.range(0, 2000).forEach(proxy::tell));
+    run(() -> session.located(NAME, Optional.empty()));
+    run(() -> proxy.tell(2000));
+    run(() -> session.offered(NAME).lost(1));
+    session.hold(NAME, 3);
+    run(() -> session.offered(NAME).assigned(3));
+    run(() -> session.located(NAME, Optional.of(session.acting.remove())));
+    assertThat(heard.indexOf(2000)).isEqualTo(2001);
+    assertThat(heard.subList(1, heard.size())).isSorted();
+  }
+
+  @Test
+  void a_stop_message_beside_a_bounded_mailbox_can_cancel_a_waiting_receive_timeout() {
+    Behavior<Object> cancelling =
+        Behaviors.setup(
+            context -> {
+              context.setReceiveTimeout(Duration.ofSeconds(2), "idle");
+              return Behaviors.receiveMessage(
+                  message -> {
+                    heard.add(message);
+                    context.cancelReceiveTimeout();
+                    return Behaviors.same();
+                  });
+            });
+    session.hold(NAME, 1);
+    startPaused(
+        RaftSingletonActor.of(cancelling, "one")
+            .withStopMessage("stop")
+            .withProps(MailboxSelector.bounded(2)),
+        1);
+    session.holdNothing(NAME);
+    run(() -> session.offered(NAME).handOver(1));
+    cluster.elapse(Duration.ofSeconds(3));
+    run(() -> session.hold(NAME, 1));
+    assertThat(heard).containsExactly("stop");
+    assertThat(session.released).isEmpty();
   }
 
   @Test

@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import io.pekkoraft.session.Session.Location;
 import io.pekkoraft.session.Session.Offer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.BlockingQueue;
@@ -17,6 +18,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.MailboxSelector;
 import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
@@ -32,7 +34,15 @@ class TenureTest {
 
   private final ActorTestKit kit =
       ActorTestKit.create(
-          ConfigFactory.parseString("pekko-raft.singleton.buffer-size = 3")
+          ConfigFactory.parseString(
+                  """
+                  pekko-raft.singleton.buffer-size = 3
+                  blocking-mailbox {
+                    mailbox-type = org.apache.pekko.dispatch.BoundedMailbox
+                    mailbox-capacity = 1
+                    mailbox-push-timeout-time = 10 s
+                  }
+                  """)
               .withFallback(ConfigFactory.load()));
   private final TestProbe<String> heard = kit.createTestProbe(String.class);
   private final ScriptedSession session = new ScriptedSession();
@@ -183,6 +193,26 @@ class TenureTest {
     heard.expectMessage("9 started");
     heard.expectMessage("9 after the end of the lease");
     heard.expectNoMessage(SHORT); // "behind it" did not come through a proxy.
+  }
+
+  @Test
+  void a_lost_instance_stops_although_senders_wait_for_room_in_its_mailbox() throws Exception {
+    String name = "singleton/full";
+    singletons.init(
+        RaftSingletonActor.of(this::instance, "full")
+            .withProps(MailboxSelector.fromConfig("blocking-mailbox")));
+    session.hold(name, 7);
+    session.offered(name).assigned(7);
+    heard.expectMessage("7 started");
+    session.holdNothing(name);
+    session.offered(name).lapsed(7);
+    await(() -> assertThat(singletons.status("full").orElseThrow().paused()).isTrue());
+    List.of("a", "b", "c").forEach(resolve("/user/pekko-raft-singleton-host-full/7")::tell);
+    await(() -> assertThat(singletons.status("full").orElseThrow().kept()).isOne());
+    session.offered(name).lost(7);
+    heard.expectMessage("7 stopped");
+    session.located(name, Optional.of(at(heard, 9)));
+    assertThat(heard.receiveSeveralMessages(3)).containsExactlyInAnyOrder("a", "b", "c");
   }
 
   @Test

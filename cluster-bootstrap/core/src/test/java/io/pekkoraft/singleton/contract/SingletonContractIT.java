@@ -498,11 +498,14 @@ class SingletonContractIT {
             c.join(c.oldest());
             c.host("single");
             proxies.put(c.form(), c.singleton("single").init(c.oldest()));
+            c.singleton("single")
+                .tell(c.oldest(), Collections.nCopies(50_000, Subject.PING).toArray(String[]::new));
             c.beginShutdown(c.oldest());
             c.await("the node is removed", Cluster.get(c.oldest())::isTerminated);
           });
 
       all.same("single", "start stop end");
+      all.same("handled messages", c -> c.singleton("single").pings() - 1, 50_000);
       all.differs(
           Difference.REMOVAL,
           c -> isAlive(c.oldest(), Objects.requireNonNull(proxies.get(c.form()))),
