@@ -54,7 +54,9 @@ final class ScriptedSession implements Session {
 
   @Override
   public void acting(String name, long token, String actorPath) {
-    acting.add(new Location(token, actorPath));
+    if (!actorPath.isEmpty()) { // An empty path withdraws the location.
+      acting.add(new Location(token, actorPath));
+    }
   }
 
   @Override
