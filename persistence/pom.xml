@@ -46,11 +46,21 @@
             </goals>
             <configuration>
               <sources>
-                <source>../testkit/src/main/java/io/pekkoraft/testkit/disk</source>
+                <source>../testkit/src/main/java</source>
               </sources>
             </configuration>
           </execution>
         </executions>
+      </plugin>
+      <plugin>
+        <!-- Leaves out the rest of the kit. With a package as the source root, Maven would recompile in every build. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <testExcludes>
+            <testExclude>%regex[io/pekkoraft/testkit/(?!disk|quality).*]</testExclude>
+          </testExcludes>
+        </configuration>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
