@@ -10,10 +10,12 @@ import java.util.List;
 import java.util.Random;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.testkit.javadsl.TestKit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The journal on the write-ahead log and the snapshot store of this module, over restarts. */
+@Tag("slow")
 class JournalOnOurStoresTest {
   private int compactions;
 

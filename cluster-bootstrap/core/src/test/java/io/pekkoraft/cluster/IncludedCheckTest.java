@@ -13,12 +13,14 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.management.HealthCheckSettings;
 import org.apache.pekko.management.javadsl.HealthChecks;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The health checks of the included files, as Pekko Management loads and runs them. */
+@Tag("slow")
 class IncludedCheckTest {
   private static final String CLUSTER = "include classpath(\"pekko-raft-cluster.conf\")\n";
   private static final String CHECKS = "pekko.management.health-checks";

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.pekkoraft.api.RaftHealth;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A member that has lost its disk is not ready before it votes again. */
+@Tag("slow")
 class ReadyAfterReturnTest {
 
   @Test

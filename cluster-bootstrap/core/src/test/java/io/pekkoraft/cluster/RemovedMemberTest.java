@@ -12,9 +12,11 @@ import io.pekkoraft.transport.Transport;
 import java.time.Duration;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The others leave the address of a removed member alone. */
+@Tag("slow")
 class RemovedMemberTest {
   private static final Duration SOON = Duration.ofSeconds(20);
 

@@ -11,10 +11,12 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.apache.pekko.Done;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member is stopped at the moment at which its group was formed. */
+@Tag("slow")
 class StopWhileStartingTest {
   private static final CountDownLatch OPENED = new CountDownLatch(1);
   private static final CountDownLatch GO_ON = new CountDownLatch(1);

@@ -22,6 +22,7 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Runs with H2. For PostgreSQL, pass {@code -Draft.fenced.url=jdbc:postgresql://...} with a
  * database whose tables may be dropped.
  */
+@Tag("slow")
 public class FencedTest {
   private static final String INSERT = "INSERT INTO invoice VALUES (1)";
   private final HikariDataSource pool = new HikariDataSource();

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** An instance from its assignment to its end, and what its proxy does meanwhile. */
 @Tag("pekko-internals")
+@Tag("slow")
 class TenureTest {
   private static final String NAME = "singleton/one";
   private static final Duration SHORT = Duration.ofMillis(80);

@@ -27,10 +27,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Snapshots that are lists of files: how they are written, transferred, deleted and backed up. */
+@Tag("slow")
 class FileListTest {
   private static final int LARGE = 300_000;
   private static final int PART = 7_001;

@@ -24,12 +24,14 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The tool on data directories of real members, whose parts have to fit each other. */
+@Tag("slow")
 class LogToolSnapshotFilesTest {
   @TempDir static Path samples;
   private static String newest = "";

@@ -6,9 +6,11 @@ import io.pekkoraft.testkit.linearizability.ClientOperation.Outcome;
 import io.pekkoraft.testkit.linearizability.RandomHistories.Shape;
 import io.pekkoraft.testkit.quality.QualityFigures;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The search and the definition say the same of random small histories. */
+@Tag("slow")
 class AgainstBruteForceTest {
   private static final int HISTORIES = Integer.getInteger("raft.histories", 20_000);
 

@@ -29,11 +29,13 @@ import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Three processes share structures; clocks run apart by five in a hundred. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class SharedTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final Duration TIME_TO_LIVE = Duration.ofSeconds(2);

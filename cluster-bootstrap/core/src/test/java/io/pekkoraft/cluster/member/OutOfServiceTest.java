@@ -10,9 +10,11 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Downing must not count on a member that cannot store, when it asks whom a group can spare. */
+@Tag("slow")
 class OutOfServiceTest {
   private static final Duration SETTLES = Duration.ofSeconds(10);
 

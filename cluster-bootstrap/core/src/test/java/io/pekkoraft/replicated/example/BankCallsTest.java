@@ -21,11 +21,13 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Runs the calls that the page shows, in three simulated processes. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class BankCallsTest {
   private static final Duration LIMIT = Duration.ofMinutes(3);
 

@@ -15,6 +15,7 @@ import io.pekkoraft.testkit.fullstack.QuietLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /** What a node logs at its start. The JDBC plugin is on the class path, as during a move. */
 @ExtendWith(QuietLog.class)
+@Tag("slow")
 class HalfFinishedMoveTest {
   private static final String INCLUDES =
       """

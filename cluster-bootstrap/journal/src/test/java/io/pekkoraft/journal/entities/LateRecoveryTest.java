@@ -9,9 +9,11 @@ import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A recovery is sent by two routes, and the first copy arrives after the entity has moved. */
+@Tag("slow")
 class LateRecoveryTest {
 
   @Test

@@ -10,8 +10,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.persistence.query.Offset;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class QuietJournalTest {
   @Test
   void a_live_query_that_waits_for_events_is_not_counted_as_a_failure() {
