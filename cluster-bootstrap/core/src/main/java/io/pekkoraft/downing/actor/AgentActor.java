@@ -97,6 +97,10 @@ final class AgentActor extends AbstractBehavior<Object> {
         .onAnyMessage(
             event -> {
               cluster.onEvent(event, agent);
+              if (agent.state() == NodeAgent.State.ENDED) {
+                // Stop messages must pass now, because a downed node can end before the next tick.
+                update(clock.monotonicNanos());
+              }
               return this;
             })
         .onSignal(
