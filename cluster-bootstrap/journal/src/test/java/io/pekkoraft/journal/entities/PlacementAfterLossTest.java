@@ -193,6 +193,7 @@ class PlacementAfterLossTest {
       journal.commit("ab");
       journal.cluster.crash("b");
       journal.append("a", DAMAGED);
+      journal.cluster.elapse(Duration.ofMillis(200)); // A follower applies it after the answer.
       journal.commit("a");
       List.of(DAMAGED, "3", "4").forEach(event -> journal.append("a", event));
       each("ac").forEach(journal.cluster::crash);

@@ -113,6 +113,7 @@ class ReadinessTest {
       }
 
       changeLock(entities, new ChangeLock(1, Mode.OPEN, ""));
+      cluster.elapse(Duration.ofMillis(200)); // A follower applies it after the answer.
       assertThat(entities.await(cluster.on("a", it -> PekkoRaft.get(it).health())).ready())
           .isTrue();
     }
