@@ -77,7 +77,7 @@ public final class CapturableMap<K extends Comparable<K>, V> {
    * @return the previous value, or null if there was none
    */
   public @Nullable V put(K key, V value) {
-    keepFor(open, key);
+    saveOldValue(open, key);
     V before = present.put(key, value);
     weight.addAndGet(weigh(key, value) - weigh(key, before));
     if (before == null) {
@@ -92,7 +92,7 @@ public final class CapturableMap<K extends Comparable<K>, V> {
    * @return the previous value, or null if there was none
    */
   public @Nullable V remove(K key) {
-    keepFor(open, key);
+    saveOldValue(open, key);
     V before = present.remove(key);
     if (before != null) {
       setSize(size - 1);
@@ -105,8 +105,8 @@ public final class CapturableMap<K extends Comparable<K>, V> {
     size = now;
   }
 
-  /** Open views know the value before anybody can see that it changes. */
-  private void keepFor(View<K, V>[] views, K key) {
+  /** Saves the key's value in the open views. This must happen before the change is visible. */
+  private void saveOldValue(View<K, V>[] views, K key) {
     for (View<K, V> view : views) {
       V value = present.get(key);
       if (view.before.putIfAbsent(key, Optional.ofNullable(value)) == null) {
@@ -172,7 +172,7 @@ public final class CapturableMap<K extends Comparable<K>, V> {
     private final int size;
     private final AtomicLong keptWeight = new AtomicLong();
 
-    /** Of the keys that were changed since: the value then, or that there was none. */
+    /** The captured value of each key that has changed since, or empty if the key was absent. */
     private final ConcurrentNavigableMap<K, Optional<V>> before = new ConcurrentSkipListMap<>();
 
     private View(CapturableMap<K, V> map) {
@@ -195,14 +195,14 @@ public final class CapturableMap<K extends Comparable<K>, V> {
     }
   }
 
-  /** What is present, but for the keys that were changed: those are as they were before. */
+  /** Iterates over the live map, and substitutes the captured value for each changed key. */
   private static final class Entries<K extends Comparable<K>, V>
       implements Iterator<Map.Entry<K, V>> {
     private final Iterator<Map.Entry<K, V>> present;
     private final ConcurrentNavigableMap<K, Optional<V>> before;
     private Map.@Nullable Entry<K, V> unseen;
 
-    /** All keys up to here are done. */
+    /** The last key that has been processed. */
     private @Nullable K last;
 
     private Map.@Nullable Entry<K, V> next;
@@ -218,7 +218,7 @@ public final class CapturableMap<K extends Comparable<K>, V> {
         if (unseen == null && present.hasNext()) {
           unseen = present.next();
         }
-        // A change that was seen here, or a key that was missed, is found there.
+        // If the live iterator has seen a change or a removal, the saved value must be visible too.
         VarHandle.acquireFence();
         Map.Entry<K, Optional<V>> changed =
             last == null ? before.firstEntry() : before.higherEntry(last);

@@ -41,7 +41,7 @@ public final class Leadership {
   private volatile long quorumSentNanos;
   private volatile boolean over;
 
-  /** The member's own, of which this one is shown; null in the member's own. */
+  /** The member's instance if this one is a read-only view of it, and otherwise null. */
   private final @Nullable Leadership own;
 
   private final LongSupplier beforeLeaseCheck;
@@ -94,16 +94,13 @@ public final class Leadership {
     this.beforeLeaseCheck = beforeLeaseCheck;
   }
 
-  /** The same leadership for others, who cannot prolong or end it. */
+  /** Returns a read-only view, through which the leadership cannot be extended or ended. */
   @InternalApi
   public Leadership shown() {
     return shown(() -> 0);
   }
 
-  /**
-   * The same, with a task that runs whenever they read the lease, and returns for how many
-   * nanoseconds it has blocked.
-   */
+  /** Returns a read-only view that runs a task before each lease check. The task returns the number of nanoseconds for which it blocked. */
   @InternalApi
   public Leadership shown(LongSupplier beforeLeaseCheck) {
     return new Leadership(this, beforeLeaseCheck);

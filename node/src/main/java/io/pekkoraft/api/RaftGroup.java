@@ -259,7 +259,7 @@ public interface RaftGroup extends RaftClient {
    * member.subscribe(context.messageAdapter(GroupEvent.class, GroupChanged::new));
    * }</pre>
    *
-   * @return ends the subscription earlier; events that are under way may still arrive
+   * @return an action that cancels the subscription; events that are in flight may still arrive
    */
   default Runnable subscribe(ActorRef<? super GroupEvent> subscriber) {
     Consumer<GroupEvent> listener = subscriber::tell;
@@ -267,7 +267,7 @@ public interface RaftGroup extends RaftClient {
   }
 
   /**
-   * This member's events as a stream. Each materialization begins with the current state, and
+   * Returns this member's events as a stream. Each materialization begins with the current state, and
    * completes when the member has stopped. A member cannot wait for a consumer, so the stream fails
    * with a {@link org.apache.pekko.stream.BufferOverflowException} when 1,024 events are waiting.
    *

@@ -12,18 +12,17 @@ import org.jspecify.annotations.Nullable;
  * @param ready true if the member has a leader and has applied all commands that were confirmed up
  *     to two seconds ago. This shows that a majority is reachable. After a restart it also shows
  *     that the member has caught up and votes again, so that the next member may be stopped. The
- *     time in which a member sleeps does not count towards the two seconds, nor does the delay of
- *     the order to sleep beyond a second
+ *     two seconds exclude the time for which the member sleeps. If the leader's sleep message was delayed, at most one second of that delay counts
  * @param reason why the member is not ready. If it is ready, this is empty unless its state cannot
  *     be written to a snapshot, so that its log is filling up
  */
 @StableApi
 public record RaftHealth(boolean alive, boolean ready, String reason) {
 
-  /** A member whose state may be older is not ready. */
-  private static final Duration OLDEST = Duration.ofSeconds(2);
+  /** A member is not ready if its state may be staler than this. */
+  private static final Duration MAX_AGE = Duration.ofSeconds(2);
 
-  /** How a status begins to describe that trouble. */
+  /** The phrase by which a status reports that snapshots fail. */
   private static final String UNWRITABLE = "no snapshot can be written";
 
   /** Alive and ready. This is also the health of a process without members. */
@@ -40,7 +39,7 @@ public record RaftHealth(boolean alive, boolean ready, String reason) {
         : GOOD;
   }
 
-  /** Null if the member is ready. */
+  /** Returns why the member is not ready, or null if it is ready. */
   private static @Nullable String whyNotReady(RaftStatus status) {
     boolean serves =
         status.role() == RaftStatus.Role.LEADER
@@ -49,13 +48,13 @@ public record RaftHealth(boolean alive, boolean ready, String reason) {
       return status.role() + (status.reason().isEmpty() ? "" : ": " + status.reason());
     }
     if (!status.configuration().isVoter(status.node()) && !status.reason().isEmpty()) {
-      return status.reason(); // such as that of a member which has lost its disk, and is to vote
+      return status.reason(); // for example, it has lost its disk and is not yet a voter again
     }
     Duration age = status.age();
     if (age == null) {
       return "it has not caught up with its leader yet";
     }
-    return age.compareTo(OLDEST) > 0
+    return age.compareTo(MAX_AGE) > 0
         ? "what it has applied is "
             + age.toMillis()
             + " ms old, or older"

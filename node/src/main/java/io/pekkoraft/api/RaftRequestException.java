@@ -28,7 +28,7 @@ public final class RaftRequestException extends RuntimeException {
   private final Outcome outcome;
 
   /**
-   * @param request what was asked, as the subject of a sentence
+   * @param request a description of the request, which becomes the subject of the message
    * @param outcome how the request ended
    */
   public RaftRequestException(String request, Outcome outcome) {
@@ -59,21 +59,18 @@ public final class RaftRequestException extends RuntimeException {
     return outcome.toString();
   }
 
-  /** What was asked, as the message of this exception names it. */
+  /** Returns the description of the request that appears in the message. */
   public String request() {
     return request;
   }
 
-  /**
-   * False if the command has certainly not taken effect and never will, so that it can be sent
-   * again. True if it has taken effect or may still do so, at most once. Always false for a read.
-   */
+  /** Returns true if the command has taken effect or may still do so, at most once. If the result is false, the command never takes effect and can be sent again. It is always false for a read. */
   public boolean mayBeDone() {
     return mayBeDone;
   }
 
   /**
-   * The reason. {@link Outcome.Rejected} and {@link Outcome.TooLarge} mean that the request itself
+   * Returns the reason. {@link Outcome.Rejected} and {@link Outcome.TooLarge} mean that the request itself
    * was refused. All others are about the condition of the group.
    */
   public Outcome outcome() {

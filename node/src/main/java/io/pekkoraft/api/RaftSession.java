@@ -55,9 +55,9 @@ public interface RaftSession extends AutoCloseable {
   CompletionStage<Outcome> propose(byte[] command, Duration timeout);
 
   /**
-   * The same, for a caller that counts the time to live from when the command was sent.
+   * Like {@link #propose(byte[], Duration)}, for a caller that needs the actual send time to compute when the session expires.
    *
-   * @param afterWait is run before the command is first sent, if it has had to wait for its turn
+   * @param afterWait runs just before the first send, if the command was queued
    */
   @InternalApi
   default CompletionStage<Outcome> propose(byte[] command, Duration timeout, Runnable afterWait) {

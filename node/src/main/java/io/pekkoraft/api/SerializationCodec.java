@@ -17,7 +17,7 @@ import org.apache.pekko.serialization.Serializers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Identifier of the serializer (4 bytes, little-endian), manifest (text), what it has written. */
+/** A codec that uses Pekko Serialization. The layout is the serializer's id (4 bytes, little-endian), the manifest (text), and the serialized value. */
 final class SerializationCodec<T> implements Codec<T> {
   private static final Logger LOG = LoggerFactory.getLogger(Codec.class);
   private static final String MANIFEST = "manifest";

@@ -3,11 +3,7 @@ package io.pekkoraft.api;
 import io.pekkoraft.callback.UserCode;
 import java.util.Arrays;
 
-/**
- * What a {@link TypedStateMachine} answers to a command: a byte that says whether it could, and the
- * answer. The same on all members, so without what a codec has thrown. Members compare these bytes
- * with those of earlier releases, so they never change.
- */
+/** The encoding of a {@link TypedStateMachine}'s results: a status byte, followed by the answer if there is one. A result must be equal on all members, so it omits the exception of a failed codec. The encoding must never change, because members compare results with members of earlier releases. */
 final class TypedAnswers {
   static final byte[] UNREADABLE = {1};
   static final byte[] UNWRITABLE = {2};
@@ -30,7 +26,7 @@ final class TypedAnswers {
             done.index(), answers.fromBytes(Arrays.copyOfRange(result, 1, result.length)));
       } catch (Throwable e) {
         UserCode.rethrowIfFatal(e);
-        return doneWithout(done.index(), "its answer cannot be read: " + e);
+        return appliedWithoutAnswer(done.index(), "its answer cannot be read: " + e);
       }
     }
     if (Arrays.equals(result, UNREADABLE)) {
@@ -41,14 +37,14 @@ final class TypedAnswers {
                   + "; the members' logs say why. The command stays in the log, and a member with a"
                   + " newer codec applies it. Upgrade all members before you send such commands"));
     }
-    return doneWithout(
+    return appliedWithoutAnswer(
         done.index(),
         Arrays.equals(result, UNWRITABLE)
             ? "the state machine cannot write its answer; the members' logs say why"
             : "its answer is not that of a TypedStateMachine");
   }
 
-  private static <A> TypedOutcome<A> doneWithout(long index, String why) {
+  private static <A> TypedOutcome<A> appliedWithoutAnswer(long index, String why) {
     return new TypedOutcome.Unanswered<>(
         new Outcome.Indeterminate("the command is done, at index " + index + ", but " + why));
   }

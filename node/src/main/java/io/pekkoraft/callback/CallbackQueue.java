@@ -11,9 +11,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs tasks that are usually short, but may block, without waking a thread for each.
  *
- * <p>A worker takes tasks until the queue is empty. Before it runs one with others behind it, it
- * makes sure that one more worker is on its way. So a burst of short tasks costs few wake-ups, and
- * no task waits for one that blocks. This needs no clock, and so works on virtual time too.
+ * <p>A worker takes tasks until the queue is empty. Before it runs a task, it requests another worker if more tasks are queued. A burst of short tasks therefore wakes few threads, and no task waits behind a blocked one. A fixed pool would deadlock if all its callbacks waited for other requests. Tasks run in no defined order. The queue needs no clock, so it also works on virtual time.
  */
 final class CallbackQueue implements Executor {
   private static final Logger LOG = LoggerFactory.getLogger(CallbackQueue.class);
@@ -22,14 +20,14 @@ final class CallbackQueue implements Executor {
   private final int maxWorkers;
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
-  /** A worker was asked for, and has not begun. */
-  private final AtomicBoolean isWorkerComing = new AtomicBoolean();
+  /** Whether a worker has been requested but has not started yet. */
+  private final AtomicBoolean isWorkerRequested = new AtomicBoolean();
 
   // Guarded by this.
   private int workers;
   private boolean hasWarned;
 
-  /** There was no thread for the worker that is coming: the next to finish takes its part. */
+  /** Whether the requested worker got no thread. The next worker to finish replaces it. */
   private boolean isWorkerOwed;
 
   /**
@@ -47,11 +45,11 @@ final class CallbackQueue implements Executor {
   @Override
   public void execute(Runnable task) {
     tasks.add(task);
-    callWorker();
+    requestWorker();
   }
 
-  private void callWorker() {
-    if (isWorkerComing.get() || !isWorkerComing.compareAndSet(false, true)) {
+  private void requestWorker() {
+    if (isWorkerRequested.get() || !isWorkerRequested.compareAndSet(false, true)) {
       return;
     }
     if (!addWorker()) {
@@ -70,21 +68,21 @@ final class CallbackQueue implements Executor {
 
   private void work() {
     do {
-      isWorkerComing.set(false);
+      isWorkerRequested.set(false);
       for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
         if (!tasks.isEmpty()) {
-          callWorker();
+          requestWorker();
         }
         boolean wasInterrupted = Thread.currentThread().isInterrupted();
         UserCode.run(task, thrown -> LOG.error("a callback of the application threw", thrown));
         if (!wasInterrupted) {
-          Thread.interrupted(); // one callback's interrupt must not end the waits of the next
+          Thread.interrupted(); // an interrupt must not leak into the next callback
         }
       }
     } while (!retire());
   }
 
-  /** False at the limit. */
+  /** Counts one more worker, or returns false if the limit is reached. */
   private synchronized boolean addWorker() {
     if (workers >= maxWorkers) {
       oweWorker("pekko-raft.max-callback-threads");
@@ -94,7 +92,7 @@ final class CallbackQueue implements Executor {
     return true;
   }
 
-  /** Takes back {@link #addWorker}; false if there is no other worker. */
+  /** Undoes {@link #addWorker}, or returns false if there is no other worker. */
   private synchronized boolean leaveToOtherWorkers() {
     if (workers == 1) {
       return false;
@@ -116,7 +114,7 @@ final class CallbackQueue implements Executor {
     }
   }
 
-  /** False if the caller has to go on in place of a worker that got no thread. */
+  /** Removes the calling worker, or returns false if it must replace one that got no thread. */
   private synchronized boolean retire() {
     if (isWorkerOwed) {
       isWorkerOwed = false;

@@ -37,16 +37,12 @@ public final class Completions implements Extension {
             config.getInt("pekko-raft.max-callback-threads"));
   }
 
-  /** Those of an actor system. Look them up once, not for each request. */
+  /** Returns the actor system's instance. Look it up once, not for each request. */
   public static Completions of(ActorSystem<?> system) {
     return ID.apply(system);
   }
 
-  /**
-   * A stage that ends as the given one does, but is completed by a thread of the {@link #executor}.
-   * Cancelling it does not cancel the given one. With {@code pekko-raft.direct-completion}, and if
-   * it is complete already, this is the given stage itself.
-   */
+  /** Returns a stage with the same result that is completed on the {@link #executor}. Cancelling it does not cancel the given stage. Returns the given stage itself if it is already complete, or if {@code pekko-raft.direct-completion} is on. */
   public <T> CompletionStage<T> handOver(CompletionStage<T> stage) {
     if (isDirect || isComplete(stage)) {
       return stage;
@@ -62,24 +58,17 @@ public final class Completions implements Extension {
     return handed;
   }
 
-  /** The JDK's minimal stages are futures too, but refuse to say whether they are done. */
+  /** Checks the exact class, because the JDK's minimal stages throw from {@code isDone}. */
   private static boolean isComplete(CompletionStage<?> stage) {
     return stage.getClass() == CompletableFuture.class && stage.toCompletableFuture().isDone();
   }
 
-  /**
-   * Runs the application's code, also with {@code pekko-raft.direct-completion}. Tasks may block,
-   * and may run at the same time. None is rejected: once the actor system has no threads any more,
-   * the caller runs them.
-   */
+  /** Returns the executor for application code, regardless of {@code pekko-raft.direct-completion}. Tasks may block and may run concurrently. After the actor system has terminated, they run on the calling thread instead of being rejected. */
   public Executor executor() {
     return executor;
   }
 
-  /**
-   * Runs an action that blocks and depends on a stage of {@link #handOver}, with or without direct
-   * completion.
-   */
+  /** Returns the executor for a blocking callback on a stage from {@link #handOver}. It switches threads only with direct completion, because otherwise the stage has already done so. */
   public Executor forBlocking() {
     return isDirect ? executor : Runnable::run;
   }

@@ -12,12 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/**
- * Applies {@link UserCode} to every method of an observer or a tracer, which members call in many
- * places and can do without. A call that throws, or returns null, is logged and answered by a
- * fallback that does nothing. Only the first failure is a warning, since each request may cause
- * one.
- */
+/** A proxy that protects members from failures of an observer or a tracer, by the rules of {@link UserCode}. A call that throws or returns null is logged and delegated to a no-op fallback. Only the first failure is logged as a warning, since every request may cause one. */
 public final class Guarded implements InvocationHandler {
   private static final Logger LOG = LoggerFactory.getLogger(Guarded.class);
 
@@ -32,7 +27,7 @@ public final class Guarded implements InvocationHandler {
   }
 
   /**
-   * Guards what the factory makes. The traces that a tracer begins are guarded in turn.
+   * Wraps the factory's result in a proxy. The traces that a tracer returns are wrapped too.
    *
    * @param type a public interface
    * @return {@code fallback} itself if the factory returns that, or fails

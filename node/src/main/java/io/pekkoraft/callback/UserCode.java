@@ -18,7 +18,7 @@ public final class UserCode {
 
   private UserCode() {}
 
-  /** Whether the whole process cannot survive this error, as with a lack of memory. */
+  /** Returns whether the error is fatal to the whole process, like an {@code OutOfMemoryError}. */
   public static boolean isFatal(Throwable thrown) {
     return thrown instanceof VirtualMachineError && !(thrown instanceof StackOverflowError);
   }
@@ -40,10 +40,7 @@ public final class UserCode {
     }
   }
 
-  /**
-   * Like {@link #run}, but hands over fatal errors too. For code that is called from a completion
-   * stage, which would swallow them, and leave a watch silent or a leadership unused.
-   */
+  /** Like {@link #run}, but passes fatal errors to the handler too. Use it inside a completion stage, which would swallow a rethrown error, so that a watch or a leader's work would stop unnoticed. */
   public static boolean runInStage(Runnable code, Consumer<Throwable> onFailure) {
     try {
       code.run();
@@ -57,7 +54,7 @@ public final class UserCode {
   /**
    * Runs code that must have a result. A null result counts as a {@code NullPointerException}.
    *
-   * @param onFailure is given what the code threw, and returns or throws in its place
+   * @param onFailure receives the exception, and returns a substitute result or throws
    */
   public static <T> T call(
       Supplier<? extends @Nullable T> code, Function<Throwable, ? extends T> onFailure) {
@@ -69,7 +66,7 @@ public final class UserCode {
     }
   }
 
-  /** The first line of a {@code catch (Throwable thrown)} around the application's code. */
+  /** Call this first in every {@code catch (Throwable thrown)} around application code. */
   public static void rethrowIfFatal(Throwable thrown) {
     if (isFatal(thrown)) {
       throw (VirtualMachineError) thrown;

@@ -1,6 +1,6 @@
 /**
- * Protects members from the application's code. {@link io.pekkoraft.callback.UserCode} contains
- * what that code throws, and {@link io.pekkoraft.callback.Completions} runs its callbacks on
+ * Protects members from the application's code. {@link io.pekkoraft.callback.UserCode} catches
+ * its exceptions, and {@link io.pekkoraft.callback.Completions} runs its callbacks on
  * threads that may block.
  */
 @InternalApi

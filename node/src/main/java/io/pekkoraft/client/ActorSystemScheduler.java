@@ -10,13 +10,13 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import scala.concurrent.ExecutionContext;
 
-/** The clock, the scheduler and the dispatchers of an actor system, as a client needs them. */
+/** A {@link ClientScheduler} that uses an actor system's clock, scheduler and dispatchers. */
 final class ActorSystemScheduler implements ClientScheduler {
   private final ActorSystem<?> system;
   private final TimeAndChance time;
   private final Completions completions;
 
-  /** Sessions and their locks live on retries and keep-alives, so these wait for no busy thread. */
+  /** Runs timers on the growing callback pool, because a late keep-alive can cost a session. */
   private final ExecutionContext timers;
 
   ActorSystemScheduler(ActorSystem<?> system) {

@@ -42,15 +42,15 @@ final class ClientEndpoint {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClientEndpoint.class);
 
-  /** Clients that are remembered though they wait for nothing. */
-  private static final int MOST_KNOWN = 1_000;
+  /** Above this number of clients, the least recently used one is evicted if it is idle. */
+  private static final int MAX_CALLERS = 1_000;
 
   private static final int MAX_BYTES = 256 << 10;
 
-  /** A larger answer goes in parts. */
+  /** A larger result is split into parts of this size. */
   private static final int PART_BYTES = 4 << 20;
 
-  /** What waits for a connection has a limit too. */
+  /** The largest result that is sent, because a connection's send queue is bounded. */
   private static final int MAX_RESULT_BYTES = 32 << 20;
 
   private record Name(String process, long client) {}
@@ -66,12 +66,12 @@ final class ClientEndpoint {
     }
   }
 
-  private record Leaving(Caller to, Answered answered) {}
+  private record Outgoing(Caller to, Answered answered) {}
 
   private final Clients clients;
   private final Runnable signal;
-  private final ForwardedOnce once = new ForwardedOnce(MOST_KNOWN);
-  private final Queue<Leaving> leaving = new ConcurrentLinkedQueue<>();
+  private final ForwardedOnce once = new ForwardedOnce(MAX_CALLERS);
+  private final Queue<Outgoing> outgoing = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean signalled = new AtomicBoolean();
 
   private final Map<Name, Caller> callers =
@@ -80,7 +80,7 @@ final class ClientEndpoint {
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<Name, Caller> eldest) {
-          return size() > MOST_KNOWN && eldest.getValue().waiting.isEmpty();
+          return size() > MAX_CALLERS && eldest.getValue().waiting.isEmpty();
         }
       };
 
@@ -108,22 +108,19 @@ final class ClientEndpoint {
       onRequests(caller, requests);
     } else if (message instanceof Look look) {
       onLook(caller, look);
-    } else { // it speaks another version: that of this one is all it is told
+    } else { // The client has another protocol version. Reply with this version and no message.
       caller.back.tell(
           new ClientEnvelope(
               clients.own(), caller.name.client(), false, ClientEnvelope.VERSION, null));
     }
   }
 
-  /**
-   * Requests for another epoch never reach the member. The client is told which epoch this is: it
-   * knows which of them may be sent again, and which are bound to the other one.
-   */
+  /** Submits the requests to the member. Requests for another epoch are refused, and the client is told the member's epoch, so that it can decide which of them to retry. */
   private void onRequests(Caller caller, Requests requests) {
     String group = requests.group();
     ServedMember member = clients.member(group);
     if (member == null) {
-      refuse(caller, requests, nobody(group));
+      refuse(caller, requests, noMemberReason(group));
     } else if (requests.epoch() != 0 && requests.epoch() != member.epoch()) {
       refuse(caller, requests, "the member at " + clients.own() + " belongs to another epoch");
       onLook(caller, new Look(group, List.of()));
@@ -146,7 +143,7 @@ final class ClientEndpoint {
     }
   }
 
-  private String nobody(String group) {
+  private String noMemberReason(String group) {
     return "no member of the group '" + group + "' runs at " + clients.own();
   }
 
@@ -158,17 +155,17 @@ final class ClientEndpoint {
     if (withheld != null) { // it takes no requests, but answers a MemberLookup
       withheld.look(
           view ->
-              say(
+              reply(
                   caller,
                   new View(
-                      0, 0, "", nobody(look.group()), addresses(view), unknown, view.epoch())));
+                      0, 0, "", noMemberReason(look.group()), addresses(view), unknown, view.epoch())));
     } else if (member == null) {
       List<String> others = clients.otherPlacesFor(look.group());
-      say(caller, new View(0, 0, "", nobody(look.group()), others, unknown));
+      reply(caller, new View(0, 0, "", noMemberReason(look.group()), others, unknown));
     } else {
       member.look(
           view ->
-              say(
+              reply(
                   caller,
                   new View(
                       view.term(),
@@ -181,7 +178,7 @@ final class ClientEndpoint {
     }
   }
 
-  /** The members, and the leader even if it is not among them. */
+  /** Returns the addresses of the members and of the leader, who may not be listed as one. */
   private static List<String> addresses(View view) {
     return Stream.concat(view.members().stream(), Stream.of(view.leader()))
         .filter(address -> !address.isEmpty())
@@ -189,16 +186,16 @@ final class ClientEndpoint {
         .toList();
   }
 
-  /** On any thread. */
-  private void say(Caller caller, ClientMessage message) {
+  /** May be called from any thread. */
+  private void reply(Caller caller, ClientMessage message) {
     caller.back.tell(new ClientEnvelope(clients.own(), caller.name.client(), false, message));
   }
 
   // --- answers
 
-  /** On any thread. */
+  /** May be called from any thread. */
   private void answered(Caller caller, long request, Outcome outcome) {
-    leaving.add(new Leaving(caller, new Answered(request, outcome)));
+    outgoing.add(new Outgoing(caller, new Answered(request, outcome)));
     if (signalled.compareAndSet(false, true)) {
       signal.run();
     }
@@ -207,7 +204,7 @@ final class ClientEndpoint {
   void leave() {
     signalled.set(false);
     Map<Caller, List<Answered>> all = new LinkedHashMap<>();
-    for (Leaving next = leaving.poll(); next != null; next = leaving.poll()) {
+    for (Outgoing next = outgoing.poll(); next != null; next = outgoing.poll()) {
       Answered answered = next.answered();
       next.to().waiting.remove(answered.requestId());
       if (answered.outcome() instanceof Outcome.Committed large
@@ -224,14 +221,14 @@ final class ClientEndpoint {
                 some,
                 Answered::carriedBytes,
                 MAX_BYTES,
-                together -> say(caller, new Outcomes(together))));
+                together -> reply(caller, new Outcomes(together))));
   }
 
   private void sendInParts(Caller caller, long request, Outcome.Committed answer) {
     byte[] result = answer.result();
     for (int from = 0; from < result.length; from += PART_BYTES) {
       byte[] part = Arrays.copyOfRange(result, from, Math.min(result.length, from + PART_BYTES));
-      say(caller, new Part(request, answer.index(), result.length, from, new Bytes(part)));
+      reply(caller, new Part(request, answer.index(), result.length, from, new Bytes(part)));
     }
   }
 

@@ -12,12 +12,12 @@ import org.apache.pekko.actor.typed.ActorSystem;
  */
 public interface ClientScheduler {
 
-  /** The scheduler of an actor system. Look it up once, not for each request. */
+  /** Returns the scheduler of an actor system. Look it up once, not for each request. */
   static ClientScheduler of(ActorSystem<?> system) {
     return new ActorSystemScheduler(system);
   }
 
-  /** As {@link System#nanoTime}. */
+  /** Reads a monotonic clock, like {@link System#nanoTime}. */
   long monotonicNanos();
 
   /**
@@ -35,11 +35,11 @@ public interface ClientScheduler {
    */
   <T> void completeAfter(CompletableFuture<T> future, Duration delay, Supplier<T> value);
 
-  /** A stage for the application: it ends as the given one does, and its callbacks may block. */
+  /** Returns a stage with the same result, on which the application's callbacks may block. */
   <T> CompletionStage<T> handOver(CompletionStage<T> stage);
 
   /**
-   * Completed with true after the delay, or with false if the scheduler shuts down first. The stage
+   * Returns a stage that completes with true after the delay, or with false if the scheduler shuts down first. The stage
    * is {@linkplain #handOver handed over}.
    */
   default CompletionStage<Boolean> sleep(Duration delay) {

@@ -21,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  * retried without taking effect twice. The first command opens it, and it then sends keep-alives
  * until it is closed. Thread-safe.
  *
- * <p>A command for whose answer the group has no room yet waits in the backlog, and gets its number
- * when it leaves that. One thread at a time sends such commands, so they keep their order.
+ * <p>The group stores a limited number of answers per session. Commands beyond that limit wait in a backlog, and are numbered when they leave it. Only one thread at a time sends them, which preserves their order.
  */
 public final class ClientSession implements RaftSession {
   /** How many keep-alives are sent within the time to live. */
@@ -34,39 +33,39 @@ public final class ClientSession implements RaftSession {
   private final ClientScheduler scheduler;
   private final RequestChannel channel;
   private final Duration timeToLive;
-  private final EpochBinding ofView;
+  private final EpochBinding viewEpoch;
   private final SessionWindow window = new SessionWindow();
 
-  /** Each is completed with the number of its command, or with 0 at its deadline. */
+  /** One future per waiting command. It yields the command's number, or 0 on timeout. */
   private final Set<CompletableFuture<Long>> backlog = new LinkedHashSet<>();
 
   private final CompletableFuture<Boolean> endConfirmed = new CompletableFuture<>();
   private boolean isSendingBacklog;
 
-  /** The index of the entry that opened it; 0 if none has. */
+  /** The index of the entry that opened the session, or 0 if it is not open yet. */
   private long id;
 
-  /** The epoch of that entry. */
+  /** The epoch in which the session was opened. */
   private volatile EpochBinding epoch = EpochBinding.NONE;
 
   private @Nullable CompletableFuture<Outcome> opening;
   private boolean closed;
 
-  /** The group was told that nobody uses it any more. */
-  private boolean ended;
+  /** Whether the request to close the session has been sent. */
+  private boolean closeSent;
 
-  /** Why the group no longer has this session; null as long as it may. */
-  private volatile @Nullable Outcome over;
+  /** Why the group no longer has this session, or null if it is not known to have ended. */
+  private volatile @Nullable Outcome endReason;
 
   /**
-   * @param ofView the epoch of the client that it belongs to
+   * @param viewEpoch the epoch to which the owning client view is bound
    */
   ClientSession(
       RetryingClient client,
       ClientScheduler scheduler,
       RequestChannel channel,
       Duration timeToLive,
-      EpochBinding ofView) {
+      EpochBinding viewEpoch) {
     if (timeToLive.isNegative() || timeToLive.isZero()) {
       throw new IllegalArgumentException("a session has to live for some time, not " + timeToLive);
     }
@@ -74,7 +73,7 @@ public final class ClientSession implements RaftSession {
     this.scheduler = scheduler;
     this.channel = channel;
     this.timeToLive = RequestQueue.bounded(timeToLive);
-    this.ofView = ofView;
+    this.viewEpoch = viewEpoch;
   }
 
   /** Whether a further command would have to wait for the answer to an earlier one. */
@@ -102,18 +101,18 @@ public final class ClientSession implements RaftSession {
     if (client.isClosed()) {
       return CompletableFuture.completedFuture(Refusal.CLIENT_OF_SESSION_CLOSED);
     }
-    // The caller gets a stage of its own: to cancel the inner one would skip the bookkeeping.
+    // Return a dependent stage, because cancelling the inner one would skip the bookkeeping.
     return scheduler.handOver(
-        propose(command, timeout, ofView, afterWait).thenApply(outcome -> outcome));
+        propose(command, timeout, viewEpoch, afterWait).thenApply(outcome -> outcome));
   }
 
   /**
-   * For the library: the stage is completed by its own threads.
+   * Proposes a command for internal callers. The stage is completed on the library's own threads.
    *
-   * @param ofCommand the epoch of the view that proposes the command
+   * @param commandEpoch the epoch of the view that proposes the command
    */
   CompletionStage<Outcome> propose(
-      byte[] command, Duration timeout, EpochBinding ofCommand, Runnable afterWait) {
+      byte[] command, Duration timeout, EpochBinding commandEpoch, Runnable afterWait) {
     Objects.requireNonNull(command, "command");
     if (timeout.isZero() || timeout.isNegative()) {
       return CompletableFuture.completedFuture(new Outcome.TimedOut(timeout));
@@ -135,14 +134,14 @@ public final class ClientSession implements RaftSession {
       }
     }
     return turn == null
-        ? start(number, command, ofCommand, timeout)
-        : startInTurn(turn, command, ofCommand, timeout, afterWait);
+        ? start(number, command, commandEpoch, timeout)
+        : startInTurn(turn, command, commandEpoch, timeout, afterWait);
   }
 
   private CompletionStage<Outcome> startInTurn(
       CompletableFuture<Long> turn,
       byte[] command,
-      EpochBinding ofCommand,
+      EpochBinding commandEpoch,
       Duration timeout,
       Runnable afterWait) {
     long endNanos = scheduler.monotonicNanos() + RequestQueue.bounded(timeout).toNanos();
@@ -154,7 +153,7 @@ public final class ClientSession implements RaftSession {
           }
           afterWait.run();
           Duration left = Duration.ofNanos(endNanos - scheduler.monotonicNanos());
-          return start(number, command, ofCommand, left)
+          return start(number, command, commandEpoch, left)
               .thenApply(
                   last -> last instanceof Outcome.TimedOut ? new Outcome.TimedOut(timeout) : last);
         };
@@ -168,7 +167,7 @@ public final class ClientSession implements RaftSession {
   @SuppressWarnings("CollectionUndefinedEquality") // turns are compared by identity
   private synchronized void leaveBacklog(CompletableFuture<Long> turn) {
     backlog.remove(turn);
-    endIfOver();
+    endIfClosedAndIdle();
   }
 
   private void sendBacklog() {
@@ -192,21 +191,21 @@ public final class ClientSession implements RaftSession {
   }
 
   private CompletionStage<Outcome> start(
-      long number, byte[] command, EpochBinding ofCommand, Duration timeout) {
+      long number, byte[] command, EpochBinding commandEpoch, Duration timeout) {
     return client
-        .retryIdempotent(ResultType.COMMAND, timeout, left -> ask(number, command, ofCommand, left))
+        .retryIdempotent(ResultType.COMMAND, timeout, left -> ask(number, command, commandEpoch, left))
         .whenComplete((outcome, failure) -> answered(number));
   }
 
   private CompletionStage<Outcome> ask(
-      long number, byte[] command, EpochBinding ofCommand, Duration left) {
+      long number, byte[] command, EpochBinding commandEpoch, Duration left) {
     SessionRequest request = requestIfSendable(number, command);
     if (request != null) {
-      return send(number, request, ofCommand, left);
+      return send(number, request, commandEpoch, left);
     }
     CompletableFuture<Outcome> ready;
     synchronized (this) {
-      Outcome refusal = over;
+      Outcome refusal = endReason;
       if (refusal != null) {
         return CompletableFuture.completedFuture(refusal);
       } else if (id == 0) {
@@ -228,7 +227,7 @@ public final class ClientSession implements RaftSession {
                         ? ask(
                             number,
                             command,
-                            ofCommand,
+                            commandEpoch,
                             left.minusNanos(scheduler.monotonicNanos() - askedNanos))
                         : CompletableFuture.completedFuture(
                             outcome instanceof Outcome.Indeterminate unknown
@@ -240,7 +239,7 @@ public final class ClientSession implements RaftSession {
   }
 
   private synchronized @Nullable SessionRequest requestIfSendable(long number, byte[] command) {
-    if (over != null || id == 0 || !window.maySend(number)) {
+    if (endReason != null || id == 0 || !window.maySend(number)) {
       return null;
     }
     return new SessionRequest.Command(id, number, window.firstUnanswered(), command);
@@ -248,9 +247,9 @@ public final class ClientSession implements RaftSession {
 
   /** Runs without the lock, because the member's thread needs that for every answer. */
   private CompletionStage<Outcome> send(
-      long number, SessionRequest request, EpochBinding ofCommand, Duration left) {
+      long number, SessionRequest request, EpochBinding commandEpoch, Duration left) {
     return channel
-        .submitOnce(request, left, inOwnEpoch().and(ofCommand::admits))
+        .submitOnce(request, left, inOwnEpoch().and(commandEpoch::admits))
         .thenApply(
             outcome -> {
               if (outcome instanceof Outcome.Overloaded) {
@@ -258,26 +257,26 @@ public final class ClientSession implements RaftSession {
                   window.refused(number);
                 }
               }
-              return noted(outcome);
+              return checkSessionEnd(outcome);
             });
   }
 
-  /** Notes the end of this session, which is also the cause if a request has met another epoch. */
-  private Outcome noted(Outcome outcome) {
+  /** Records the end of the session, and reports that end in place of an epoch mismatch. */
+  private Outcome checkSessionEnd(Outcome outcome) {
     if (Refusal.SESSION_ENDED.isCauseOf(outcome)) {
-      over = outcome;
+      endReason = outcome;
     }
-    Outcome end = over;
+    Outcome end = endReason;
     return end != null && Refusal.OTHER_EPOCH.isCauseOf(outcome) ? end : outcome;
   }
 
-  /** Ends the session for good when a request of it meets another epoch. */
+  /** Returns an epoch check that permanently ends the session on a mismatch. */
   private LongPredicate inOwnEpoch() {
     EpochBinding own = epoch;
     return present -> {
       boolean isOwn = own.admits(present);
       if (!isOwn) {
-        over =
+        endReason =
             Refusal.sessionEnded(
                 "this session belongs to another epoch than %x: the group was recovered, restored or formed again"
                     .formatted(present));
@@ -291,7 +290,7 @@ public final class ClientSession implements RaftSession {
     CompletableFuture<Outcome> present = opening;
     if (present == null || present.isDone()) {
       EpochBinding servedIn = new EpochBinding(channel.isRemote() ? 0 : channel.epoch());
-      LongPredicate inView = ofView::admits;
+      LongPredicate inView = viewEpoch::admits;
       present =
           channel
               .submitOnce(
@@ -321,9 +320,9 @@ public final class ClientSession implements RaftSession {
       turns = window.answered(number);
       sendsBacklog = !isSendingBacklog && !backlog.isEmpty() && window.hasRoom();
       isSendingBacklog |= sendsBacklog;
-      endIfOver();
+      endIfClosedAndIdle();
     }
-    if (!turns.isEmpty()) { // not on this stack: each of them may end at once, and release the next
+    if (!turns.isEmpty()) { // avoids recursion: each command may end at once and release the next
       scheduler.execute(() -> turns.forEach(turn -> turn.complete(null)));
     }
     if (sendsBacklog) {
@@ -331,15 +330,15 @@ public final class ClientSession implements RaftSession {
     }
   }
 
-  // --- keep-alives, and the end
+  // --- keep-alives and closing
 
   private void scheduleKeepAlive() {
-    // A scheduler that has shut down refuses this: then the process ends, and the session expires.
+    // This fails only if the process is shutting down. The session then expires.
     scheduler.schedule(timeToLive.dividedBy(KEEP_ALIVES), this::keepAlive);
   }
 
   private synchronized void keepAlive() {
-    if (ended || over != null || channel.isClosed() || (client.isClosed() && isIdle())) {
+    if (closeSent || endReason != null || channel.isClosed() || (client.isClosed() && isIdle())) {
       return;
     }
     SessionRequest keepAlive = new SessionRequest.KeepAlive(id, window.firstUnanswered());
@@ -349,14 +348,14 @@ public final class ClientSession implements RaftSession {
             .retryIdempotent(
                 ResultType.COMMAND,
                 timeToLive,
-                left -> channel.submitOnce(keepAlive, left, inEpoch).thenApply(this::noted))
+                left -> channel.submitOnce(keepAlive, left, inEpoch).thenApply(this::checkSessionEnd))
             .thenRun(this::scheduleKeepAlive);
   }
 
   @Override
   public synchronized void close() {
     closed = true;
-    endIfOver();
+    endIfClosedAndIdle();
   }
 
   @Override
@@ -369,22 +368,22 @@ public final class ClientSession implements RaftSession {
     return window.isEmpty() && backlog.isEmpty();
   }
 
-  private void endIfOver() {
-    if (!closed || ended || !isIdle()) {
+  private void endIfClosedAndIdle() {
+    if (!closed || closeSent || !isIdle()) {
       return;
     }
-    if (id == 0) { // no command was sent, so nothing belongs to it
+    if (id == 0) { // no command was sent, so the session owns nothing
       endConfirmed.complete(true);
       return;
     }
     SessionRequest end = new SessionRequest.Close(id);
     LongPredicate inEpoch = inOwnEpoch();
-    ended = true;
+    closeSent = true;
     var unused =
         client
             .retryIdempotent(
                 ResultType.COMMAND, timeToLive, left -> channel.submitOnce(end, left, inEpoch))
-            .thenApply(this::noted)
-            .thenAccept(last -> endConfirmed.complete(last.isAnswered() || over != null));
+            .thenApply(this::checkSessionEnd)
+            .thenAccept(last -> endConfirmed.complete(last.isAnswered() || endReason != null));
   }
 }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * One for each actor system. Thread-safe.
  */
 public final class Clients implements Extension {
-  /** Below {@code /system}; no group's member has it, whatever the group is called. */
+  /** The actor's name below {@code /system}. It cannot collide with that of a group's member. */
   static final String NAME = "pekko-raft.clients";
 
   private static final Id ID = new Id();
@@ -97,15 +97,15 @@ public final class Clients implements Extension {
     return pollTimer;
   }
 
-  /** The clients' actor of another process. */
+  /** Returns the actor that routes client messages in another process. */
   Transport.Recipient at(String process) {
     return Transport.of(system).recipient(process, NAME);
   }
 
   /**
-   * From now on clients in other processes can ask a member that runs here.
+   * Makes a local member available to remote clients.
    *
-   * @return ends that
+   * @return an action that unregisters the member
    */
   public Runnable serve(String group, ServedMember member) {
     members.put(group, member);
@@ -121,25 +121,25 @@ public final class Clients implements Extension {
     return withheld.contains(group) ? List.of() : otherPlaces.apply(group);
   }
 
-  /** A group that is not the application's, and has no clients in other processes. */
+  /** Marks a group as internal, so that it accepts no requests from remote clients. */
   public void withhold(String group) {
     withheld.add(group);
   }
 
-  /** The member of a group that clients in other processes may ask; null if there is none. */
+  /** Returns the local member of a group, or null if there is none or the group is withheld. */
   @Nullable ServedMember member(String group) {
     return withheld.contains(group) ? null : members.get(group);
   }
 
-  /** The member of a withheld group, which only says who the members are; else null. */
+  /** Returns the local member of a withheld group, or null. It answers only member lookups. */
   @Nullable ServedMember withheldMember(String group) {
     return withheld.contains(group) ? members.get(group) : null;
   }
 
   /**
-   * From now on a client of this process hears what is said to it.
+   * Registers a client of this process, so that it receives its replies.
    *
-   * @return its number
+   * @return the number that identifies the client in envelopes
    */
   long add(ActorRef<? super ClientEnvelope> client) {
     long number;

@@ -3,10 +3,7 @@ package io.pekkoraft.client;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.annotation.InternalApi;
 
-/**
- * The only epoch in which some requests may be served. If none is given, the first request that is
- * served decides. Safe to use from any thread.
- */
+/** Restricts a set of requests to one epoch. If no epoch is given, the binding takes the one in which the first request is served. Thread-safe. */
 @InternalApi
 public final class EpochBinding {
 
@@ -22,15 +19,15 @@ public final class EpochBinding {
     this.epoch = new AtomicLong(epoch);
   }
 
-  /** The epoch, or 0 while there is none. */
+  /** Returns the epoch, or 0 while this binding is unbound. */
   public long epoch() {
     return epoch.get();
   }
 
   /**
-   * Whether the present epoch may serve a request. If this is not bound yet, it is from now on.
+   * Returns whether the given epoch may serve a request, and binds to it if still unbound.
    *
-   * @param present 0 if the members do not say, which admits every request
+   * @param present the current epoch, or 0 if the members report none, which admits every request
    */
   public boolean admits(long present) {
     return this == NONE

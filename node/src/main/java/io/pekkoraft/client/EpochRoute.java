@@ -8,13 +8,9 @@ import io.pekkoraft.message.Refusal;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/**
- * A way to a group for a caller that needs no session, because it can repeat any request. Each
- * request names its epoch, and ends with {@link Refusal#OTHER_EPOCH} if the route has left that
- * one. Thread-safe.
- */
+/** Sends requests to a group without a session, for callers whose requests are idempotent. Each request is bound to an epoch, and fails with {@link Refusal#OTHER_EPOCH} if the route now uses another one. Thread-safe. */
 public interface EpochRoute {
-  /** A route that has no other way than this member. */
+  /** Returns a route that sends all requests to one member. */
   static EpochRoute to(RaftClient member) {
     return new EpochRoute() {
       @Override
@@ -40,7 +36,7 @@ public interface EpochRoute {
     };
   }
 
-  /** The epoch that serves requests now; 0 while it is unknown. */
+  /** Returns the epoch that currently serves requests, or 0 while it is unknown. */
   long epoch();
 
   /** As {@link io.pekkoraft.api.RaftClient#propose}. */

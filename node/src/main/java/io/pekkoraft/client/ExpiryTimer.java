@@ -16,12 +16,7 @@ import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The one timer that watches the deadlines in the request queues of all members and remote clients
- * of a process. It runs only while there are queues. A tick ends no request itself: it tells the
- * owner of each queue that has overdue ones. So an idle queue costs nothing, and a callback that
- * blocks in one of them does not stop the timer. Safe to use from any thread.
- */
+/** The timer that watches the request deadlines of all members and remote clients of a process. It runs only while queues are registered. A tick does not expire requests itself, but notifies the owner of each queue that has overdue requests. Idle members are therefore not woken, and a blocking callback cannot stop the timer. Thread-safe. */
 public final class ExpiryTimer implements Extension {
   /** Requests end at most this long after their deadline. */
   private static final Duration INTERVAL = Duration.ofMillis(10);
@@ -47,9 +42,9 @@ public final class ExpiryTimer implements Extension {
   private final ConcurrentSkipListMap<Long, Entry> watched = new ConcurrentSkipListMap<>();
 
   /** Whether a queue has got an earlier deadline since the last visit began. */
-  private volatile boolean hasNews;
+  private volatile boolean hasEarlierDeadline;
 
-  /** Without news, no queue needs a visit before this time. */
+  /** The time of the next visit, unless an earlier deadline is added. */
   private long nextVisitNanos;
 
   private long added;
@@ -81,8 +76,8 @@ public final class ExpiryTimer implements Extension {
   /**
    * Adds a queue.
    *
-   * @param tell has {@link RequestQueue#expire} called by another task
-   * @return removes the queue
+   * @param tell arranges for {@link RequestQueue#expire} to be called asynchronously
+   * @return an action that removes the queue
    */
   public synchronized Runnable add(RequestQueue queue, Runnable tell) {
     if (ticks == null) {
@@ -95,7 +90,7 @@ public final class ExpiryTimer implements Extension {
     return () -> remove(entry);
   }
 
-  /** Runs a short task with each tick, in place of an earlier one. */
+  /** Sets a short task to run on every tick. It replaces any task that was set before. */
   public synchronized void alsoRun(Runnable task) {
     furtherTask = task;
   }
@@ -111,7 +106,7 @@ public final class ExpiryTimer implements Extension {
 
   private void watch(Entry entry) {
     watched.put(entry.number(), entry);
-    hasNews = true;
+    hasEarlierDeadline = true;
     if (!entries.contains(entry)) {
       watched.remove(entry.number());
     }
@@ -119,8 +114,8 @@ public final class ExpiryTimer implements Extension {
 
   private synchronized void tick() {
     long now = monotonicNanos.getAsLong();
-    if (hasNews || now - nextVisitNanos >= 0) {
-      hasNews = false;
+    if (hasEarlierDeadline || now - nextVisitNanos >= 0) {
+      hasEarlierDeadline = false;
       nextVisitNanos = now + visit();
     }
     furtherTask.run();

@@ -21,28 +21,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends a group's requests to this process's member, or to the other members if there is none here,
- * or while they can serve and this one cannot. Thread-safe.
+ * Routes a group's requests to the local member. It falls back to a remote client if there is no local member, or while only the other members can serve requests. Thread-safe.
  *
- * <p>Both ways share one {@link KnownEpochs}. A request is sent only in the present epoch, and its
- * answer counts only if that is still the present one. So the writes of a process cannot alternate
- * between two histories.
+ * <p>Both paths share one {@link KnownEpochs}. A request is sent only in the current epoch, and its answer is accepted only if that epoch is still current. The writes of a process therefore cannot alternate between two histories.
  *
- * <p>A member that hangs or is behind refuses nothing. So when a request is refused or slow, a
- * small read checks the member. If that fails too, and the same read succeeds through a remote
- * client, the requests go there until the member passes a check or the others fail one. At each
- * switch the unanswered requests end with an unknown outcome, so that the caller repeats them.
+ * <p>When a request is refused or slow, the route probes the local member with a small read, because the member's status would not reveal a hung state machine. If the probe fails locally but succeeds remotely, requests use the remote client until a local probe succeeds or a remote one fails. Each switch ends the pending requests with an unknown outcome, so that the caller retries them.
  */
 public final class GroupRoute implements EpochRoute {
   private static final Logger LOG = LoggerFactory.getLogger(GroupRoute.class);
 
-  /** How long the member may take for a request or a check, and the pause between two checks. */
-  private static final Duration PATIENCE = Duration.ofMillis(300);
+  /** The timeout and interval of local probes, and the age at which a request counts as slow. */
+  private static final Duration PROBE_TIMEOUT = Duration.ofMillis(300);
 
-  /** A new remote client has to connect and find the leader within its check. */
-  private static final Duration REMOTE_PATIENCE = Duration.ofSeconds(2);
+  /** Includes the time that a new remote client needs to connect and find the leader. */
+  private static final Duration REMOTE_PROBE_TIMEOUT = Duration.ofSeconds(2);
 
-  /** The way to the members in other processes. */
+  /** The route to the members in other processes. */
   public interface Remote extends EpochRoute {
     CompletionStage<Done> whenReady(Duration timeout);
 
@@ -62,7 +56,7 @@ public final class GroupRoute implements EpochRoute {
   private final ClientScheduler scheduler;
   private final KnownEpochs epochs = KnownEpochs.ofOneFormation();
 
-  /** The member's epoch, once {@link #epochs} has heard of it. */
+  /** The local member's epoch, as last reported to {@link #epochs}. */
   private volatile long memberEpoch;
 
   // The lock guards changes of these fields. It is never held while a request is sent or ended.
@@ -77,7 +71,7 @@ public final class GroupRoute implements EpochRoute {
   /**
    * Creates a route. Call {@link #use} before the first request.
    *
-   * @param listsOnlyItself whether the settings name no member but this process's
+   * @param listsOnlyItself whether this node is the only configured member
    * @param smallQuery a query that any member answers quickly
    * @param connect starts a remote client
    */
@@ -94,11 +88,7 @@ public final class GroupRoute implements EpochRoute {
     this.scheduler = scheduler;
   }
 
-  /**
-   * Sends later requests to this member, or to the other processes if it is null. A route that was
-   * ever without a member keeps its remote client, which follows the members and is ready for the
-   * next time.
-   */
+  /** Routes later requests to the given member, or to the remote client if it is null. Once a route has been without a member, it keeps its remote client, which tracks membership changes in case it is needed again. */
   public void use(@Nullable RaftGroup next) {
     List<Request<?>> abandoned;
     synchronized (this) {
@@ -111,7 +101,7 @@ public final class GroupRoute implements EpochRoute {
       }
       member = next;
       memberEpoch = 0;
-      hearMember();
+      reportMemberEpoch();
       avoidsMember = false;
       abandoned = takeUnanswered();
     }
@@ -127,17 +117,13 @@ public final class GroupRoute implements EpochRoute {
   public long epoch() {
     RaftGroup own = member;
     if (own != null && own.epoch() != memberEpoch) {
-      hearMember();
+      reportMemberEpoch();
     }
     return epochs.present();
   }
 
-  /**
-   * The own member counts even without a leader. That of a node which lists only itself may give up
-   * a group that it had formed by mistake, and return to the real one. Any other member changes its
-   * epoch only after it has lost its data, when it joins whichever group it finds.
-   */
-  private synchronized void hearMember() {
+  /** Reports the local member's epoch, which is trusted even without a leader. If this node is the only configured member, a changed epoch overrides the known one: the member has abandoned a group that it formed by mistake. Other members change their epoch only after data loss, when they join whichever group they find, so that change does not override. */
+  private synchronized void reportMemberEpoch() {
     long named = member == null ? 0 : member.epoch();
     if (listsOnlyItself && memberEpoch != 0 && named != memberEpoch) {
       epochs.expect(named);
@@ -147,7 +133,7 @@ public final class GroupRoute implements EpochRoute {
     memberEpoch = named;
   }
 
-  /** For a route without a member: completes when the leader is found. */
+  /** Waits until the remote client has found the leader. For a route without a local member. */
   public CompletionStage<Done> whenReady(Duration timeout) {
     return connected().whenReady(timeout);
   }
@@ -181,7 +167,7 @@ public final class GroupRoute implements EpochRoute {
         toOthers);
   }
 
-  /** A member with a damaged store fails only some reads, and so passes its checks. */
+  /** Retries a failed read remotely. A damaged store fails only some reads, so probes miss it. */
   private CompletionStage<ReadOutcome> orElse(
       ReadOutcome own, Function<EpochRoute, CompletionStage<ReadOutcome>> toOthers) {
     boolean hasFailed =
@@ -212,7 +198,7 @@ public final class GroupRoute implements EpochRoute {
     synchronized (this) {
       unanswered.add(request);
       if (!isWatching) {
-        isWatching = scheduler.schedule(PATIENCE, this::watch);
+        isWatching = scheduler.schedule(PROBE_TIMEOUT, this::watch);
       }
       own = avoidsMember ? null : member;
       others = remote;
@@ -236,7 +222,7 @@ public final class GroupRoute implements EpochRoute {
       long present,
       Function<RaftClient, CompletionStage<R>> request) {
     long ofMember = own.epoch();
-    if (ofMember == 0) { // it says why it does not run, unless it has just started in some epoch
+    if (ofMember == 0) { // Not running. Bind the request, in case it starts in another epoch.
       return request.apply(own.inEpoch(present));
     } else if (ofMember == present) {
       return request.apply(own);
@@ -274,9 +260,9 @@ public final class GroupRoute implements EpochRoute {
     return served == epoch() && wanted.admits(served);
   }
 
-  // --- choosing the way
+  // --- choosing between the local member and the remote client
 
-  /** Runs regularly while there are requests, or the member is in doubt. */
+  /** Runs periodically while requests are pending or the local member is suspect. */
   private void watch() {
     RaftGroup own;
     boolean isInDoubt;
@@ -301,20 +287,17 @@ public final class GroupRoute implements EpochRoute {
                   if (failure != null) {
                     LOG.debug("{}: the other members cannot be asked.", group, failure);
                   }
-                  scheduler.schedule(PATIENCE, this::watch);
+                  scheduler.schedule(PROBE_TIMEOUT, this::watch);
                 });
   }
 
   private boolean hasSlowRequest() {
     return !unanswered.isEmpty()
         && scheduler.monotonicNanos() - unanswered.iterator().next().sentNanos
-            >= PATIENCE.toNanos();
+            >= PROBE_TIMEOUT.toNanos();
   }
 
-  /**
-   * A healthy follower answers this read without a message to its leader. A leader needs no check,
-   * because the requests of a remote client would come to it too.
-   */
+  /** Probes the local member with a read that a healthy follower answers without contacting the leader. A leader is not probed, because a remote client would send its requests there too. */
   private CompletionStage<Boolean> serves(RaftGroup own) {
     if (own.epoch() != epoch()) {
       return done(false);
@@ -322,7 +305,7 @@ public final class GroupRoute implements EpochRoute {
     Leadership leadership = own.leadership();
     return leadership != null && leadership.holds(scheduler.monotonicNanos())
         ? done(true)
-        : isAnswered(own.read(smallQuery, ReadConsistency.atMost(PATIENCE), PATIENCE));
+        : isAnswered(own.read(smallQuery, ReadConsistency.atMost(PROBE_TIMEOUT), PROBE_TIMEOUT));
   }
 
   private CompletionStage<Done> returnTo(RaftGroup own) {
@@ -340,14 +323,14 @@ public final class GroupRoute implements EpochRoute {
     return done(Done.done());
   }
 
-  /** Without a majority the member stays in use, since it answers reads that need no leader. */
+  /** Probes the other members. If they fail too, the local member stays in use for weak reads. */
   private CompletionStage<Done> tryOthers(RaftGroup own, boolean isOnMember) {
     ReadConsistency ofLeader = ReadConsistency.linearizable();
-    return isAnswered(connected().readIn(EpochBinding.NONE, smallQuery, ofLeader, REMOTE_PATIENCE))
+    return isAnswered(connected().readIn(EpochBinding.NONE, smallQuery, ofLeader, REMOTE_PROBE_TIMEOUT))
         .thenCompose(
             othersServe ->
                 othersServe && isOnMember
-                    ? serves(own).thenApply(serves -> !serves) // it may have been an election
+                    ? serves(own).thenApply(serves -> !serves) // an election may just have ended
                     : done(othersServe))
         .thenApply(
             usesOthers -> {

@@ -6,17 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongPredicate;
 
-/**
- * What a client has heard of its group's epochs, and the one that {@link EpochRule} lets it use.
- * All ways of one client to its group share one instance. Thread-safe.
- */
+/** The epochs that a client has seen, and the one that {@link EpochRule} allows it to use. All routes from one client to its group share an instance. A <em>formation</em> is a newly formed group together with the epochs that were recovered or restored from it. Thread-safe. */
 public final class KnownEpochs {
   private final boolean staysInFormation;
 
   /** The newest epoch of each formation. */
   private final List<Long> newest = new ArrayList<>();
 
-  /** Whether the formation of the present epoch is kept for good. */
+  /** Whether the client is pinned to the formation of the present epoch. */
   private boolean isBound;
 
   private volatile long present;
@@ -35,15 +32,15 @@ public final class KnownEpochs {
     return new KnownEpochs(true);
   }
 
-  /** The only epoch that may serve requests; 0 until one is known. */
+  /** Returns the only epoch that may serve requests, or 0 until one is known. */
   long present() {
     return present;
   }
 
   /**
-   * A member has named its epoch.
+   * Records the epoch that a member has reported.
    *
-   * @param epoch 0 if it has none, or is of a version that does not say
+   * @param epoch 0 if the member has none, or if its release does not report epochs
    */
   synchronized void heard(long epoch, boolean hasLeader, boolean presentHasLeader) {
     if (epoch == 0) {
@@ -57,7 +54,7 @@ public final class KnownEpochs {
     }
   }
 
-  /** An authority has named the epoch. Its formation counts, whichever was heard of before. */
+  /** Pins the client to the formation of this authoritative epoch, overriding earlier reports. */
   synchronized void expect(long epoch) {
     if (epoch != 0) {
       present = note(epoch);
@@ -77,7 +74,7 @@ public final class KnownEpochs {
     return epoch;
   }
 
-  /** Whether one of the epochs that are not known to be replaced passes the test. */
+  /** Returns whether the newest known epoch of any formation passes the test. */
   synchronized boolean hasUnreplaced(LongPredicate test) {
     return newest.stream().anyMatch(test::test);
   }

@@ -25,11 +25,7 @@ public final class MemberLookup {
   private final Clients clients;
   private final KnownEpochs epochs = KnownEpochs.ofAnyFormation();
 
-  /**
-   * The processes that have named no members in their latest answer. If such a process leads, it
-   * runs 0.2.0, whose messages show no epoch. A message cannot tell that by itself: the counter of
-   * 0.2.0 grows into the bits of the epoch on the fourth day of a term.
-   */
+  /** The processes whose latest answer listed no members. If such a process is the leader, it runs 0.2.0, whose messages carry no epoch. The message alone cannot reveal that, because the counter of 0.2.0 overflows into the epoch bits on the fourth day of a term. */
   private final Set<String> withoutEpoch = ConcurrentHashMap.newKeySet();
 
   private long number;
@@ -45,7 +41,7 @@ public final class MemberLookup {
     this.clients = Clients.of(system);
   }
 
-  /** From now on answers are sent to this actor, which passes them to {@link #onAnswer}. */
+  /** Registers the actor that receives the answers. It must pass them to {@link #onAnswer}. */
   public void open(ActorRef<? super ClientEnvelope> actor) {
     number = clients.add(actor);
   }
@@ -54,7 +50,7 @@ public final class MemberLookup {
     clients.remove(number);
   }
 
-  /** The configured addresses and those that members have named, sorted. */
+  /** Returns the configured and the learned addresses, sorted. */
   public Set<String> addresses() {
     Set<String> all = new TreeSet<>(learned);
     all.addAll(configured.get());
@@ -73,7 +69,7 @@ public final class MemberLookup {
   }
 
   /**
-   * Any known process can add addresses. Only the leader can take some away, since the list of any
+   * Updates the addresses. Any known process can add some. Only the leader can remove some, since the list of any
    * other member may be out of date.
    *
    * @param leader address of the process that is known to lead; empty if there is none
@@ -97,10 +93,9 @@ public final class MemberLookup {
   }
 
   /**
-   * Whether a message may be from an epoch that is not known to be replaced. One from a new epoch
-   * is believed when a member of that epoch has answered a question.
+   * Returns whether a message may come from a current epoch. A new epoch is accepted only after one of its members has answered a lookup.
    *
-   * @param isOf tells whether the message is of an epoch
+   * @param isOf tests whether the message belongs to a given epoch
    */
   public boolean mayBeCurrent(String sender, LongPredicate isOf) {
     return epochs.present() == 0 || epochs.hasUnreplaced(isOf) || withoutEpoch.contains(sender);

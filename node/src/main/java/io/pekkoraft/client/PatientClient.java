@@ -36,7 +36,7 @@ public final class PatientClient {
   private volatile boolean closed;
 
   /**
-   * @param maxRequests how many may be outstanding, including those that wait for a leader
+   * @param maxRequests the limit on pending requests, including those that wait for a leader
    */
   public PatientClient(RaftClient client, ClientScheduler scheduler, int maxRequests) {
     this.client = client;
@@ -62,8 +62,7 @@ public final class PatientClient {
   /**
    * Returns a function that proposes a command with a key, within a timeout.
    *
-   * @throws IllegalArgumentException as {@link RaftClient#proposeOnce}, also before there is a
-   *     group
+   * @throws IllegalArgumentException if {@link RaftClient#proposeOnce} would reject the arguments, even if the group has not formed yet
    */
   public BiFunction<byte[], Duration, CompletionStage<Outcome>> withKey(
       String key, Duration remembered) {
@@ -74,14 +73,14 @@ public final class PatientClient {
             ResultType.COMMAND,
             timeout,
             left ->
-                client.proposeOnce(key, bounded, command, left).thenApply(PatientClient::doubted));
+                client.proposeOnce(key, bounded, command, left).thenApply(PatientClient::rejectedAsUnknown));
   }
 
   /**
-   * The group rejects a known key if the command has other bytes. That may still be the same
+   * Turns a rejection into an unknown outcome. The group rejects a known key if the command's bytes differ, but it may still be the same
    * command, serialized by another process.
    */
-  private static Outcome doubted(Outcome ofKey) {
+  private static Outcome rejectedAsUnknown(Outcome ofKey) {
     return ofKey instanceof Outcome.Rejected rejected
         ? new Outcome.Indeterminate(
             "an earlier call with this key may have applied it, and this call was rejected: "
@@ -173,9 +172,7 @@ public final class PatientClient {
                 type.mapFailure(result, last -> last instanceof Outcome.TimedOut ? refusal : last));
   }
 
-  /**
-   * A member that has stopped and a closed client say {@code NoLeader}, but no wait helps there.
-   */
+  /** Stops the retries if {@code NoLeader} comes from a stopped member or a closed client. */
   private static Outcome ended(Outcome failure) {
     return failure instanceof Outcome.NoLeader none
             && (Refusal.MEMBER_STOPPED.isCauseOf(none) || Refusal.CLOSED.isCauseOf(none))

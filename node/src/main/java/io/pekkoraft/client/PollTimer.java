@@ -20,14 +20,10 @@ import org.jspecify.annotations.Nullable;
  * Tells the remote clients of a process when to poll their members, with one timer and one watch of
  * the transport. Both exist only while there are clients. Thread-safe.
  *
- * <p>A client that is in use is visited in each round, unless there were too many polls. A resting
- * one is visited once in {@link #IDLE_ROUNDS}. With {@code pekko-raft.sleep.clients}, the resting
- * clients share that one visit, so the more there are, the more rarely each of them polls. When a
- * member's process goes away or returns, all get a turn, because that process may have been
- * replaced.
+ * <p>An active client is notified in each round, unless polls are being throttled. A resting (idle) client is notified once every {@link #IDLE_ROUNDS}. With {@code pekko-raft.sleep.clients}, that interval is multiplied by the number of resting clients. When a member's process disconnects or reconnects, all resting clients poll, because the process may have been replaced.
  */
 final class PollTimer {
-  /** A client polls members that owe it no answer at most once in so many rounds. */
+  /** The number of rounds between polls of a member that has no pending requests. */
   static final int IDLE_ROUNDS = 20;
 
   /** Sixty election timeouts, which is also how long a group sleeps. */
@@ -36,20 +32,16 @@ final class PollTimer {
   /** Spreads the polls after the loss of a process, when the members may be electing leaders. */
   private static final int TURNS_IN_A_ROUND = 50;
 
-  /**
-   * After a round with more polls than this, the clients in use are left out of some rounds. A
-   * thousand clients could otherwise send so many that they crowd out the requests, and take the
-   * delay of the answers for lost members.
-   */
+  /** After a round with more polls than this, active clients skip some rounds. Otherwise the polls of a thousand clients could crowd out requests, and late answers would make members look lost. */
   private static final int POLLS_IN_AN_INTERVAL = 300;
 
-  /** What a client is told. */
+  /** A notification to a client. */
   sealed interface Message extends DeadLetterSuppression {}
 
   enum Visit implements Message {
-    /** To a client that is in use. */
+    /** Sent to an active client. */
     ROUND,
-    /** To a resting client whose turn has come. */
+    /** Sent to a resting client whose poll is due. */
     REFRESH
   }
 
@@ -66,7 +58,7 @@ final class PollTimer {
   /** The clients that watch each process. */
   private final Map<String, Set<Client>> watchers = new TreeMap<>();
 
-  /** The polls of past rounds for which no interval has passed yet. */
+  /** The recent polls. Each round subtracts {@link #POLLS_IN_AN_INTERVAL}. */
   private int recentPolls;
 
   private long round;
@@ -158,7 +150,7 @@ final class PollTimer {
     contactChangedInRound = round;
   }
 
-  /** One client's place in the timer. Used by that client's actor. */
+  /** One client's registration with the timer. Used by that client's actor. */
   final class Client {
     private final Consumer<Message> tell;
     private List<String> processes = List.of();
@@ -168,14 +160,14 @@ final class PollTimer {
       this.tell = tell;
     }
 
-    /** The client has sent a poll in its {@link Visit#ROUND}. */
+    /** Counts a poll that the client has sent on a {@link Visit#ROUND}. */
     void countPoll() {
       synchronized (PollTimer.this) {
         recentPolls++;
       }
     }
 
-    /** Returns in how many rounds the client was awake but not visited, since the last call. */
+    /** Returns and resets the number of rounds that this client skipped because of throttling. */
     int takeLeftOutRounds() {
       synchronized (PollTimer.this) {
         int rounds = leftOutRounds;
@@ -199,7 +191,7 @@ final class PollTimer {
       }
     }
 
-    /** Keeps connections to these processes, and no longer to those that were named before. */
+    /** Replaces the set of processes to which connections are kept for this client. */
     void watch(List<String> wanted) {
       if (wanted.equals(processes)) {
         return;

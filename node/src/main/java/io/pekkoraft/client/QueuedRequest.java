@@ -89,7 +89,6 @@ abstract class QueuedRequest<R> implements ClientRequest {
     }
   }
 
-  /** A read. */
   static final class OfRead extends QueuedRequest<ReadOutcome> implements ReadRequest {
     private final ReadConsistency consistency;
     private final boolean isBarrier;
@@ -128,7 +127,6 @@ abstract class QueuedRequest<R> implements ClientRequest {
     }
   }
 
-  /** A membership change. */
   static final class OfMembership extends QueuedRequest<MembershipOutcome>
       implements MembershipRequest {
     private final WantedMembers members;
@@ -157,14 +155,14 @@ abstract class QueuedRequest<R> implements ClientRequest {
     MembershipOutcome resultOf(Outcome outcome) {
       try {
         return OutcomeEncoding.decodeMembership(outcome);
-      } catch (MalformedBytesException unreadable) { // it must not fail the thread that brings it
+      } catch (MalformedBytesException unreadable) { // must not propagate to the delivering thread
         return new MembershipOutcome.Unknown(
             "the answer cannot be read: " + unreadable.getMessage());
       }
     }
   }
 
-  /** The result for a refusal, or for an answer that came over the wire. */
+  /** Converts a refusal, or an answer received from the network, to the result type. */
   abstract R resultOf(Outcome outcome);
 
   @Override
@@ -192,12 +190,12 @@ abstract class QueuedRequest<R> implements ClientRequest {
     return !done.get();
   }
 
-  /** By the clock of the queue. */
+  /** Returns the deadline on the queue's clock. */
   long deadline() {
     return deadline;
   }
 
-  /** By the clock of the queue. */
+  /** Returns the time of submission on the queue's clock. */
   long submittedNanos() {
     return deadline - RequestQueue.bounded(timeout).toNanos();
   }
@@ -223,7 +221,7 @@ abstract class QueuedRequest<R> implements ClientRequest {
   }
 
   /**
-   * @param reported the result as metrics and traces are told it
+   * @param reported the result in the form that is reported to metrics and traces
    */
   final void complete(R result, Outcome reported) {
     if (done.compareAndSet(false, true)) {
@@ -231,7 +229,7 @@ abstract class QueuedRequest<R> implements ClientRequest {
     }
   }
 
-  /** The deadline has passed. */
+  /** Ends the request because its deadline has passed. */
   void expire() {
     if (done.compareAndSet(false, true)) {
       long millis = RequestQueue.bounded(timeout).toMillis();
@@ -243,7 +241,7 @@ abstract class QueuedRequest<R> implements ClientRequest {
   }
 
   /**
-   * The queue is closed.
+   * Ends the request because the queue is closed.
    *
    * @param refusal the answer if the request cannot have taken effect
    */
@@ -261,9 +259,9 @@ abstract class QueuedRequest<R> implements ClientRequest {
   }
 
   private void finish(R result, Outcome reported) {
-    // A leader parses a skip before it takes it, while another thread may end the request.
+    // A skip keeps its bytes, because the leader parses them before it marks the request as taken.
     if (!taken.get() && kind() != LogEntry.Kind.SKIP) {
-      command = NOTHING; // The member may hold on to the request for long, but not to its bytes.
+      command = NOTHING; // Frees the bytes, since the member may keep the request for a long time.
     }
     queue.ended(this, reported);
     trace.ended(reported);

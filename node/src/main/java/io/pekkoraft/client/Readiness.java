@@ -8,7 +8,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 
-/** One call of {@link io.pekkoraft.api.RaftClient#whenReady}: it polls a client's health. */
+/** Implements one call of {@link io.pekkoraft.api.RaftClient#whenReady} by polling health. */
 public final class Readiness {
   private static final Duration PAUSE = Duration.ofMillis(50);
 
@@ -17,7 +17,7 @@ public final class Readiness {
   private final long endNanos;
   private final CompletableFuture<Done> ready = new CompletableFuture<>();
 
-  /** Takes the place of an answer that is not there by the deadline. */
+  /** The latest health, which is used if a poll is not answered by the deadline. */
   private volatile RaftHealth latest = new RaftHealth(true, false, "the member has not answered");
 
   private Readiness(
@@ -28,7 +28,7 @@ public final class Readiness {
   }
 
   /**
-   * @param health has a moment to answer even if the timeout is zero
+   * @param health the health check, which gets a short time to answer even if the timeout is zero
    * @return a stage for the application; cancelling it ends the polling
    */
   public static CompletionStage<Done> await(

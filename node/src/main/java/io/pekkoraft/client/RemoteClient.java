@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A client of a group whose members run in other processes. It sends each command through one of
- * its own sessions. A session holds a limited number of unanswered commands, so it has a {@link
+ * its own sessions. A session holds a limited number of unanswered commands, so the client has a {@link
  * SessionPool}. A state machine can see when a session ends, so the client closes those that are
  * idle only with {@code pekko-raft.sleep.clients}.
  */
@@ -37,10 +37,7 @@ public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCl
   /** Room in the queue for opening, keeping alive and closing sessions. */
   private static final int SPARE_REQUESTS = 64;
 
-  /**
-   * Pekko stops actors in the order of their names. These numbers have equally many digits, so that
-   * order does not depend on how many clients this JVM has had, and a simulation can be repeated.
-   */
+  /** Numbers the client actors. Pekko stops actors in the order of their names, so all numbers have ten digits. The order is then independent of earlier clients in this JVM, and simulations are reproducible. */
   private static final AtomicLong STARTED = new AtomicLong(1_000_000_000);
 
   private final ClientScheduler scheduler;
@@ -59,7 +56,7 @@ public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCl
   /**
    * @param candidates Artery addresses of processes that may have members; asked while no leader is
    *     found
-   * @param timeToLive of its sessions
+   * @param timeToLive the time to live of the client's sessions
    * @throws IllegalArgumentException if no group can have that name
    */
   public RemoteClient(
@@ -133,7 +130,7 @@ public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCl
 
   /**
    * Limits the unanswered requests of this client, and of all remote clients of the process. The
-   * queue cannot: it does not see those between attempts. The commands of a caller's own session
+   * queue cannot enforce the limit, because it does not hold requests that wait for a retry. The commands of a caller's own session
    * are limited by that session instead, because they may renew or release a lock.
    */
   private <R> CompletionStage<R> admitted(
@@ -157,16 +154,13 @@ public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCl
             .thenApply(result -> type.mapFailure(result, this::explained)));
   }
 
-  /** A request that has waited for a leader all the time is told why there was none. */
+  /** Replaces a timeout with the reason why there is no leader, if there is none. */
   private Outcome explained(Outcome outcome) {
     String why = whyNoLeader;
     return outcome instanceof Outcome.TimedOut && why != null ? new Outcome.NoLeader(why) : outcome;
   }
 
-  /**
-   * The same client, whose commands go without a session: if it is not known what became of one, it
-   * is not asked again.
-   */
+  /** Returns a view that sends commands without a session, and therefore does not retry a command whose outcome is unknown. */
   public RaftClient withoutSession() {
     return new Access(false, EpochBinding.NONE);
   }
@@ -233,7 +227,7 @@ public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCl
     return unbound.inEpoch(epoch);
   }
 
-  /** Takes nothing more, and ends its sessions when those that wait have their answers. */
+  /** Refuses new requests, and closes the sessions once the pending requests are answered. */
   @Override
   public void close() {
     retries.close();
@@ -241,7 +235,7 @@ public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCl
     actor.close();
   }
 
-  /** One way to use this client: with its sessions or without, and in one epoch or in any. */
+  /** A view of this client that may bypass its sessions and may be bound to an epoch. */
   private final class Access implements RaftClient {
     private final boolean bySession;
     private final EpochBinding epoch;

@@ -34,9 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The actor of a {@link RemoteClient}. It polls the members, gives up those that do not answer, and
- * passes each message on: news of the group to the {@link RemoteGroup}, requests and their answers
- * to the {@link RequestSender}.
+ * The actor of a {@link RemoteClient}. It polls the members and marks unresponsive ones as lost. Answers to polls go to the {@link RemoteGroup}, and requests and their outcomes to the {@link RequestSender}. Each client has its own actor, so that a busy group does not delay others.
  *
  * <p>A client that has not been used for a while <i>rests</i>: the {@link PollTimer} then visits it
  * only when a poll is due. The next request or question about its health wakes it. With {@code
@@ -46,7 +44,7 @@ import org.slf4j.LoggerFactory;
 final class RemoteClientActor {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteClientActor.class);
 
-  /** A sleeping client trusts the answers of members if they are at most so many rounds old. */
+  /** The maximum age, in rounds, of the answers that a client still trusts when it wakes. */
   private static final int TRUSTED_ROUNDS = IDLE_ROUNDS * 3 / 2;
 
   private enum Signal {
@@ -59,18 +57,18 @@ final class RemoteClientActor {
   interface Listener {
 
     /**
-     * @param whyNoLeader why nothing can be sent to a leader; null if it can
+     * @param whyNoLeader why no leader is reachable, or null if one is
      */
     void polled(@Nullable String whyNoLeader);
 
     /** Whether a request is between two attempts, and so neither queued nor sent. */
     boolean hasPausedRequests();
 
-    /** Nothing is sent any more. */
+    /** Called when the actor has stopped. */
     void ended();
   }
 
-  /** How the {@link RemoteClient} speaks to its actor. Thread-safe. */
+  /** The {@link RemoteClient}'s interface to its actor. Thread-safe. */
   record Handle(ActorRef<Object> actor) {
 
     CompletionStage<RaftHealth> health() {
@@ -107,7 +105,7 @@ final class RemoteClientActor {
   private final List<GetHealth> healthQuestions = new ArrayList<>();
   private boolean isResting;
 
-  /** During a rest, the rounds until this time have been counted. */
+  /** The time up to which the rounds of the current rest have been counted. */
   private long countedNanos;
 
   private boolean closing;
@@ -147,7 +145,7 @@ final class RemoteClientActor {
   /**
    * Starts the actor.
    *
-   * @param maxSent how many requests may be on their way to members
+   * @param maxSent the maximum number of requests in flight
    * @param candidates Artery addresses of processes that may have members; asked while no leader is
    *     found
    */
@@ -318,7 +316,7 @@ final class RemoteClientActor {
     return Behaviors.same();
   }
 
-  /** A resting client follows the members, so that it still knows one when it is needed. */
+  /** Tracks membership changes during a rest, so that the client can reach a member later. */
   private Behavior<Object> onRefresh() {
     countRoundsOfRest();
     group.contacts().forEach(this::poll);
@@ -335,7 +333,7 @@ final class RemoteClientActor {
     group.poll(contact);
   }
 
-  /** The time without a leader goes on during a rest, and decides when a follower is used. */
+  /** Counts the rest towards the time without a leader, after which requests go to a follower. */
   private void countRoundsOfRest() {
     if (isResting) {
       long rounds = (time.monotonicNanos() - countedNanos) / roundNanos;
@@ -362,7 +360,7 @@ final class RemoteClientActor {
     }
   }
 
-  /** The process may have died, or only the connection. */
+  /** Suspects the process. It may have died, or only the connection may have failed. */
   private Behavior<Object> onConnectionClosed(PollTimer.ConnectionClosed closed) {
     countRoundsOfRest();
     RemoteMember contact = group.contact(closed.process());
@@ -389,7 +387,7 @@ final class RemoteClientActor {
     return Behaviors.same();
   }
 
-  /** After a rest, the questions wait for the members' answers. */
+  /** Answers pending health checks. After a rest, they wait for fresh answers from the members. */
   private void answerHealthQuestions() {
     if (healthQuestions.isEmpty()) {
       return;

@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a remote client knows of its group: the members, the leader and the epoch. It learns them
+ * A remote client's view of its group: the members, the leader and the epoch. It learns them
  * from the members' answers to its polls, and chooses where a request goes. Used by one actor.
  */
 final class RemoteGroup {
@@ -29,7 +29,7 @@ final class RemoteGroup {
   private final RequestQueue queue;
   private final Function<String, Consumer<ClientMessage>> endpoints;
 
-  /** By Artery address. */
+  /** The known processes, by Artery address. */
   private final Map<String, RemoteMember> contacts = new TreeMap<>();
 
   private Set<String> discovered = Set.of();
@@ -71,7 +71,7 @@ final class RemoteGroup {
     return name;
   }
 
-  /** The processes that are known now; the list does not change with later answers. */
+  /** Returns a copy of the list of known processes. */
   List<RemoteMember> contacts() {
     return List.copyOf(contacts.values());
   }
@@ -87,15 +87,14 @@ final class RemoteGroup {
   }
 
   /**
-   * @param leftOut the rounds since the last one in which this client was not visited; they count
-   *     towards the time without a leader
+   * @param leftOut the number of rounds that were skipped because of throttling; they count towards the time without a leader
    */
   long nextRound(int leftOut) {
     leaderSeenInRound -= leftOut;
     return ++round;
   }
 
-  /** These rounds have passed during a rest, and the client has learned nothing in them. */
+  /** Adds the rounds that have passed while the client was resting. */
   void skipRounds(long rounds) {
     round += rounds;
     RemoteMember direct = contacts.get(leader);
@@ -112,7 +111,7 @@ final class RemoteGroup {
     contacts().forEach(this::poll);
   }
 
-  /** Polls the processes that have not answered since then. They get no requests until they do. */
+  /** Polls the processes that have not answered since the given time, and sends them no requests until they answer. */
   void distrustAnswersBefore(long nanos) {
     for (RemoteMember contact : contacts()) {
       if (!contact.isReachable() || contact.answeredNanos - nanos < 0) {
@@ -126,7 +125,7 @@ final class RemoteGroup {
     return contacts.values().stream().anyMatch(RemoteMember::isAwaited);
   }
 
-  /** The application's discovery has named these processes. */
+  /** Adds the processes that discovery has found, and polls those that are new or unreachable. */
   void discovered(Set<String> processes) {
     whyNoContacts = NO_ADDRESS;
     discovered = processes;
@@ -143,7 +142,7 @@ final class RemoteGroup {
             });
   }
 
-  /** Adds a process and polls it, unless it is known already. Null if it is not an address. */
+  /** Adds and polls a process, unless it is known. Returns null if the address is invalid. */
   private @Nullable RemoteMember add(String process) {
     RemoteMember contact = contacts.get(process);
     if (contact == null) {
@@ -159,9 +158,9 @@ final class RemoteGroup {
     return contact;
   }
 
-  // --- what the members say
+  // --- answers from members
 
-  /** A process has answered a poll. */
+  /** Handles the answer to a poll. */
   void onView(RemoteMember contact, View view, long nowNanos) {
     contact.answeredNanos = nowNanos;
     contact.knowsLeader = !view.leader().isEmpty();
@@ -182,12 +181,12 @@ final class RemoteGroup {
     } else {
       contact.trouble = epochs.whyNotUsed(contact.epoch);
       forgetIfLeader(contact);
-      // It may be removed or cut off, while one of its group knows the new epoch's leader.
+      // This member may be removed or cut off, but one of its peers may know the new epoch's leader.
       view.members().forEach(this::add);
     }
   }
 
-  /** Catches up with the {@link KnownEpochs}, which others than this client may have told. */
+  /** Switches to the present epoch of {@link KnownEpochs}, which other routes update too. */
   void enterPresentEpoch() {
     long before = queue.epoch();
     long present = epochs.present();
@@ -211,7 +210,7 @@ final class RemoteGroup {
     return epoch != 0 && epoch != epochs.present();
   }
 
-  /** An outdated answer counts, or the first process to answer after a rest would decide. */
+  /** Includes outdated answers, so that the first answer after a rest cannot choose the epoch. */
   private boolean hasLeaderOfEpoch(RemoteMember contact) {
     return contact.isReachable() && isOfEpoch(contact) && contact.knowsLeader;
   }
@@ -238,7 +237,7 @@ final class RemoteGroup {
     boolean isNewer =
         view.term() > membersTerm
             || (view.term() == membersTerm && view.commitIndex() >= membersIndex);
-    if (view.term() == 0) { // a removed member knows where to ask, not who is a member today
+    if (view.term() == 0) { // a removed member's list is stale, so use it only to find contacts
       view.members().forEach(this::add);
     } else if (isNewer && !view.members().isEmpty()) {
       membersTerm = view.term();
@@ -258,7 +257,7 @@ final class RemoteGroup {
         && !leader.equals(contact.process);
   }
 
-  /** The process cannot be used until it answers again. */
+  /** Marks a process as unusable until it answers again. */
   void lost(RemoteMember contact, String why) {
     contact.hasAnswered = false;
     contact.knowsLeader = false;
@@ -266,16 +265,12 @@ final class RemoteGroup {
     forgetIfLeader(contact);
   }
 
-  /**
-   * Whether the requests at a member with this view should be sent elsewhere at once. A member that
-   * was removed has a log but names no term, and would hold them for an election timeout. Only the
-   * journal's clients, which read at the leader, do so, because they can repeat any request.
-   */
+  /** Returns whether the pending requests at this view's member should be sent elsewhere at once. A removed member reports a commit index but no term, and would hold them for an election timeout. This applies only to the journal's clients ({@code AT_LEADER}), whose requests are all idempotent. */
   boolean abandons(View view) {
     return weakReads == WeakReads.AT_LEADER && view.term() == 0 && view.commitIndex() > 0;
   }
 
-  /** The process has refused a request for lack of a leader. */
+  /** Handles a process that has refused a request for lack of a leader. */
   void doesNotLead(RemoteMember contact) {
     if (contact.process.equals(leader)) {
       leader = "";
@@ -291,15 +286,12 @@ final class RemoteGroup {
 
   // --- where requests go
 
-  /** Whether it may be sent requests. */
+  /** Returns whether requests may be sent to the process. */
   private boolean serves(RemoteMember contact) {
     return contact.isReachable() && !contact.isOutdated && isOfEpoch(contact);
   }
 
-  /**
-   * The leader; or, if the client has not reached it for about two election timeouts, a member that
-   * knows the leader and can forward to it. Null if there is neither.
-   */
+  /** Returns the leader. If the leader has been unreachable for about two election timeouts, returns a member that can forward to it. Returns null if there is neither. */
   @Nullable RemoteMember routeToLeader() {
     RemoteMember direct = contacts.get(leader);
     if (direct != null && serves(direct)) {
@@ -327,7 +319,7 @@ final class RemoteGroup {
         && !contact.process.equals(ownProcess);
   }
 
-  /** The member for the next weak read; null if none is reachable. */
+  /** Returns the member for the next weak read, or null if none is reachable. */
   @Nullable RemoteMember nextMember() {
     if (weakReads == WeakReads.AT_LEADER) {
       RemoteMember preferred = routeToLeader();
@@ -342,7 +334,7 @@ final class RemoteGroup {
     return reachable.isEmpty() ? null : reachable.get((int) (turn++ % reachable.size()));
   }
 
-  /** The addresses of the members, the leader, and the processes that owe an answer. */
+  /** Returns the addresses of the members, the leader, and the processes with pending requests. */
   List<String> inUse() {
     return contacts.values().stream()
         .filter(
@@ -358,7 +350,6 @@ final class RemoteGroup {
     whyNoContacts = NO_ADDRESS + ", because the lookup has failed: " + why;
   }
 
-  /** Why there is no route to a leader. */
   String whyNoLeader() {
     return "no leader of the group '%s' is found: %s"
         .formatted(

@@ -8,41 +8,41 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * What a remote client knows of one process that has, or may have, a member of its group. The
+ * A remote client's record of one process that has, or may have, a member of its group. The
  * client polls the process with {@link ClientMessage.Look}: five times in an election timeout while
  * it waits for an answer from there, and otherwise rarely.
  */
 final class RemoteMember {
-  /** A member that misses so many polls in a row is considered lost. */
+  /** A member that misses this many polls in a row is considered lost. */
   static final int POLLS_UNTIL_LOST = 5;
 
-  /** A member that misses so many polls in a row gets no new requests. */
+  /** A member that misses this many polls in a row gets no new requests. */
   static final int POLLS_UNTIL_SUSPECTED = 3;
 
   /** A poll asks about no more overdue requests than this. */
   private static final int MAX_OVERDUE = 1_000;
 
-  /** Its Artery address. */
+  /** The Artery address. */
   final String process;
 
-  /** The requests that it has not answered, by id, in the order in which they were sent. */
+  /** The pending requests by id, in the order in which they were sent. */
   final Map<Long, SentRequest> sent = new LinkedHashMap<>();
 
   boolean hasAnswered;
   boolean knowsLeader;
 
-  /** The epoch of its member; 0 if it has none, or one of a version that does not say. */
+  /** The member's epoch, or 0 if there is no member or its release does not report epochs. */
   long epoch;
 
   int missedPolls;
 
-  /** When it last answered a poll. */
+  /** The time of the last answer to a poll. */
   long answeredNanos;
 
-  /** Its last answer is from before a long rest of the client, so it gets no requests yet. */
+  /** Whether the last answer predates a long rest of the client. If so, no requests are sent. */
   boolean isOutdated;
 
-  /** Why it is of no use, for the message to a caller who finds no leader. */
+  /** Why the process cannot be used. The text appears in a {@code NoLeader} outcome. */
   String trouble = "does not answer";
 
   private final Consumer<ClientMessage> endpoint;
@@ -56,7 +56,7 @@ final class RemoteMember {
     return hasAnswered && missedPolls < POLLS_UNTIL_SUSPECTED;
   }
 
-  /** Whether it was reachable before the client's rest, and may yet answer again. */
+  /** Returns whether the process was reachable before the rest and has not answered since. */
   boolean isAwaited() {
     return isOutdated && isReachable();
   }
@@ -65,7 +65,7 @@ final class RemoteMember {
     endpoint.accept(message);
   }
 
-  /** The ids of the requests that were sent at least an election timeout before this round. */
+  /** Returns the ids of the requests sent at least an election timeout before this round. */
   List<Long> overdue(long round) {
     List<Long> ids = new ArrayList<>();
     for (Map.Entry<Long, SentRequest> request : sent.entrySet()) {

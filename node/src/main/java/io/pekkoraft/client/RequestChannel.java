@@ -8,16 +8,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongPredicate;
 
 /**
- * Where a {@link RetryingClient} sends each attempt: a {@link RequestQueue} in production, a
+ * The destination of a {@link RetryingClient}'s attempts: a {@link RequestQueue} in production, a
  * simulated member in the simulator.
  */
 public interface RequestChannel {
 
   /**
-   * Makes one attempt of a request that takes effect once, however often it is sent.
+   * Makes one attempt to send an idempotent request.
    *
-   * @param inEpoch {@link io.pekkoraft.message.ClientRequest#admitsEpoch}
-   * @return completed when the timeout is over at the latest
+   * @param inEpoch implements {@link io.pekkoraft.message.ClientRequest#admitsEpoch}
+   * @return a stage that completes within the timeout
    */
   CompletionStage<Outcome> submitOnce(
       SessionRequest request, Duration timeout, LongPredicate inEpoch);

@@ -9,8 +9,8 @@ import org.apache.pekko.actor.typed.ExtensionId;
 
 /**
  * Limits the unanswered requests of all members in a process: {@code
- * pekko-raft.total-max-requests}. A member may use the credits that the others leave, and always
- * gets an equal share among the members that have requests. So a group that is stuck cannot make
+ * pekko-raft.total-max-requests}. Each request holds one credit. A member may take any unused credits, and is
+ * guaranteed an equal share among the members that have requests. So a group that is stuck cannot make
  * another one refuse all requests. Thread-safe, and without locks.
  *
  * <p>The remote clients of the process share a second set of credits in the same way, so they take
@@ -71,7 +71,7 @@ public final class RequestCredits implements Extension {
     return new RequestCredits(Long.MAX_VALUE);
   }
 
-  /** An account that holds no credit does not count, so it needs no closing. */
+  /** Returns a new account. It need not be closed, because an empty account gets no share. */
   Account newAccount() {
     return new Account();
   }

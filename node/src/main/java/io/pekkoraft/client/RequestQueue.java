@@ -33,18 +33,18 @@ import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the requests of clients until an actor draws them: the actor of a member, or a {@link
+ * Holds client requests until an actor takes them with {@link #draw}: the actor of a member, or a {@link
  * RemoteClientActor}. This keeps them out of the mailbox, where they would delay peers and timers.
  * Only a fixed number of requests may be unanswered; any more are refused at once. Thread-safe.
  *
- * <p>The actor is signalled once and then draws all that wait, so requests form batches while it is
+ * <p>The actor is signalled once and then takes all waiting requests, so they form batches while it is
  * busy.
  */
 public final class RequestQueue implements RequestChannel {
   private static final int MAX_DRAWN = 4096;
   private static final long MAX_DRAWN_BYTES = 512 * 1024;
 
-  /** As good as forever, and far from overflowing. */
+  /** The longest timeout. It is effectively infinite, but cannot overflow in nanoseconds. */
   private static final Duration LONGEST = Duration.ofDays(365);
 
   private static final LongPredicate ANY_EPOCH = EpochBinding.NONE::admits;
@@ -67,16 +67,16 @@ public final class RequestQueue implements RequestChannel {
   private volatile @Nullable Outcome draining;
 
   /**
-   * The queue of a member that shares no limit with others.
+   * Creates a queue for a member that shares no limit with others.
    *
-   * @param maxRequests how many may be unanswered
+   * @param maxRequests the limit on unanswered requests
    * @param retryAfter how long a refused client is told to wait
    */
   public RequestQueue(int maxRequests, LongSupplier monotonicNanos, Duration retryAfter) {
     this(maxRequests, RequestCredits.unlimited(), monotonicNanos, retryAfter);
   }
 
-  /** The queue of a member that shares credits with the other members of its process. */
+  /** Creates a queue for a member that shares credits with the other members of its process. */
   public RequestQueue(
       int maxRequests, RequestCredits credits, LongSupplier monotonicNanos, Duration retryAfter) {
     this(maxRequests, credits, monotonicNanos, retryAfter, false);
@@ -111,32 +111,32 @@ public final class RequestQueue implements RequestChannel {
     signal = tellActor;
   }
 
-  /** The listener is told, by any thread, of each request that failed or may have failed. */
+  /** Sets the listener for requests that failed or may have failed. Any thread may call it. */
   public void tellFailures(Consumer<Outcome> listener) {
     statistics.reportFailuresTo(listener);
   }
 
-  /** The listener is told, by any thread, the latency in nanoseconds of some committed commands. */
+  /** Sets the listener for sampled command latencies, in nanoseconds. Any thread may call it. */
   public void tellTimes(LongConsumer listener) {
     statistics.reportLatenciesTo(listener);
   }
 
-  /** The listener is run, by any thread, whenever {@link #hasDeadlines} may have become true. */
+  /** Sets a listener that runs, on any thread, when {@link #hasDeadlines} may have become true. */
   public void tellDeadlines(Runnable listener) {
     onDeadline = listener;
   }
 
-  /** To be called before {@link #open}. */
+  /** Sets the tracer. Call this before {@link #open}. */
   public void traceBy(RequestTracer by) {
     tracer = by;
   }
 
-  /** Called once for the queue of a member, and at each change for that of a remote client. */
+  /** Sets the epoch. A member calls this once, and a remote client whenever the epoch changes. */
   public void enterEpoch(long present) {
     epoch = present;
   }
 
-  /** From now on the leader stamps each command with the log time. */
+  /** Makes the leader stamp each later command with the log time. */
   public void sayTime() {
     stampsCommands = true;
   }
@@ -178,7 +178,7 @@ public final class RequestQueue implements RequestChannel {
     return submitCommand(LogEntry.Kind.COMMAND, command, 0, timeout, inEpoch);
   }
 
-  /** Submits what a client in another process has sent, and encodes the result for the wire. */
+  /** Submits the request of a remote client, and encodes the result for the wire. */
   public CompletionStage<Outcome> submit(ClientMessage.Request sent) {
     byte[] bytes = sent.command().array();
     Duration timeout = Duration.ofNanos(sent.timeoutNanos());
@@ -218,10 +218,7 @@ public final class RequestQueue implements RequestChannel {
         new QueuedRequest.OfRead(this, query, consistency, false, timeout, inEpoch, trace));
   }
 
-  /**
-   * A linearizable read without a query. It ends once the state machine has been given all that was
-   * committed before it.
-   */
+  /** Submits a linearizable read without a query. It completes once all previously committed entries have been passed to the state machine. */
   public CompletionStage<ReadOutcome> submitReadBarrier(Duration timeout) {
     ReadConsistency consistency = ReadConsistency.linearizable();
     RequestTrace trace = tracer.asked(Part.READ);
@@ -229,7 +226,7 @@ public final class RequestQueue implements RequestChannel {
         new QueuedRequest.OfRead(this, new byte[0], consistency, true, timeout, ANY_EPOCH, trace));
   }
 
-  /** Asks for other members. The leader gives up a little earlier, so that it can say why. */
+  /** Submits a membership change. The leader's timeout is shorter, so that its reason arrives. */
   public CompletionStage<MembershipOutcome> submitMembers(
       Configuration expected, Configuration wanted, Duration timeout) {
     long patienceNanos = bounded(timeout).multipliedBy(9).dividedBy(10).toNanos();
@@ -304,7 +301,7 @@ public final class RequestQueue implements RequestChannel {
 
   // --- drawing and ending
 
-  /** Called by the actor when it handles the signal; signals again if something is left. */
+  /** Takes a batch of waiting requests, and signals the actor again if more may be left. */
   public List<ClientRequest> draw() {
     signalled.set(false);
     List<ClientRequest> drawn = new ArrayList<>();
@@ -366,7 +363,7 @@ public final class RequestQueue implements RequestChannel {
       drained.complete(Done.done());
     }
     if (slots.expire(now())) {
-      waiting.removeIf(ClientRequest::isDone); // they must not pile up if the actor draws no more
+      waiting.removeIf(ClientRequest::isDone); // they would pile up while the actor is blocked
     }
   }
 
@@ -382,7 +379,7 @@ public final class RequestQueue implements RequestChannel {
     return drained;
   }
 
-  /** The actor is gone: all requests, also later ones, are answered at once. */
+  /** Fails all pending and future requests at once. Called when the actor has stopped. */
   public void close(Outcome refusal) {
     closed = refusal;
     abandonAll(refusal);

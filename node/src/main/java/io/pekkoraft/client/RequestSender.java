@@ -29,10 +29,10 @@ import java.util.Map;
 final class RequestSender {
   private static final int MAX_MESSAGE_BYTES = 256 << 10;
 
-  /** No message carries more. Members may take less. */
+  /** The largest command that fits into a message. Members may have a lower limit. */
   private static final int MAX_COMMAND_BYTES = Transport.MAX_BYTES - (4 << 10);
 
-  /** A member that says so often that it does not know a request has lost it. */
+  /** A request is considered lost once its member has reported it as unknown this many times. */
   private static final int TIMES_UNTIL_LOST = 3;
 
   private final RequestQueue queue;
@@ -61,7 +61,7 @@ final class RequestSender {
         || read.consistency() instanceof ReadConsistency.Lease;
   }
 
-  /** Forgets the waiting requests that their deadline has answered. */
+  /** Drops the waiting requests that have timed out. */
   void forgetDone() {
     forLeader.removeIf(ClientRequest::isDone);
     forAny.removeIf(ClientRequest::isDone);
@@ -73,22 +73,22 @@ final class RequestSender {
 
   // --- sending
 
-  /** Sends all that can be sent now, in as few messages as possible. */
+  /** Sends as many waiting requests as possible, in as few messages as possible. */
   void send() {
     group.enterPresentEpoch();
-    Map<RemoteMember, List<Request>> leaving = new LinkedHashMap<>();
+    Map<RemoteMember, List<Request>> outgoing = new LinkedHashMap<>();
     RemoteMember leader = forLeader.isEmpty() ? null : group.routeToLeader();
     while (leader != null && window.hasRoom() && !forLeader.isEmpty()) {
-      take(forLeader.remove(), leader, leaving);
+      take(forLeader.remove(), leader, outgoing);
     }
     while (window.hasRoom() && !forAny.isEmpty()) {
       RemoteMember next = group.nextMember();
       if (next == null) {
         break;
       }
-      take(forAny.remove(), next, leaving);
+      take(forAny.remove(), next, outgoing);
     }
-    leaving.forEach(
+    outgoing.forEach(
         (member, all) ->
             Bundles.send(
                 all,
@@ -98,7 +98,7 @@ final class RequestSender {
   }
 
   private void take(
-      ClientRequest request, RemoteMember to, Map<RemoteMember, List<Request>> leaving) {
+      ClientRequest request, RemoteMember to, Map<RemoteMember, List<Request>> outgoing) {
     long leftNanos = request.leftNanos();
     if (leftNanos <= 0 || request.isDone()) {
       return;
@@ -127,10 +127,10 @@ final class RequestSender {
         new SentRequest(request, message.carriedBytes(), group.round(), queue.epoch());
     to.sent.put(message.id(), sent);
     window.add(sent);
-    leaving.computeIfAbsent(to, first -> new ArrayList<>()).add(message);
+    outgoing.computeIfAbsent(to, first -> new ArrayList<>()).add(message);
   }
 
-  // --- answers, and requests that will get none
+  // --- answers and lost requests
 
   void onAnswered(RemoteMember from, Answered answered) {
     SentRequest sent = from.sent.get(answered.requestId());
@@ -141,7 +141,7 @@ final class RequestSender {
     if (outcome instanceof Outcome.Overloaded full) {
       window.refused(full.retryAfter());
     } else if (outcome instanceof Outcome.NoLeader || outcome instanceof Outcome.MemberFailed) {
-      window.refused(queue.retryAfter()); // it will be retried, and perhaps for long
+      window.refused(queue.retryAfter()); // back off, since the retries may go on for a long time
     } else {
       window.served();
     }
@@ -162,7 +162,7 @@ final class RequestSender {
     }
   }
 
-  /** A confirmation does not count if the client has left its epoch while it was on its way. */
+  /** Completes a request. A success is discarded if the epoch has changed since it was sent. */
   private void end(RemoteMember from, long id, SentRequest sent, Outcome outcome) {
     forget(from, id, sent);
     if (outcome.isAnswered() && group.hasLeft(sent.epoch)) {
@@ -172,7 +172,7 @@ final class RequestSender {
     }
   }
 
-  /** The member says that it does not work on these requests. */
+  /** Handles a member's report that these requests are not pending there. */
   void onUnknown(RemoteMember from, List<Long> ids) {
     for (long id : ids) {
       SentRequest sent = from.sent.get(id);

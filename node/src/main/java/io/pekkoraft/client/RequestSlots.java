@@ -97,7 +97,7 @@ final class RequestSlots {
     return all;
   }
 
-  /** No request is overdue before this time; {@link Long#MAX_VALUE} if none can be. */
+  /** Returns a lower bound on all deadlines, or {@link Long#MAX_VALUE} if there are none. */
   long earliestDeadline() {
     return earliestDeadline.get();
   }
@@ -106,13 +106,13 @@ final class RequestSlots {
    * Answers every request whose deadline has passed. The slots are scanned only if there may be
    * one: most requests are answered long before their deadline.
    *
-   * @return whether there was any
+   * @return whether any request was overdue
    */
   boolean expire(long now) {
     if (now < earliestDeadline.get()) {
       return false;
     }
-    // A request that comes from here on notes its deadline again, or is seen in its slot.
+    // A request that is added concurrently either records its deadline or is found by the scan.
     earliestDeadline.set(Long.MAX_VALUE);
     List<QueuedRequest<?>> overdue = new ArrayList<>();
     for (QueuedRequest<?> request : slots.values()) {

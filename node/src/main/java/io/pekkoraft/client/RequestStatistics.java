@@ -12,7 +12,7 @@ final class RequestStatistics {
   private volatile Consumer<Outcome> failures = failure -> {};
   private volatile LongConsumer latencies = nanos -> {};
 
-  /** The command that is being timed. One at a time costs the same at any load. */
+  /** The command that is being timed. Timing one at a time keeps the cost independent of load. */
   private volatile @Nullable ClientRequest sample;
 
   void reportFailuresTo(Consumer<Outcome> listener) {

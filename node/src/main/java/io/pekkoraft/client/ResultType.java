@@ -42,17 +42,16 @@ public final class ResultType<R> {
     this.unanswered = unanswered;
   }
 
-  /** Why the request failed; null if it succeeded. */
+  /** Returns why the request failed, or null if it succeeded. */
   @Nullable Outcome failureOf(R result) {
     return failureOf.in(result);
   }
 
-  /** The result of a request that failed for this reason. */
   R failed(Outcome failure) {
     return failed.apply(failure);
   }
 
-  /** The result if no answer will come. A command may have taken effect; a read has none. */
+  /** Returns the result for a lost answer: indeterminate for a command, a refusal for a read. */
   R unanswered(String why) {
     return failed(unanswered.apply(why));
   }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the type of the result
  */
 abstract class RetriedRequest<R> {
-  /** An answer that is not there by then may be lost; each further attempt has twice the time. */
+  /** The timeout of the first attempt. It doubles whenever an attempt times out. */
   static final Duration FIRST_ATTEMPT = Duration.ofSeconds(2);
 
   final CompletableFuture<R> answer = new CompletableFuture<>();
@@ -40,7 +40,7 @@ abstract class RetriedRequest<R> {
   private long attemptEndNanos;
 
   /**
-   * @param attempt sends the request once, and is completed within the time that it is given
+   * @param attempt sends the request once; its stage completes within the given timeout
    */
   RetriedRequest(
       LongSupplier clock,
@@ -60,13 +60,13 @@ abstract class RetriedRequest<R> {
     this.deadlineNanos = clock.getAsLong() + RequestQueue.bounded(timeout).toNanos();
   }
 
-  /** How long to wait before the next attempt; null if there shall be none. */
+  /** Returns the delay before the next attempt, or null to stop retrying. */
   abstract @Nullable Duration pauseAfter(Outcome failure);
 
   /** Calls {@link #attempt} after the pause, or {@link #giveUp} if that is impossible. */
   abstract void attemptAfter(Duration pause);
 
-  /** Makes the first attempt, and returns the result of all. */
+  /** Makes the first attempt, and returns the future of the final result. */
   final CompletableFuture<R> start() {
     attempt();
     return answer;
@@ -76,8 +76,8 @@ abstract class RetriedRequest<R> {
     if (answer.isDone()) {
       return;
     }
-    // Set before the clock is read: if the deadline has already given the former outcome, no time
-    // is left, and the attempt does nothing.
+    // Clear this before reading the clock. If the deadline timer has already reported the previous
+    // failure, the clock then shows no time left, and this attempt sends nothing.
     latest = null;
     long nowNanos = clock.getAsLong();
     long leftNanos = Math.max(0, deadlineNanos - nowNanos);
@@ -127,7 +127,7 @@ abstract class RetriedRequest<R> {
     answer.complete(failureOfAll());
   }
 
-  /** The result if no further attempt is made. */
+  /** Returns the overall result, assuming that no further attempt is made. */
   final R failureOfAll() {
     Outcome last = latest;
     if (last == null) {

@@ -8,8 +8,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Retries requests by a {@link RetryPolicy}, with a fixed pause. For code that is built on the
- * public {@link io.pekkoraft.api.RaftClient}, which may refuse at once.
+ * Retries requests according to a {@link RetryPolicy}, with a fixed pause. It is for code on top of the
+ * public {@link io.pekkoraft.api.RaftClient}, which may refuse a request without retrying it.
  */
 public final class Retries {
   private static final Duration PAUSE_FOR_LEADER = Duration.ofMillis(50);
@@ -36,7 +36,7 @@ public final class Retries {
   /**
    * Retries while there is no leader, or no group yet, and after no other failure.
    *
-   * @param sleep completed with true after the given time, or with false if the process is ending
+   * @param sleep yields true after the given time, or false if the process is shutting down
    */
   public static Retries untilLed(
       LongSupplier clock, Function<Duration, CompletionStage<Boolean>> sleep) {
@@ -45,8 +45,7 @@ public final class Retries {
   }
 
   /**
-   * Retries a change that takes effect once however often it is made. That includes the failure of
-   * a member, which may come back as a new one.
+   * Retries an idempotent change. It is retried even if the member has failed, because that member may rejoin as a new one.
    *
    * @param firstAttempt how long the first attempt may take if there is time for another
    * @param sleep as for {@link #untilLed}
@@ -62,7 +61,7 @@ public final class Retries {
   /**
    * Attempts a request until it succeeds, the policy gives up, or the timeout is over.
    *
-   * @param attempt sends it once, and is completed within the time that it is given
+   * @param attempt sends the request once; its stage completes within the given timeout
    */
   public <R> CompletionStage<R> retry(
       ResultType<R> type, Duration timeout, Function<Duration, CompletionStage<R>> attempt) {
@@ -70,7 +69,7 @@ public final class Retries {
   }
 
   /**
-   * The same, for a request whose attempts are useless if they are too short.
+   * Retries a request, but starts another attempt only if enough time is left for it.
    *
    * @param neededAfter the time that must be left for another attempt after this failure
    */

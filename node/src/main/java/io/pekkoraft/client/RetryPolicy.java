@@ -2,13 +2,13 @@ package io.pekkoraft.client;
 
 import io.pekkoraft.message.Refusal;
 
-/** Decides, for every client, after which failures a request is sent again as it is. */
+/** Decides after which failures a client retries a request. */
 public enum RetryPolicy {
-  /** Only waits for a leader. For code on top of a client that has made its own attempts. */
+  /** Retries only while there is no leader. For code on top of a client with its own retries. */
   UNTIL_LED,
-  /** For a command that could act twice. */
+  /** Retries only if the command has certainly not taken effect. For non-idempotent commands. */
   WHILE_NOT_DONE,
-  /** For a read, and a command that takes effect once however often it is sent. */
+  /** Also retries after an unknown outcome. For reads and idempotent commands. */
   IDEMPOTENT;
 
   /**

@@ -12,15 +12,13 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Retries and sessions, for every client: that of a member in this process, the {@link
- * RemoteClient}, and the simulator's. Thread-safe.
+ * Implements retries and sessions for local members, the {@link RemoteClient} and the simulator. Thread-safe.
  *
- * <p>Its stages are completed by the library's threads, when the timeout is over at the latest.
- * Hand them over before the application sees them.
+ * <p>Its stages complete within their timeout, on the library's threads. Pass them through {@link ClientScheduler#handOver} before returning them to the application.
  */
 public final class RetryingClient {
-  /** The pause doubles with each refusal, this often: a refusal may cost an entry of the log. */
-  private static final int MOST_DOUBLINGS = 3;
+  /** The limit of the exponential backoff, which is needed as a refusal may cost a log entry. */
+  private static final int MAX_DOUBLINGS = 3;
 
   private final ClientScheduler scheduler;
   private final RequestChannel channel;
@@ -28,14 +26,13 @@ public final class RetryingClient {
   private final AtomicInteger paused = new AtomicInteger();
   private volatile boolean closed;
 
-  /** A client whose sessions take only as many commands as the group keeps answers for. */
+  /** Creates a client that allows {@link SessionTable#MAX_ANSWERS} pending commands per session. */
   public RetryingClient(ClientScheduler scheduler, RequestChannel channel) {
     this(scheduler, channel, SessionTable.MAX_ANSWERS);
   }
 
   /**
-   * @param maxRequests how many commands of one session may be unanswered. A session always takes
-   *     as many as the group keeps answers for
+   * @param maxRequests the limit on pending commands per session. A value below {@link SessionTable#MAX_ANSWERS} is raised to that
    */
   public RetryingClient(ClientScheduler scheduler, RequestChannel channel, int maxRequests) {
     this.maxPerSession = Math.max(maxRequests, SessionTable.MAX_ANSWERS);
@@ -44,9 +41,9 @@ public final class RetryingClient {
   }
 
   /**
-   * A new session, which its first command opens.
+   * Returns a new session, which is opened by its first command.
    *
-   * @param epoch the only one in which it may be opened
+   * @param epoch the only epoch in which the session may be opened
    * @throws IllegalArgumentException if the time to live is not positive
    */
   public ClientSession session(Duration timeToLive, EpochBinding epoch) {
@@ -54,7 +51,7 @@ public final class RetryingClient {
   }
 
   /**
-   * Sends a command with a key until it ends. Another epoch may have lost the key, so the command
+   * Sends and retries a command with an idempotency key. Another epoch may have lost the key, so the command
    * stays in the epoch of the first attempt that may have taken effect.
    */
   public CompletionStage<Outcome> submitOnce(
@@ -67,16 +64,16 @@ public final class RetryingClient {
   }
 
   /**
-   * Retries a read, or a request that takes effect once however often it is sent.
+   * Retries a read or an idempotent command.
    *
-   * @param attempt sends it once, and is completed within the time that it is given
+   * @param attempt sends the request once; its stage completes within the given timeout
    */
   public <R> CompletionStage<R> retryIdempotent(
       ResultType<R> type, Duration timeout, Function<Duration, CompletionStage<R>> attempt) {
     return new Retry<>(type, RetryPolicy.IDEMPOTENT, timeout, attempt).start();
   }
 
-  /** Retries a command that could act twice, as long as it has certainly not taken effect. */
+  /** Retries a non-idempotent command as long as it has certainly not taken effect. */
   CompletionStage<Outcome> retryWhileNotDone(
       Duration timeout, Function<Duration, CompletionStage<Outcome>> attempt) {
     return new Retry<>(ResultType.COMMAND, RetryPolicy.WHILE_NOT_DONE, timeout, attempt).start();
@@ -98,7 +95,7 @@ public final class RetryingClient {
     return maxPerSession;
   }
 
-  /** Counts a request that its session holds back as paused, until the stage is complete. */
+  /** Counts a request in a session's backlog as paused until the stage completes. */
   void pauseUntil(CompletionStage<?> end) {
     paused.incrementAndGet();
     var unused = end.whenComplete((any, failure) -> paused.decrementAndGet());
@@ -109,7 +106,7 @@ public final class RetryingClient {
     return paused.get() > 0;
   }
 
-  /** The attempts of one command with a key, which follow each other. */
+  /** The successive attempts of one command with an idempotency key. */
   private final class KeyedAttempts
       implements Function<Duration, CompletionStage<Outcome>>, LongPredicate {
     private final SessionRequest request;
@@ -169,7 +166,7 @@ public final class RetryingClient {
         return null;
       }
       if (failure instanceof Outcome.Overloaded full) {
-        return full.retryAfter().multipliedBy(1L << Math.min(overloads++, MOST_DOUBLINGS));
+        return full.retryAfter().multipliedBy(1L << Math.min(overloads++, MAX_DOUBLINGS));
       }
       return channel.retryAfter();
     }

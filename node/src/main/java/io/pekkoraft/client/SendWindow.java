@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Flow control of a remote client: how many requests may be on their way to members. A refusal
+ * Flow control for a remote client: limits the requests in flight. A refusal
  * pauses the client and halves the window, and answers widen it again.
  */
 final class SendWindow {
@@ -24,7 +24,7 @@ final class SendWindow {
   private long pausedUntilNanos;
 
   /**
-   * @param resumeAfter starts a timer that calls {@link #resume}, in place of an earlier one
+   * @param resumeAfter starts or restarts the timer that calls {@link #resume}
    */
   SendWindow(int maxWidth, LongSupplier clock, Consumer<Duration> resumeAfter) {
     this.maxWidth = maxWidth;
@@ -51,14 +51,14 @@ final class SendWindow {
     bytes -= sent.bytes;
   }
 
-  /** A member has served a request. */
+  /** Records that a member has served a request. */
   void served() {
     if (width < maxWidth && ++answers % ANSWERS_TO_GROW == 0) {
       width++;
     }
   }
 
-  /** A member refuses requests for now. */
+  /** Pauses sending after a member has temporarily refused a request. */
   void refused(Duration pause) {
     long now = clock.getAsLong();
     if (!isPaused) {

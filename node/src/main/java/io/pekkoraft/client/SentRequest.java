@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
 final class SentRequest {
   final ClientRequest request;
 
-  /** Its size in the message. */
+  /** The request's size in the message. */
   final int bytes;
 
-  /** The round of polls in which it was sent. */
+  /** The polling round in which the request was sent. */
   final long round;
 
-  /** The epoch in which it was sent; 0 if the members name none. */
+  /** The epoch in which the request was sent, or 0 if the members report none. */
   final long epoch;
 
   /** How often the member has said that it does not know the request. */
@@ -50,7 +50,7 @@ final class SentRequest {
     return missingBytes <= 0 ? whole : null;
   }
 
-  /** No answer will come. A command may have taken effect; a read has none. */
+  /** Ends the request without an answer. A command is indeterminate, and a read is refused. */
   void giveUp(String why) {
     request.complete(
         request instanceof ReadRequest

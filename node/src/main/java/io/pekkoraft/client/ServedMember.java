@@ -8,16 +8,16 @@ import java.util.function.Consumer;
 /** A member as remote clients see it. Thread-safe. */
 public interface ServedMember {
 
-  /** The epoch of its group. */
+  /** Returns the epoch of the member's group. */
   long epoch();
 
-  /** Takes a request in, as one of a client in its own process. */
+  /** Submits a remote client's request, which is then handled like a local one. */
   CompletionStage<Outcome> submit(ClientMessage.Request request);
 
   /**
-   * Asks the member what it sees.
+   * Asks the member for its view of the group.
    *
-   * @param replyTo told by any thread; the numbers of requests are not the member's to say
+   * @param replyTo may be called from any thread. The caller fills in the view's unknown requests
    */
   void look(Consumer<ClientMessage.View> replyTo);
 }

@@ -20,8 +20,7 @@ import org.jspecify.annotations.Nullable;
  * commands need, and replaces one that has ended. Thread-safe.
  *
  * <p>It can also close an idle session, since each keep-alive is a write that wakes a sleeping
- * group. Nothing takes effect twice because of that: an idle session has no command that would be
- * sent again.
+ * group. This cannot make a command take effect twice, because an idle session has nothing to retry.
  *
  * @param <S> the type of the sessions
  */
@@ -33,7 +32,7 @@ final class SessionPool<S extends RaftSession> {
     final S session = open.get();
     final AtomicInteger outstanding = new AtomicInteger();
 
-    /** Whether it has had an unanswered command since the last check. */
+    /** Whether the session has had a pending command since the last check. */
     boolean wasUsed;
 
     boolean hasRoom() {
@@ -65,7 +64,7 @@ final class SessionPool<S extends RaftSession> {
   }
 
   /**
-   * @param send proposes the command in a session, within a time
+   * @param send proposes the command in the given session, with the given timeout
    */
   CompletionStage<Outcome> propose(
       Duration timeout, BiFunction<S, Duration, CompletionStage<Outcome>> send) {

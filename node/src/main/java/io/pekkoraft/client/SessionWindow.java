@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class SessionWindow {
 
-  /** A window that was narrowed grows by one with so many answers. */
+  /** A narrowed window grows by one after this many answers. */
   private static final int ANSWERS_TO_GROW = 4;
 
   private final Set<Long> unanswered = new HashSet<>();
@@ -39,7 +39,7 @@ final class SessionWindow {
     return nextNumber - firstUnanswered() < SessionTable.MAX_ANSWERS;
   }
 
-  /** The number of a new command. */
+  /** Adds a command and returns its number. */
   long add() {
     unanswered.add(nextNumber);
     return nextNumber++;
@@ -53,20 +53,20 @@ final class SessionWindow {
     return number - firstUnanswered() < width;
   }
 
-  /** For a command that may not be sent yet; {@link #answered} returns it when it may. */
+  /** Returns a future for a held command. {@link #answered} releases it once it may be sent. */
   CompletableFuture<Void> turn(long number) {
     return held.computeIfAbsent(number, first -> new CompletableFuture<>());
   }
 
-  /** There was no room for this command, so there is none for those behind it. */
+  /** Narrows the window to exclude a command that had no room in the group, and all later ones. */
   void refused(long number) {
     width = Math.max(1, Math.min(width, number - firstUnanswered()));
   }
 
   /**
-   * This command will not be sent again.
+   * Records that a command has ended and will not be retried.
    *
-   * @return the turns that have come, for the caller to complete
+   * @return the futures of the held commands that may now be sent; the caller completes them
    */
   List<CompletableFuture<Void>> answered(long number) {
     unanswered.remove(number);

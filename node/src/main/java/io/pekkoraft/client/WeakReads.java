@@ -2,11 +2,9 @@ package io.pekkoraft.client;
 
 /** Where a remote client sends the reads that any member may answer. */
 public enum WeakReads {
-  /**
-   * To all members in turn. This spreads the load, but a member that is behind delays its share.
-   */
+  /** Round-robin over all members. This spreads the load, but a lagging member delays its reads. */
   IN_TURN,
 
-  /** To the leader, and to all members in turn only while there is none. */
+  /** The leader, or round-robin while there is none. The journal uses this, because one lagging member would delay every replay of many pages. */
   AT_LEADER
 }

@@ -1,5 +1,5 @@
 /**
- * The way of a request from the caller to a member, and of its result back.
+ * Carries requests from callers to members, and their results back.
  *
  * <p>Every request waits in a {@link io.pekkoraft.client.RequestQueue}, which keeps its deadline.
  * {@link io.pekkoraft.client.RetryingClient} adds retries and sessions.
@@ -7,7 +7,7 @@
  * <p>A {@link io.pekkoraft.client.RemoteClient} serves a process without a member: its {@link
  * io.pekkoraft.client.RemoteClientActor} sends the requests to the {@link
  * io.pekkoraft.client.ClientEndpoint} of another process. {@link io.pekkoraft.client.Clients}
- * routes the messages of both. A {@link io.pekkoraft.client.GroupRoute} chooses between the own
+ * routes the messages of both. A {@link io.pekkoraft.client.GroupRoute} chooses between the local
  * member and a remote client.
  */
 @InternalApi

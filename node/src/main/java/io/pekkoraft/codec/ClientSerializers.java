@@ -22,14 +22,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The messages between remote clients and members. */
+/** Serializers for the messages between remote clients and members. */
 final class ClientSerializers {
-  /** Difference of two numbers, what it is, length of the command, time. */
+  /** One byte each for the id delta, the kind, the timeout and the command's length. */
   private static final int MIN_REQUEST_BYTES = 4;
 
   private static final Duration LONGEST = Duration.ofDays(365);
 
-  /** No entry stands there or above. */
+  /** The greatest index that can be encoded. No log reaches it. */
   private static final long LAST_INDEX = Limits.COUNTER_LIMIT - 1;
 
   private static final byte COMMAND = 0;
@@ -42,11 +42,7 @@ final class ClientSerializers {
 
   private ClientSerializers() {}
 
-  /**
-   * Group; count of the requests; for each how much higher its number is than that of the one
-   * before, what it is, for a read what it has to see, time that is left, command; {@link Traces};
-   * epoch.
-   */
+  /** Layout: group, request count, requests, {@link Traces}, epoch. A request has its id (as a delta from the previous id), kind, age or index (for reads that need one), remaining timeout, and command. */
   static final class OfRequests extends MessageSerializer<Requests> {
     @Override
     void write(Output output, Requests requests) {
@@ -81,7 +77,7 @@ final class ClientSerializers {
       }
     }
 
-    /** More than a year is as good as any. */
+    /** Caps the age at one year, which is effectively unlimited. */
     private static long nanos(Duration age) {
       return (age.compareTo(LONGEST) < 0 ? age : LONGEST).toNanos();
     }
@@ -141,7 +137,7 @@ final class ClientSerializers {
     }
   }
 
-  /** Group, numbers of requests. */
+  /** Layout: group, request ids. */
   static final class OfLook extends MessageSerializer<Look> {
     @Override
     void write(Output output, Look look) {
@@ -156,7 +152,7 @@ final class ClientSerializers {
     }
   }
 
-  /** As in the answer to forwarded requests, without a term. */
+  /** Layout: that of a {@code ForwardReply}, without the term. */
   static final class OfOutcomes extends Serializer<Outcomes> {
     OfOutcomes() {
       super(false, true);
@@ -173,7 +169,7 @@ final class ClientSerializers {
     }
   }
 
-  /** Number of the request, index, length of the answer, where the part begins, its bytes. */
+  /** Layout: request id, index, length of the whole answer, offset of the part, its bytes. */
   static final class OfPart extends MessageSerializer<Part> {
     @Override
     void write(Output output, Part part) {
@@ -199,9 +195,7 @@ final class ClientSerializers {
     }
   }
 
-  /**
-   * Term, index, leader's address, reason; count of the members, their addresses; numbers; epoch.
-   */
+  /** Layout: term, commit index, leader's address, reason, member count, member addresses, unknown request ids, epoch. */
   static final class OfView extends MessageSerializer<View> {
     @Override
     void write(Output output, View view) {
@@ -231,7 +225,7 @@ final class ClientSerializers {
     }
   }
 
-  /** The last field of a message, left out if it is 0. */
+  /** Writes the epoch as an optional last field, which is omitted if it is 0. */
   private static void writeEpoch(Output output, long epoch) {
     if (epoch != 0) {
       output.writeLong(epoch);

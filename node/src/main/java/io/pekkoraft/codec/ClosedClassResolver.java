@@ -6,12 +6,9 @@ import com.esotericsoftware.kryo.kryo5.util.DefaultClassResolver;
 import io.pekkoraft.layout.MalformedBytesException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Resolves types by their numbers only. Kryo's own resolver, even with registration required, looks
- * up a class that the bytes name before it refuses it, and offers its primitives and strings.
- */
+/** Resolves types only by their registered ids. Even with registration required, Kryo's default resolver loads a class named in the input before rejecting it, and it accepts primitives and strings. */
 final class ClosedClassResolver extends DefaultClassResolver {
-  /** Kryo takes the numbers below for primitives and strings. */
+  /** Kryo reserves the lower ids for primitives and strings. */
   static final int FIRST_ID = 10;
 
   private boolean closed;

@@ -13,7 +13,7 @@ import io.pekkoraft.message.PeerMessage.StillHere;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The messages that detect two processes with the same node id. */
+/** Serializers for the messages that detect two processes with the same node id. */
 final class DuplicateProcessSerializers {
 
   private static final byte ONE_ENDS = 2;
@@ -36,10 +36,7 @@ final class DuplicateProcessSerializers {
     return bootIds;
   }
 
-  /**
-   * Term, node, doubted (1 byte: 0, 1, or 2 if one has to stop, whose boot id follows in 8 bytes),
-   * boot ids (count, a long each).
-   */
+  /** Layout: term, node, flag (1 byte), boot id count, boot ids (8 bytes each). The flag is 1 if a duplicate is suspected, and otherwise 0. It is 2 if a process must stop, and is then followed by that process's boot id. */
   static final class OfLivesHeard extends MessageSerializer<LivesHeard> {
     @Override
     void write(Output output, LivesHeard heard) {
@@ -70,7 +67,7 @@ final class DuplicateProcessSerializers {
     }
   }
 
-  /** Term, boot ids (count, a long each). */
+  /** Layout: term, boot id count, boot ids (8 bytes each). */
   static final class OfStillHere extends MessageSerializer<StillHere> {
     @Override
     void write(Output output, StillHere here) {

@@ -15,12 +15,12 @@ import io.pekkoraft.message.PeerMessage.VoteReply;
 import io.pekkoraft.message.PeerMessage.VoteRequest;
 import io.pekkoraft.message.VoteVerdict;
 
-/** The messages of elections. */
+/** Serializers for the messages of elections. */
 final class ElectionSerializers {
 
   private ElectionSerializers() {}
 
-  /** Term, round, position. */
+  /** Layout: term, round, last log position. */
   static final class OfPreVoteRequest extends MessageSerializer<PreVoteRequest> {
     @Override
     void write(Output output, PreVoteRequest request) {
@@ -37,7 +37,7 @@ final class ElectionSerializers {
     }
   }
 
-  /** Term, round, verdict (1 byte). */
+  /** Layout: term, round, verdict (1 byte). */
   static final class OfPreVoteReply extends MessageSerializer<PreVoteReply> {
     @Override
     void write(Output output, PreVoteReply reply) {
@@ -54,7 +54,7 @@ final class ElectionSerializers {
     }
   }
 
-  /** Term, position, transfer. */
+  /** Layout: term, last log position, transfer id. */
   static final class OfVoteRequest extends MessageSerializer<VoteRequest> {
     @Override
     void write(Output output, VoteRequest request) {
@@ -71,7 +71,7 @@ final class ElectionSerializers {
     }
   }
 
-  /** Term, transfer, position, leases. */
+  /** Layout: term, transfer id, last log position, duration of the leases. */
   static final class OfTimeoutNow extends MessageSerializer<TimeoutNow> {
     @Override
     void write(Output output, TimeoutNow now) {
@@ -90,7 +90,7 @@ final class ElectionSerializers {
     }
   }
 
-  /** Term, verdict (1 byte). */
+  /** Layout: term, verdict (1 byte). */
   static final class OfVoteReply extends MessageSerializer<VoteReply> {
     @Override
     void write(Output output, VoteReply reply) {
@@ -105,7 +105,7 @@ final class ElectionSerializers {
     }
   }
 
-  /** Term, position. */
+  /** Layout: term, log position. */
   static final class OfRemoved extends MessageSerializer<Removed> {
     @Override
     void write(Output output, Removed notice) {
@@ -120,7 +120,7 @@ final class ElectionSerializers {
     }
   }
 
-  /** Term, position. */
+  /** Layout: term, log position. */
   static final class OfIntroduction extends MessageSerializer<Introduction> {
     @Override
     void write(Output output, Introduction introduction) {
@@ -135,7 +135,7 @@ final class ElectionSerializers {
     }
   }
 
-  /** Term. */
+  /** Layout: term. */
   static final class OfOtherLife extends MessageSerializer<OtherLife> {
     @Override
     void write(Output output, OtherLife notice) {

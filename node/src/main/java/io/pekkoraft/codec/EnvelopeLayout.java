@@ -7,7 +7,7 @@ import com.esotericsoftware.kryo.kryo5.io.Output;
 import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage;
 
-/** An envelope: the header, the number of the message's type, its fields. */
+/** Serializes an envelope as its header, the message's type id, and the message's fields. */
 final class EnvelopeLayout extends Serializer<Envelope> {
   private final HeaderLayout headers = new HeaderLayout();
 

@@ -10,17 +10,15 @@ import org.apache.pekko.serialization.ByteBufferSerializer;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
 /**
- * Pekko's serializer for what members send each other, {@link Envelope}. Safe to use from any
- * thread.
+ * The Pekko serializer for the {@link Envelope}s that members exchange. Thread-safe.
  *
- * <p>Bytes that cannot be read end in a {@link MalformedBytesException}; Pekko's remoting then
- * drops that one message, says so in the log, and keeps the connection.
+ * <p>Unreadable bytes cause a {@link MalformedBytesException}. Pekko's remoting then logs and drops that message, and keeps the connection.
  */
 public final class EnvelopeSerializer extends SerializerWithStringManifest
     implements ByteBufferSerializer, PiecesSerializer {
   private static final int IDENTIFIER = 1_482_650_377;
 
-  /** Short, because it goes with each message; what a message is stands in its bytes. */
+  /** The manifest is short because every message carries it. The type is in the payload. */
   private static final String MANIFEST = "R";
 
   private static final SlotPool<WireCodec> CODECS =
@@ -37,7 +35,7 @@ public final class EnvelopeSerializer extends SerializerWithStringManifest
   }
 
   /**
-   * @throws IllegalArgumentException if {@code message} cannot be sent, or could not be read again
+   * @throws IllegalArgumentException if {@code message} has an unsupported type, or a receiver could not decode it
    */
   @Override
   public byte[] toBinary(Object message) {
@@ -61,8 +59,7 @@ public final class EnvelopeSerializer extends SerializerWithStringManifest
   }
 
   /**
-   * @throws MalformedBytesException if the bytes are no message, damaged, or of a version that
-   *     cannot be read; nothing else is thrown
+   * @throws MalformedBytesException if the bytes are not a valid message of a supported version; no other exception is thrown
    */
   @Override
   public Object fromBinary(byte[] bytes, String manifest) {

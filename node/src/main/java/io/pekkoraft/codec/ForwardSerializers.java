@@ -19,20 +19,17 @@ import io.pekkoraft.message.PeerMessage.Forwarded;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The messages by which a member hands clients' commands to the leader. */
+/** Serializers for the messages that forward client commands to the leader. */
 final class ForwardSerializers {
-  /** Difference of two request numbers, kind, length of the command. */
+  /** One byte each for the id delta, the kind and the command's length. */
   private static final int MIN_FORWARDED_BYTES = 3;
 
-  /** Difference of two request numbers, number of the outcome's type, its first field. */
+  /** One byte each for the id delta, the outcome's type id and its first field. */
   private static final int MIN_ANSWERED_BYTES = 3;
 
   private ForwardSerializers() {}
 
-  /**
-   * Term, count of the requests; for each how much higher its number is than that of the one
-   * before, kind of the entry, command; {@link Traces}.
-   */
+  /** Layout: term, request count, requests, {@link Traces}. A request has its id (as a delta from the previous id), entry kind, and command. */
   static final class OfProposal extends MessageSerializer<ForwardProposal> {
     @Override
     void write(Output output, ForwardProposal forward) {
@@ -93,10 +90,7 @@ final class ForwardSerializers {
     return Fields.checkCounter("request", before + input.readVarLong(false));
   }
 
-  /**
-   * Term, count of the outcomes; for each how much higher the request's number is than that of the
-   * one before, number of the outcome's type, its fields.
-   */
+  /** Layout: term, outcome count, outcomes. An outcome has its request id (as a delta from the previous id), type id, and fields. */
   static final class OfReply extends Serializer<ForwardReply> {
     OfReply() {
       super(false, true);

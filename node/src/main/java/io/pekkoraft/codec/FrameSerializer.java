@@ -8,28 +8,25 @@ import io.pekkoraft.layout.MalformedBytesException;
 import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
-/**
- * A serializer that makes a {@link Frame} of each value. Neither its identifier nor its manifest
- * may ever change: others have them, and journals keep them.
- */
+/** A serializer that writes each value as a {@link Frame}. Its identifier and manifest must never change, because they are sent to other nodes and stored in journals. */
 @InternalApi
 public abstract class FrameSerializer extends SerializerWithStringManifest {
   private final int identifier;
   private final String manifest;
   private final byte magic;
   private final int version;
-  private final String what;
+  private final String description;
 
   /**
-   * @param version the only one that is read
-   * @param what what the values are, for errors
+   * @param version the only frame version that is accepted
+   * @param description names the kind of value in error messages
    */
-  protected FrameSerializer(int identifier, String manifest, char magic, int version, String what) {
+  protected FrameSerializer(int identifier, String manifest, char magic, int version, String description) {
     this.identifier = identifier;
     this.manifest = manifest;
     this.magic = (byte) magic;
     this.version = version;
-    this.what = what;
+    this.description = description;
   }
 
   /**
@@ -39,9 +36,9 @@ public abstract class FrameSerializer extends SerializerWithStringManifest {
 
   protected abstract Object read(Input input);
 
-  /** To be thrown by {@link #write}. */
+  /** Returns the exception that {@link #write} throws for a value of an unsupported type. */
   protected final IllegalArgumentException notOne(Object value) {
-    return new IllegalArgumentException("no " + what + ": " + value.getClass());
+    return new IllegalArgumentException("no " + description + ": " + value.getClass());
   }
 
   @Override
@@ -67,18 +64,18 @@ public abstract class FrameSerializer extends SerializerWithStringManifest {
   }
 
   /**
-   * @throws MalformedBytesException if it is not what {@link #toBinary} wrote
+   * @throws MalformedBytesException if the bytes are not a valid result of {@link #toBinary}
    */
   @Override
   public final Object fromBinary(byte[] bytes, String sent) {
     try {
       Input input = new Input(bytes);
-      Frame.open(input, what, magic, version, version);
-      return read(input); // what follows is of a later version
+      Frame.open(input, description, magic, version, version);
+      return read(input); // trailing bytes are fields of a later release, and are ignored
     } catch (MalformedBytesException malformed) {
       throw malformed;
     } catch (KryoException | IllegalArgumentException malformed) {
-      throw new MalformedBytesException(what + ": " + malformed.getMessage(), malformed);
+      throw new MalformedBytesException(description + ": " + malformed.getMessage(), malformed);
     }
   }
 }

@@ -12,13 +12,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A header: its length in bytes (variable), then five numbers of 8 bytes (group incarnation, the
- * sender's incarnation and boot id, the receiver's incarnation and boot id), then four names
- * (cluster, group, sender, receiver), then what the sender understands (variable). What follows up
- * to its length is of a later version.
+ * Serializes a {@link Header}. The layout is its length in bytes (varint), five 8-byte numbers (group incarnation, the sender's incarnation and boot id, the receiver's incarnation and boot id), four names (cluster, group, sender, receiver), and the sender's feature bits (varint). Further bytes within that length are fields of a later release, and are skipped.
  *
- * <p>Between two members it is always the same, so the last ones written and read are kept with
- * their bytes. Not safe for use by two threads at once.
+ * <p>The header between two members rarely changes, so recent headers are cached with their bytes. Not thread-safe.
  */
 final class HeaderLayout {
   private static final String FEATURES = "features";
@@ -27,11 +23,11 @@ final class HeaderLayout {
   private static final int MAX_BYTES = NUMBERS_AND_LENGTHS + 4 * 64 + FEATURES_AND_LATER;
   private static final int CACHE_SLOTS = 64;
 
-  private static final class Known {
+  private static final class Cached {
     private final byte[] bytes;
     private final Header header;
 
-    Known(byte[] bytes, Header header) {
+    Cached(byte[] bytes, Header header) {
       this.bytes = bytes;
       this.header = header;
     }
@@ -41,20 +37,20 @@ final class HeaderLayout {
     }
   }
 
-  private final @Nullable Known[] written = new Known[CACHE_SLOTS];
-  private final @Nullable Known[] read = new Known[CACHE_SLOTS];
+  private final @Nullable Cached[] written = new Cached[CACHE_SLOTS];
+  private final @Nullable Cached[] read = new Cached[CACHE_SLOTS];
 
   void write(Output output, Header header) {
     int slot = (int) (header.toLife() ^ header.to().hashCode()) & (CACHE_SLOTS - 1);
-    Known known = written[slot];
-    if (known != null && known.header.equals(header)) {
-      output.writeBytes(known.bytes, 0, known.bytes.length);
+    Cached cached = written[slot];
+    if (cached != null && cached.header.equals(header)) {
+      output.writeBytes(cached.bytes, 0, cached.bytes.length);
       return;
     }
     int from = output.position();
     writeFields(output, header);
     byte[] bytes = Arrays.copyOfRange(output.getBuffer(), from, output.position());
-    written[slot] = new Known(bytes, header);
+    written[slot] = new Cached(bytes, header);
   }
 
   private static void writeFields(Output output, Header header) {
@@ -93,17 +89,17 @@ final class HeaderLayout {
     int from = input.position();
     int to = from + length;
     int slot = (int) ChainHash.xxh64(buffer, from, length, 0) & (CACHE_SLOTS - 1);
-    Known known = read[slot];
-    if (known != null && known.isIn(buffer, from, to)) {
+    Cached cached = read[slot];
+    if (cached != null && cached.isIn(buffer, from, to)) {
       input.setPosition(to);
-      return known.header;
+      return cached.header;
     }
     Header header = readFields(input);
     if (input.position() > to) {
       throw new MalformedBytesException("a header has more than its " + length + " bytes");
     }
     input.setPosition(to);
-    read[slot] = new Known(Arrays.copyOfRange(buffer, from, to), header);
+    read[slot] = new Cached(Arrays.copyOfRange(buffer, from, to), header);
     return header;
   }
 

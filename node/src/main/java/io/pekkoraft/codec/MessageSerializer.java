@@ -7,7 +7,7 @@ import com.esotericsoftware.kryo.kryo5.io.Output;
 
 /**
  * Writes and reads the fields of one type. Neither method may keep state, and {@link #read} may
- * throw any {@link RuntimeException} on bytes that it does not like.
+ * throw any {@link RuntimeException} on malformed input.
  */
 abstract class MessageSerializer<T> extends Serializer<T> {
 

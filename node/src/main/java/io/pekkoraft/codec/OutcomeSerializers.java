@@ -11,13 +11,13 @@ import io.pekkoraft.log.NodeId;
 import java.time.Duration;
 import java.util.function.Function;
 
-/** The outcomes of requests. */
+/** Serializers for the outcomes of requests. */
 final class OutcomeSerializers {
   private static final int NANOS_PER_SECOND = 1_000_000_000;
 
   private OutcomeSerializers() {}
 
-  /** Index, result. */
+  /** Layout: index, result. */
   static final class OfCommitted extends MessageSerializer<Outcome.Committed> {
     @Override
     void write(Output output, Outcome.Committed outcome) {
@@ -33,7 +33,7 @@ final class OutcomeSerializers {
     }
   }
 
-  /** Whether a leader is known (1 byte), and its name if so. */
+  /** Layout: whether a leader is known (1 byte), and its name if so. */
   static final class OfNotLeader extends MessageSerializer<Outcome.NotLeader> {
     @Override
     void write(Output output, Outcome.NotLeader outcome) {
@@ -51,7 +51,6 @@ final class OutcomeSerializers {
     }
   }
 
-  /** Limit. */
   static final class OfTooLarge extends MessageSerializer<Outcome.TooLarge> {
     @Override
     void write(Output output, Outcome.TooLarge outcome) {
@@ -64,7 +63,7 @@ final class OutcomeSerializers {
     }
   }
 
-  /** An outcome that is a reason: text. */
+  /** Serializes an outcome whose only field is a reason. */
   private abstract static class OfReason<T extends Outcome> extends MessageSerializer<T> {
     private final Function<T, String> reason;
     private final Function<String, T> outcome;
@@ -109,7 +108,7 @@ final class OutcomeSerializers {
     }
   }
 
-  /** An outcome that is a duration: seconds, nanoseconds. */
+  /** Serializes an outcome whose only field is a duration, as seconds and nanoseconds. */
   private abstract static class OfDuration<T extends Outcome> extends MessageSerializer<T> {
     private final Function<T, Duration> duration;
     private final Function<Duration, T> outcome;

@@ -7,7 +7,7 @@ import io.pekkoraft.message.PeerMessage.ReadIndexReply;
 import io.pekkoraft.message.PeerMessage.ReadIndexRequest;
 import java.util.List;
 
-/** The messages by which a member learns what its clients' reads have to see. */
+/** Serializers for read index requests and their replies. */
 final class ReadSerializers {
   private ReadSerializers() {}
 

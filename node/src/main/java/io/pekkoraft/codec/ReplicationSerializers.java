@@ -19,13 +19,13 @@ import io.pekkoraft.message.PeerMessage.Placed;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The messages between a leader and its followers. Clocks are written in full (8 bytes). */
+/** Serializers for the messages of log replication. Clock readings always take 8 bytes. */
 final class ReplicationSerializers {
   private static final int MIN_PLACED_BYTES = 2;
 
   private ReplicationSerializers() {}
 
-  /** Term, commit index, clock, transfer, election timeout, proven, results. */
+  /** Layout: term, commit index, send time, transfer id, election timeout, {@code provenNanos} (optional), result hashes, durable index, shared index (omitted if 0). */
   static final class OfHeartbeat extends MessageSerializer<Heartbeat> {
     @Override
     void write(Output output, Heartbeat heartbeat) {
@@ -79,10 +79,7 @@ final class ReplicationSerializers {
     }
   }
 
-  /**
-   * Term, clock, match index, last index, stickiness, applied index, awaited state, snapshot index,
-   * own clock, version, hash of results, difference.
-   */
+  /** Layout: the components of {@link HeartbeatReply} in their order. */
   static final class OfHeartbeatReply extends MessageSerializer<HeartbeatReply> {
     @Override
     void write(Output output, HeartbeatReply reply) {
@@ -126,11 +123,7 @@ final class ReplicationSerializers {
     }
   }
 
-  /**
-   * Term, commit index, clock, transfer, election timeout, position and chain hash (8 bytes) before
-   * the run, the run, and which of its entries are the receiver's requests: their count; for each
-   * how much higher its index and its number are than those of the one before.
-   */
+  /** Layout: term, commit index, send time, transfer id, election timeout, the previous entry's position and chain hash (8 bytes), the entries, and the {@link Placed} list. That list has a count, and then each index and request id as a delta from the previous one. */
   static final class OfAppendEntries extends MessageSerializer<AppendEntries> {
     @Override
     void write(Output output, AppendEntries append) {
@@ -198,7 +191,7 @@ final class ReplicationSerializers {
     }
   }
 
-  /** Term, clock, success (1 byte), previous index, index, conflict term, stickiness. */
+  /** Layout: the components of {@link AppendReply} in their order. */
   static final class OfAppendReply extends MessageSerializer<AppendReply> {
     @Override
     void write(Output output, AppendReply reply) {
@@ -225,7 +218,7 @@ final class ReplicationSerializers {
     }
   }
 
-  /** Term, position promised, position committed, known start, own start. */
+  /** Layout: the components of {@link Acknowledged} in their order. */
   static final class OfAcknowledged extends MessageSerializer<Acknowledged> {
     @Override
     void write(Output output, Acknowledged reminder) {

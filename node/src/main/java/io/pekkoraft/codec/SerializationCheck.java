@@ -25,13 +25,12 @@ public final class SerializationCheck {
   private SerializationCheck() {}
 
   /**
-   * @throws IllegalStateException if a type would go through another serializer; says which, and
-   *     what to do
+   * @throws IllegalStateException if a type is bound to the wrong serializer. The message names the type and the remedy
    */
   public static void check(ClassicActorSystemProvider system) {
     Serialization serialization = SerializationExtension.get(system);
     List<String> problems = new ArrayList<>();
-    expected().forEach((type, serializer) -> look(serialization, type, serializer, problems));
+    expected().forEach((type, serializer) -> checkBinding(serialization, type, serializer, problems));
     if (!problems.isEmpty()) {
       throw new IllegalStateException(
           "pekko-raft cannot run with this serialization: "
@@ -50,7 +49,7 @@ public final class SerializationCheck {
     return expected;
   }
 
-  private static void look(
+  private static void checkBinding(
       Serialization serialization,
       Class<?> type,
       Class<? extends SerializerWithStringManifest> wanted,

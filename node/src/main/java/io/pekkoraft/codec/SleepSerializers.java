@@ -11,12 +11,12 @@ import io.pekkoraft.message.WakeUp;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The messages with which an idle group goes to sleep and wakes. */
+/** Serializers for the messages with which an idle group goes to sleep and wakes. */
 final class SleepSerializers {
 
   private SleepSerializers() {}
 
-  /** Term, clock, absent members. */
+  /** Layout: term, send time, absent members. */
   static final class OfSleep extends MessageSerializer<Sleep> {
     @Override
     void write(Output output, Sleep sleep) {
@@ -39,7 +39,7 @@ final class SleepSerializers {
     }
   }
 
-  /** Term. */
+  /** Layout: term. */
   static final class OfWakeUp extends MessageSerializer<WakeUp> {
     @Override
     void write(Output output, WakeUp wakeUp) {

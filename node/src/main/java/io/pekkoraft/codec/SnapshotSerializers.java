@@ -18,12 +18,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The messages by which a snapshot is handed over. */
+/** Serializers for the messages that transfer snapshots. */
 final class SnapshotSerializers {
 
   private SnapshotSerializers() {}
 
-  /** Term, snapshot, offset, clock (8 bytes), transfer, bytes. */
+  /** Layout: term, snapshot, offset, send time (8 bytes), transfer id, bytes. */
   static final class OfInstall extends MessageSerializer<InstallSnapshot> {
     @Override
     void write(Output output, InstallSnapshot install) {
@@ -47,7 +47,7 @@ final class SnapshotSerializers {
     }
   }
 
-  /** Term, clock (8 bytes), snapshot index, next offset, done (1 byte). */
+  /** Layout: term, send time (8 bytes), snapshot index, next offset, done (1 byte). */
   static final class OfInstallReply extends MessageSerializer<InstallSnapshotReply> {
     @Override
     void write(Output output, InstallSnapshotReply reply) {
@@ -80,7 +80,7 @@ final class SnapshotSerializers {
     return Fields.readBoolean(input, "snapshot") ? LogValues.readSnapshot(input) : null;
   }
 
-  /** Term, position, members (count, a name and an incarnation of 8 bytes each). */
+  /** Layout: term, position, source count, sources (each a name and an 8-byte incarnation). */
   static final class OfFetch extends MessageSerializer<FetchSnapshot> {
     @Override
     void write(Output output, FetchSnapshot fetch) {
@@ -106,7 +106,7 @@ final class SnapshotSerializers {
     }
   }
 
-  /** Term, index, snapshot (1 byte whether there is one), offset, length. */
+  /** Layout: term, index, snapshot (after a presence byte), offset, length. */
   static final class OfWanted extends MessageSerializer<SnapshotWanted> {
     @Override
     void write(Output output, SnapshotWanted wanted) {
@@ -128,7 +128,7 @@ final class SnapshotSerializers {
     }
   }
 
-  /** Term, snapshot (1 byte whether there is one), offset, checksum (4 bytes), bytes. */
+  /** Layout: term, snapshot (after a presence byte), offset, checksum (4 bytes), bytes. */
   static final class OfPart extends MessageSerializer<SnapshotPart> {
     @Override
     void write(Output output, SnapshotPart part) {

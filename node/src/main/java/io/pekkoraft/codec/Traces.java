@@ -9,10 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/**
- * The trace contexts at the end of a message with requests: one for each request, up to the last
- * that is traced. Nothing is written if none is traced.
- */
+/** Serializes the trace contexts at the end of a message. There is one context per request, up to the last traced request. Nothing is written if no request is traced. */
 final class Traces {
   private static final String WHAT = "trace";
 
@@ -23,7 +20,7 @@ final class Traces {
   }
 
   /**
-   * @param isFollowed by another field, so that the count is written even if it is 0
+   * @param isFollowed whether another field follows, in which case even a count of 0 is written
    */
   static <T> void write(
       Output output, List<T> requests, Function<T, String> trace, boolean isFollowed) {
@@ -40,14 +37,14 @@ final class Traces {
   }
 
   /**
-   * @param most how many requests there are
-   * @return those of the first requests; the others have none
+   * @param requestCount the number of requests in the message
+   * @return the contexts of the first requests; the remaining requests are not traced
    */
-  static List<String> read(Input input, int most) {
+  static List<String> read(Input input, int requestCount) {
     if (Fields.remaining(input) == 0) {
       return List.of();
     }
-    int count = Fields.readCount(input, WHAT, most, 1);
+    int count = Fields.readCount(input, WHAT, requestCount, 1);
     List<String> traces = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       traces.add(Fields.readText(input, WHAT, RequestTrace.MAX_CONTEXT_BYTES));

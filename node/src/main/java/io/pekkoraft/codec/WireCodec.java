@@ -11,20 +11,16 @@ import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage;
 import java.nio.ByteBuffer;
 
-/**
- * Kryo with its buffers, to be taken from a pool by one thread at a time. A message is a {@link
- * Frame} with the magic {@code 'R'}, whose body is the number of a type of {@link WireTypes} and
- * its fields.
- */
+/** A pooled Kryo instance with its buffers, used by one thread at a time. A message is a {@link Frame} with the magic byte {@code 'R'}. Its body is a type id from {@link WireTypes}, followed by the fields of that type. */
 final class WireCodec {
   static final byte MAGIC = 'R';
 
-  /** For good: what changes is added, as docs/format.md says. */
+  /** This version never changes. New fields are appended instead; see docs/format.md. */
   static final int VERSION = 3;
 
   private static final int INITIAL_BUFFER_BYTES = 1 << 10;
 
-  /** What most messages take. */
+  /** A buffer size that fits most messages. */
   private static final int USUAL_BYTES = 256;
 
   private static final int MAX_POOLED_BUFFER_BYTES = 1 << 20;
@@ -36,7 +32,7 @@ final class WireCodec {
   /**
    * Writes a frame.
    *
-   * @throws MalformedBytesException if it could not be read again
+   * @throws MalformedBytesException if a receiver could not decode the frame
    */
   Pieces write(Envelope envelope) {
     PiecesOutput output = new PiecesOutput(room(envelope.message()));
@@ -46,7 +42,7 @@ final class WireCodec {
     return output.pieces();
   }
 
-  /** Room for a whole run of entries at once. */
+  /** Returns an initial buffer size that fits all entries of the message. */
   private static int room(PeerMessage message) {
     return message instanceof PeerMessage.AppendEntries append
         ? USUAL_BYTES + EntryRun.room(append.slice().entries())
@@ -54,9 +50,9 @@ final class WireCodec {
   }
 
   /**
-   * Reads a frame, all that remains in the buffer.
+   * Reads the remaining bytes of the buffer as one frame.
    *
-   * @throws MalformedBytesException if it is not one; nothing else is thrown
+   * @throws MalformedBytesException if they are not a valid frame; no other exception is thrown
    */
   Envelope read(ByteBuffer buffer) {
     int length = buffer.remaining();
@@ -77,7 +73,7 @@ final class WireCodec {
     try {
       input.setBuffer(bytes, from, length);
       Frame.open(input, "message", MAGIC, VERSION, VERSION);
-      return WireTypes.read(kryo, input, Envelope.class); // what follows is of a later version
+      return WireTypes.read(kryo, input, Envelope.class); // ignores fields of later releases
     } catch (MalformedBytesException e) {
       throw e;
     } catch (RuntimeException e) {
@@ -87,7 +83,7 @@ final class WireCodec {
     }
   }
 
-  /** False once it holds more memory than is worth keeping. */
+  /** Returns whether the buffer is still small enough to be kept in the pool. */
   boolean isSmall() {
     return scratch.length <= MAX_POOLED_BUFFER_BYTES;
   }

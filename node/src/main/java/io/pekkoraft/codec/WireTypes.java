@@ -16,16 +16,12 @@ import io.pekkoraft.message.SnapshotWanted;
 import io.pekkoraft.message.WakeUp;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The closed list of what can be sent: each type with its number, which is part of the wire format
- * and never used for another, and its serializer. A number that is not here is refused, and so is a
- * type given by name.
- */
+/** The fixed list of types that can be sent, with their ids and serializers. The ids are part of the wire format and must never be reused. Unknown ids and types given by name are rejected. */
 final class WireTypes {
 
   private WireTypes() {}
 
-  /** A Kryo that knows this list and nothing else. Not safe for use by two threads at once. */
+  /** Returns a Kryo instance that knows only these types. The instance is not thread-safe. */
   static Kryo newKryo() {
     ClosedClassResolver resolver = new ClosedClassResolver();
     Kryo kryo = new Kryo(resolver, null);
@@ -96,7 +92,7 @@ final class WireTypes {
     return kryo;
   }
 
-  /** The types are final (records), so that none can come in another's place. */
+  /** Registers a type. All types are records, so no subclass can be sent in place of one. */
   private static <T> void register(Kryo kryo, int id, Class<T> type, Serializer<T> serializer) {
     if (id < ClosedClassResolver.FIRST_ID || kryo.getRegistration(id) != null) {
       throw new IllegalStateException("the number " + id + " cannot be given to " + type.getName());
@@ -105,10 +101,10 @@ final class WireTypes {
   }
 
   /**
-   * Reads a type's number, and then a value of it.
+   * Reads a type id, and then a value of that type.
    *
-   * @param base what it has to be
-   * @throws MalformedBytesException if it is something else
+   * @param base the required supertype
+   * @throws MalformedBytesException if the value has another type
    */
   static <T> T read(Kryo kryo, Input input, Class<T> base) {
     Registration registration = kryo.readClass(input);

@@ -1,11 +1,7 @@
 /**
- * The bytes that members send each other. Nothing that arrives can name a class, allocate more than
- * it brings, or throw anything but one named exception.
+ * The wire format of the messages between members. Received bytes cannot load a class or cause allocations out of proportion to their size, and invalid ones cause only {@code MalformedBytesException}.
  *
- * <p>Start with {@link io.pekkoraft.codec.EnvelopeSerializer}, then {@code WireTypes}, the closed
- * list of what can be sent. To add a message: write a serializer beside its like ({@code
- * ElectionSerializers}, {@code ReplicationSerializers}, …) and one line with a new number in {@code
- * WireTypes}; then give the tests an example of it, which fixes its bytes.
+ * <p>Start with {@link io.pekkoraft.codec.EnvelopeSerializer} and {@code WireTypes}, which lists all types that can be sent. To add a message, write a serializer next to the related ones, for example in {@code ElectionSerializers}, and register it with a new id in {@code WireTypes}. Then add an example to the tests, which pins its bytes.
  */
 @InternalApi
 @NullMarked

@@ -7,10 +7,7 @@ import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.layout.WantedMembers;
 import io.pekkoraft.log.LogEntry;
 
-/**
- * Gives its type to a request that only implements the public {@link ClientRequest}, as those of
- * the test kit do. Requests of a running member have their type from the start.
- */
+/** Adapts a plain {@link ClientRequest}, such as one from the test kit, to a {@link ReadRequest} or a {@link MembershipRequest}. Production requests implement those interfaces directly. */
 abstract class AdaptedRequest implements ClientRequest {
   final ClientRequest plain;
 

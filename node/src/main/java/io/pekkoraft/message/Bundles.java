@@ -9,15 +9,15 @@ import org.apache.pekko.annotation.InternalApi;
 /** Splits a list of requests, or of their outcomes, into messages of limited size. */
 @InternalApi
 public final class Bundles {
-  /** So many go in one message. */
+  /** The maximum number of items in one message. */
   public static final int MOST = 1024;
 
   private Bundles() {}
 
   /**
-   * Gives away all, in their order and in as few messages as there may be.
+   * Passes the items to the consumer in order, in as few batches as possible.
    *
-   * @param maxBytes in one message, unless a single one has more
+   * @param maxBytes the size limit of a batch. A larger item is sent alone
    */
   public static <T> void send(
       List<T> all, ToIntFunction<T> bytes, int maxBytes, Consumer<List<T>> message) {

@@ -11,15 +11,12 @@ import org.apache.pekko.annotation.InternalApi;
 @InternalApi
 public interface Carried extends DeadLetterSuppression {
 
-  /**
-   * True if it carries commands, their results or parts of snapshots: heartbeats must not wait
-   * behind it.
-   */
+  /** Returns whether the message carries commands, results or snapshot data. Heartbeats must not wait behind such a message. */
   default boolean isBulk() {
     return false;
   }
 
-  /** At most what commands, results or a snapshot take in it; 0 if it carries none. */
+  /** Returns an upper bound on the size of the commands, results or snapshot data it carries. */
   default long carriedBytes() {
     return 0;
   }

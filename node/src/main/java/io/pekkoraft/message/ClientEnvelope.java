@@ -5,23 +5,23 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A message between a remote client and the process of a member. The envelope's layout never
- * changes, so a process can always tell a peer of another version that it does not understand it.
+ * changes, so a process can always report a version mismatch to its peer.
  *
- * @param process Artery address of who says it
- * @param client number of the client, unique in its process
- * @param fromClient false if it is for the client
- * @param version of the message
- * @param message null if the version is not that of this process
+ * @param process the Artery address of the sender
+ * @param client the number of the client, which is unique in its process
+ * @param fromClient true if the client is the sender, and false if it is the receiver
+ * @param version the sender's version of the client protocol
+ * @param message the message, or null if the versions do not match
  */
 @InternalApi
 public record ClientEnvelope(
     String process, long client, boolean fromClient, int version, @Nullable ClientMessage message)
     implements Carried {
 
-  /** Of all that a {@link ClientMessage} may be: it grows when any of it changes. */
+  /** The client protocol's version. Raise it if a {@link ClientMessage} changes incompatibly. */
   public static final int VERSION = 1;
 
-  /** In the version of this process. */
+  /** Creates an envelope with the current {@link #VERSION}. */
   public ClientEnvelope(String process, long client, boolean fromClient, ClientMessage message) {
     this(process, client, fromClient, VERSION, message);
   }

@@ -14,11 +14,11 @@ public sealed interface ClientMessage extends Carried {
   /**
    * A command or a read.
    *
-   * @param id grows from one to the next; unique for the client
-   * @param kind {@code COMMAND}, also for a read; or {@code SESSION}
-   * @param consistency null for a command
-   * @param timeoutNanos how long the client still waits
-   * @param trace {@link RequestTrace#context}
+   * @param id an increasing number that is unique for the client
+   * @param kind {@code SESSION} for a session request, and otherwise {@code COMMAND}
+   * @param consistency the consistency of a read, or null for a command
+   * @param timeoutNanos the remaining timeout
+   * @param trace the value of {@link RequestTrace#context}
    */
   record Request(
       long id,
@@ -28,7 +28,7 @@ public sealed interface ClientMessage extends Carried {
       long timeoutNanos,
       String trace) {
 
-    /** One that nobody traces. */
+    /** Creates a request that is not traced. */
     public Request(
         long id,
         LogEntry.Kind kind,
@@ -38,20 +38,20 @@ public sealed interface ClientMessage extends Carried {
       this(id, kind, command, consistency, timeoutNanos, "");
     }
 
-    /** What it takes in a message, at most. */
+    /** Returns the maximum size of this request in a message. */
     public int carriedBytes() {
       return 2 * PeerMessage.NUMBERS_BYTES + command.length() + trace.length();
     }
   }
 
   /**
-   * The client asks; each request is answered for itself, in {@link Outcomes}.
+   * A batch of requests from the client. Each gets its own answer in an {@link Outcomes} message.
    *
-   * @param epoch a member of another epoch serves none of them; 0 if the client knows none
+   * @param epoch the only epoch that may serve the requests, or 0 if the client knows none
    */
   record Requests(String group, List<Request> all, long epoch) implements ClientMessage {
 
-    /** For a member of any epoch. */
+    /** Creates a batch that any epoch may serve. */
     public Requests(String group, List<Request> all) {
       this(group, all, 0);
     }
@@ -68,13 +68,13 @@ public sealed interface ClientMessage extends Carried {
   }
 
   /**
-   * The client wants to know whether the member is there, and what it sees.
+   * A poll from the client, which checks that the member is alive and asks for its {@link View}.
    *
-   * @param waiting the requests that it was asked some time ago, in their order
+   * @param waiting the ids of the client's overdue requests, in ascending order
    */
   record Look(String group, List<Long> waiting) implements ClientMessage {}
 
-  /** How requests ended. */
+  /** A batch of outcomes from the member. */
   record Outcomes(List<Answered> all) implements ClientMessage {
     @Override
     public boolean isBulk() {
@@ -90,9 +90,9 @@ public sealed interface ClientMessage extends Carried {
   /**
    * A part of an answer that is too large for a message.
    *
-   * @param index where the command stands, or how much of the log the answer includes
-   * @param length of the whole answer
-   * @param from where this part begins
+   * @param index the log index of the command, or the last index that the read reflects
+   * @param length the length of the whole answer
+   * @param from the offset of this part
    */
   record Part(long requestId, long index, int length, int from, Bytes bytes)
       implements ClientMessage {
@@ -108,15 +108,15 @@ public sealed interface ClientMessage extends Carried {
   }
 
   /**
-   * What a member sees.
+   * A member's view of its group, sent in reply to a {@link Look}.
    *
-   * @param term its term; 0 if there is no member of the group, or one that takes no part
-   * @param commitIndex what it knows to be committed
-   * @param leader Artery address of the leader's process; empty if it knows none
-   * @param reason why there is none, or why this member takes no part; empty if all is well
-   * @param members Artery addresses of all that have a state; in term 0 they may be long gone
-   * @param unknown those of the requests named in {@link Look} that are not being worked at
-   * @param epoch of its group; 0 if there is no member, or one of a version that does not say
+   * @param term the member's term, or 0 if the process has no active member of the group
+   * @param commitIndex the member's commit index
+   * @param leader the Artery address of the leader, or empty if none is known
+   * @param reason why there is no leader or the member is inactive; otherwise empty
+   * @param members the Artery addresses of all members except witnesses; may be stale if the term is 0
+   * @param unknown the ids from the {@link Look} that are not pending at this member
+   * @param epoch the group's epoch, or 0 if there is no member or its release reports no epochs
    */
   record View(
       long term,
@@ -128,7 +128,7 @@ public sealed interface ClientMessage extends Carried {
       long epoch)
       implements ClientMessage {
 
-    /** Without an epoch. */
+    /** Creates a view without an epoch. */
     public View(
         long term,
         long commitIndex,

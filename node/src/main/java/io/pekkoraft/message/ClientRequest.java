@@ -79,7 +79,7 @@ public interface ClientRequest {
   }
 
   /**
-   * Returns this request as a read, or null if it is none. Every request is asked this, and on JDK
+   * Returns this request as a read, or null if it is not one. This runs for every request, and on JDK
    * 17 a call is cheaper than {@code instanceof} with several interfaces (JDK-8180450).
    */
   @InternalApi
@@ -88,7 +88,7 @@ public interface ClientRequest {
     return consistency == null ? null : new AdaptedRequest.OfRead(this, consistency);
   }
 
-  /** Returns this request as a membership change, or null if it is none. */
+  /** Returns this request as a membership change, or null if it is not one. */
   @InternalApi
   default @Nullable MembershipRequest asMembershipChange() {
     return kind() == LogEntry.Kind.CONFIGURATION ? new AdaptedRequest.OfMembership(this) : null;

@@ -8,7 +8,7 @@ import org.apache.pekko.annotation.InternalApi;
 
 /**
  * A part of the protocol that not every version understands, or that can be switched off. A member
- * lists its features in the header of each message, and its peers use no others with it.
+ * lists its features in the header of each message, and its peers use only those with it. Two upgraded members can therefore use a feature before all others support it.
  */
 @InternalApi
 public enum Feature {
@@ -17,7 +17,7 @@ public enum Feature {
   /** {@link PeerMessage.AboutSnapshots}. */
   FETCHED_SNAPSHOTS(1),
 
-  /** The entry {@link io.pekkoraft.layout.SessionRequest.NameEpoch}, and snapshots behind it. */
+  /** The entry {@link io.pekkoraft.layout.SessionRequest.NameEpoch}, and later snapshots. */
   EPOCHS(2),
 
   /** A snapshot that is a {@link io.pekkoraft.persistence.snapshot.FileList}. */
@@ -26,23 +26,23 @@ public enum Feature {
   /** {@link PeerMessage.AboutSleep}. */
   SLEEP(4),
 
-  /** {@link PeerMessage.Heartbeat#results} has the hash of each result alone, and not a chain. */
+  /** {@link PeerMessage.Heartbeat#results} holds individual hashes instead of chained ones. */
   SINGLE_RESULTS(5),
 
-  /** The entry {@link io.pekkoraft.layout.SessionRequest.LimitKeys}, and snapshots behind it. */
+  /** The entry {@link io.pekkoraft.layout.SessionRequest.LimitKeys}, and later snapshots. */
   KEY_LIMIT(6);
 
-  /** All that this version understands, as in {@link Header#features}. */
+  /** The bits of all features of this version, in the form of {@link Header#features}. */
   public static final long ALL = bits(EnumSet.allOf(Feature.class));
 
-  /** Part of the wire format, and never another's. */
+  /** The bit number. It is part of the wire format and must never be reused. */
   private final int number;
 
   Feature(int number) {
     this.number = number;
   }
 
-  /** Whether it is one of those that a header names. */
+  /** Returns whether this feature's bit is set. */
   public boolean isIn(long features) {
     return (features >>> number & 1) != 0;
   }
@@ -51,13 +51,13 @@ public enum Feature {
     return features & ~(1L << number);
   }
 
-  /** As configuration has it. */
+  /** Returns the name that is used in the configuration. */
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /** All but those with these names; others may be known to other versions. */
+  /** Returns the bits of all features except the named ones. Unknown names are ignored, because they may belong to another release. */
   public static long allBut(Collection<String> names) {
     Set<Feature> left = EnumSet.allOf(Feature.class);
     left.removeIf(feature -> names.contains(feature.toString()));

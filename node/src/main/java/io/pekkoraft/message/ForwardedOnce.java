@@ -8,16 +8,16 @@ import org.apache.pekko.annotation.InternalApi;
  * may have another role the second time. The duplicate must neither take effect again nor be
  * refused as not done.
  *
- * <p>Messages are reordered only locally, so a sliding window of request numbers for each boot id
+ * <p>Messages are reordered only over short distances, so a sliding window of request numbers for each boot id
  * of a sender is enough. A request below the window is dropped like a duplicate, and its caller
  * learns at the deadline that the outcome is unknown.
  */
 @InternalApi
 public final class ForwardedOnce {
-  /** Numbers that a request may be overtaken by, and still be taken. */
+  /** The size of the window: how far a request id may lag behind the highest one seen. */
   static final int WINDOW = 16 * Bundles.MOST;
 
-  /** More than a group has members. */
+  /** The default number of senders to remember, which is more than a usual group has. */
   private static final int SENDERS = 64;
 
   private record Sender(Object peer, long bootId) {}
@@ -41,8 +41,8 @@ public final class ForwardedOnce {
   }
 
   /**
-   * @param peer who sends it, equal to itself
-   * @return true the first time
+   * @param peer identifies the sender, and is compared with {@code equals}
+   * @return true if the request is new, and false if it is a duplicate or below the window
    */
   public boolean isFirst(Object peer, long bootId, long requestId) {
     Seen seen = senders.computeIfAbsent(new Sender(peer, bootId), unheard -> new Seen());

@@ -5,7 +5,7 @@ import io.pekkoraft.layout.SessionRequest;
 import io.pekkoraft.log.LogEntry;
 import org.apache.pekko.annotation.InternalApi;
 
-/** A command of the member itself. Its outcome is ignored: it is sent again if still needed. */
+/** A command that a member proposes itself. The member ignores the outcome, and proposes the command again if it is still needed. */
 @InternalApi
 public final class InternalRequest implements CommandRequest {
   private final byte[] command;

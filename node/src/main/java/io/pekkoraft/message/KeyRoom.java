@@ -5,21 +5,21 @@ import org.apache.pekko.annotation.InternalApi;
 /**
  * How full the table of idempotency keys is. It is the same on all members at the same entry.
  *
- * @param usedBytes what counts towards the limit; 0 if there are no keys
- * @param limitBytes from which on new keys are refused
- * @param isNamed whether the log has named the limit. Before that, keys are counted as 0.3.0 does
+ * @param usedBytes the bytes that count towards the limit; 0 if there are no keys
+ * @param limitBytes the size at which new keys are refused
+ * @param isNamed whether a log entry has set the limit. Until then, sizes are computed as in 0.3.0
  */
 @InternalApi
 public record KeyRoom(long usedBytes, long limitBytes, boolean isNamed) {
-  /** The limit until the log names one, and the default of the setting. */
+  /** The limit until a log entry sets one, and the default of the setting. */
   public static final long FIRST_LIMIT_BYTES = 64L << 20;
 
   public static final long LOWEST_LIMIT_BYTES = 1L << 20;
 
-  /** A state machine with a store of its own is given the whole table in one array. */
+  /** The highest limit. A {@code DurableState} receives the whole table in one array. */
   public static final long HIGHEST_LIMIT_BYTES = 1L << 30;
 
-  /** The limit that a member has the log name when it leads. */
+  /** The setting for the limit. The leader writes its own value into the log. */
   public static final String SETTING = "pekko-raft.idempotency-table-bytes";
 
   /** The name of the table among the queues of an {@code Explanation}. */

@@ -4,12 +4,12 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.apache.pekko.annotation.InternalApi;
 
-/** Bounds what is remembered about the senders of messages. */
+/** Creates bounded maps for the state that is kept about each sender of messages. */
 @InternalApi
 public final class LeastRecentlyUsed {
   private LeastRecentlyUsed() {}
 
-  /** A map that forgets the entry that was used longest ago. Not thread-safe. */
+  /** Returns a map that evicts the least recently used entry. The map is not thread-safe. */
   public static <K, V> Map<K, V> map(int capacity) {
     return new LinkedHashMap<>(16, 0.75f, true) {
       @Override

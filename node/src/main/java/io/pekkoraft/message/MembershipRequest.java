@@ -13,9 +13,9 @@ public non-sealed interface MembershipRequest extends RaftRequest {
     return this;
   }
 
-  /** The members that the caller expects now, and those that it wants. */
+  /** Returns the expected current members and the requested new ones. */
   WantedMembers members();
 
-  /** Answers it, unless it is answered already. May be called from any thread; never blocks. */
+  /** Completes the request, unless it is already complete. Thread-safe and non-blocking. */
   void complete(MembershipOutcome outcome);
 }

@@ -180,7 +180,7 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
     }
   }
 
-  /** The journal has been read. */
+  /** The member's log has been read from disk. */
   record Recovered(RecoveredLog log) implements NodeCommand {
     @Override
     public <R> R accept(Visitor<R> visitor) {
@@ -197,7 +197,7 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
   }
 
   /**
-   * The journal or the snapshot files have failed. Writes that were not confirmed may or may not be
+   * Storing the log or a snapshot has failed. Writes that were not confirmed may or may not be
    * stored.
    */
   record StorageFailed(Throwable cause) implements NodeCommand {
@@ -277,11 +277,10 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
    * @param version the version of the state machine that is active at {@code index}
    * @param results a hash of the result of each of the latest entries. It is empty after the state
    *     was replaced by another
-   * @param heldIndex if a durable store is ahead of {@code index}, the index up to which it has the
-   *     state, and otherwise 0. The log was once committed that far, whatever this member knows now
+   * @param heldIndex the last index in a durable store that is ahead of {@code index}, and otherwise 0. That index is committed, even if this member's commit index is lower
    * @param heldHash the chain hash of the entry at {@code heldIndex}
-   * @param epoch the epoch that the log named last, or 0 if it has named none
-   * @param needsEpoch whether the state needs the log to name the present epoch
+   * @param epoch the latest epoch that is recorded in the log, or 0 if there is none
+   * @param needsEpoch whether the state needs the current epoch to be recorded in the log
    */
   @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
   record Applied(
@@ -384,7 +383,7 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
   }
 
   /**
-   * A part of the log was read back from the journal, for a member that is far behind.
+   * A part of the log was read back from disk, for a member that is far behind.
    *
    * @param firstIndex the index from which entries were requested
    * @param entries the consecutive entries from that index, or none if they no longer exist
@@ -448,12 +447,10 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
   /**
    * Requests a snapshot that also includes a given entry.
    *
-   * @param leastIndex the entry, which may not be applied yet
-   * @param releasesOlder whether older snapshots are no longer kept for backups and transfers that
-   *     have ended. The answer then waits for an older one that is still being written
+   * @param leastIndex the index of that entry, which may not be applied yet
+   * @param releasesOlder whether to release the older snapshots that are kept for finished backups and transfers. If so, the reply waits for any older snapshot that is still being written
    * @param unwantedIndex entries up to this one are no longer kept for slow followers; 0 for none
-   * @param begun receives the snapshot's last index as soon as later entries cannot get into it. It
-   *     may be called again, and must not block
+   * @param begun receives the snapshot's last index as soon as that index is fixed. It may be called more than once, and must not block
    */
   @InternalApi
   record TakeSnapshotThrough(
@@ -502,7 +499,7 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
   }
 
   /**
-   * Asks for how many nanoseconds each follower has been fit to take over. The answer is empty
+   * Asks how long each follower has been ready to take over the leadership, in nanoseconds. The answer is empty
    * unless this member leads and could hand over without interrupting anything. The member replies
    * at once, and does not wake if it sleeps.
    *

@@ -9,13 +9,9 @@ import io.pekkoraft.log.NodeId;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * How the results of reads and membership changes are carried where a released type has room for an
- * {@link Outcome} only: on the wire ({@link PeerMessage.Answered}), in {@link
- * ClientRequest#complete}, and for observers. Members of earlier versions use the same encoding.
+ * Encodes the results of reads and membership changes as an {@link Outcome}, for the released types that accept nothing else: {@link PeerMessage.Answered}, {@link ClientRequest#complete} and the observers.
  *
- * <p>This is the only place that looks into the text of a reason. The released wire has no field
- * for the kind of a refusal, so the kind is the first word of the text, and that cannot change
- * while members of earlier versions take part.
+ * <p>The wire format has no field for the kind of a membership refusal, so the kind is the first word of the reason. Only this class parses that word. Members of earlier releases use the same encoding, so it must not change.
  */
 @InternalApi
 public final class OutcomeEncoding {
@@ -23,7 +19,7 @@ public final class OutcomeEncoding {
 
   private OutcomeEncoding() {}
 
-  /** An answer is carried as {@code Committed}, with the last entry that it includes. */
+  /** Encodes an answer as {@code Committed}, with the last index that the answer reflects. */
   public static Outcome encode(ReadOutcome outcome) {
     return outcome instanceof ReadOutcome.Answered answered
         ? new Outcome.Committed(answered.index(), answered.answer())
@@ -45,7 +41,6 @@ public final class OutcomeEncoding {
     return new Outcome.Indeterminate(((MembershipOutcome.Unknown) outcome).reason());
   }
 
-  /** The result of a read that ended with this outcome. */
   public static ReadOutcome decodeRead(Outcome outcome) {
     return outcome instanceof Outcome.Committed done
         ? new ReadOutcome.Answered(done.index(), done.result())
@@ -53,7 +48,7 @@ public final class OutcomeEncoding {
   }
 
   /**
-   * The result of a membership change that ended with this outcome. A refusal that any request can
+   * Decodes the result of a membership change. A refusal that any request can
    * get, such as {@code NoLeader}, becomes {@link Refusal#NOT_ASKED}.
    */
   public static MembershipOutcome decodeMembership(Outcome outcome) {

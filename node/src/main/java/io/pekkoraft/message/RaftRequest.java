@@ -11,7 +11,7 @@ import org.apache.pekko.annotation.InternalApi;
 public sealed interface RaftRequest extends ClientRequest
     permits CommandRequest, ReadRequest, MembershipRequest {
 
-  /** Returns the request as its sender knows it, without an adapter around it. */
+  /** Returns the original request if this one is an adapter, and otherwise the request itself. */
   static ClientRequest original(ClientRequest request) {
     return request instanceof AdaptedRequest adapted ? adapted.plain : request;
   }

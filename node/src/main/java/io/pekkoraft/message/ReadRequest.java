@@ -8,7 +8,7 @@ import org.apache.pekko.annotation.InternalApi;
 @InternalApi
 public non-sealed interface ReadRequest extends RaftRequest {
 
-  /** How recent the state has to be. */
+  /** Returns how recent the state has to be. */
   @Override
   ReadConsistency consistency();
 
@@ -17,9 +17,9 @@ public non-sealed interface ReadRequest extends RaftRequest {
     return this;
   }
 
-  /** Whether it only waits until the state is recent enough, and has no query. */
+  /** Returns whether the read has no query, and only waits until the state is recent enough. */
   boolean isBarrier();
 
-  /** Answers it, unless it is answered already. May be called from any thread; never blocks. */
+  /** Completes the request, unless it is already complete. Thread-safe and non-blocking. */
   void complete(ReadOutcome outcome);
 }

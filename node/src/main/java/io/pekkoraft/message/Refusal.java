@@ -5,20 +5,16 @@ import java.time.Duration;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Why a request has no answer. Code that acts on a failure asks for its cause here, and never finds
- * it out by a further request.
+ * The cause of a failed request. Code that reacts to a failure gets the cause from {@link #of}, and never by sending another request.
  *
- * <p>Between a member and the code that acts lie the wire and the public {@code RaftClient}, which
- * have room for an {@link Outcome} only. Where its kinds do not tell two causes apart, the outcome
- * carries the cause as a fixed phrase of its reason. This class alone writes and reads the phrases.
- * Members of earlier releases send them too, so they must never change.
+ * <p>The wire format and the public {@code RaftClient} carry only an {@link Outcome}, whose released cases cannot change. Where two causes share a case, a fixed phrase in the reason distinguishes them. Only this class writes and parses the phrases. Members of earlier releases send them too, so they must never change.
  */
 @InternalApi
 public enum Refusal {
   /** No leader is known, or the member that was asked does not lead. */
   NO_LEADER,
   OVERLOADED,
-  /** The time was over before the request could take effect. */
+  /** The request timed out before it could take effect. */
   TIMED_OUT,
   /** The answer is missing. This is the only cause after which a command may have taken effect. */
   UNANSWERED,
@@ -27,13 +23,13 @@ public enum Refusal {
   MEMBER_STOPPED,
   /** The member was removed from its group, and so hears no leader. */
   MEMBER_REMOVED,
-  /** Another session can take the command. */
+  /** The session has ended. The command can be retried in another session. */
   SESSION_ENDED,
-  /** The request is bound to an epoch that its client is not in. */
+  /** The request is bound to an epoch other than its client's current one. */
   OTHER_EPOCH,
   /** The client or handle was closed. */
   CLOSED,
-  /** The request itself is the reason, so no repetition can help. */
+  /** The request itself is invalid, so a retry cannot help. */
   INVALID;
 
   private static final String OPEN_ANOTHER = "; open another";
@@ -53,10 +49,10 @@ public enum Refusal {
   public static final Outcome.Rejected CLIENT_CLOSED = new Outcome.Rejected(WAS_CLOSED);
   public static final Outcome.NoLeader CLIENT_ENDED = new Outcome.NoLeader("this client has ended");
 
-  /** {@code Rejected} would tell an application to open another session, which is refused too. */
+  /** Not {@code Rejected}, because the application would then try in vain to open a new session. */
   public static final Outcome.NoLeader CLIENT_OF_SESSION_CLOSED = new Outcome.NoLeader(WAS_CLOSED);
 
-  /** {@code Overloaded} has no reason, so an odd pause tells this cause from the others. */
+  /** {@code Overloaded} has no reason field, so the extra nanosecond identifies this cause. */
   public static final Outcome.Overloaded KEYS_ARE_FULL =
       new Outcome.Overloaded(Duration.ofMillis(100).plusNanos(1));
 
@@ -120,7 +116,7 @@ public enum Refusal {
     throw new IllegalArgumentException("the request has not failed: " + failure);
   }
 
-  /** Returns why a request has failed, for people. */
+  /** Returns a human-readable reason for the failure. */
   public static String describe(Outcome failure) {
     if (failure instanceof Outcome.NoLeader none) {
       return none.reason();

@@ -4,33 +4,30 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.log.NodeId;
 import org.apache.pekko.annotation.InternalApi;
 
-/**
- * What an application's tracing is told of one request, just when it happens. Called from any
- * thread; must neither block nor throw.
- */
+/** Receives the tracing events of one request as they happen. The methods may be called from any thread, and must neither block nor throw. */
 @InternalApi
 public interface RequestTrace {
-  /** Of a request that nobody traces. */
+  /** The no-op trace of a request that is not traced. */
   RequestTrace NONE = new RequestTrace() {};
 
-  /** No {@link #context} has more UTF-8 bytes. */
+  /** The maximum size of a {@link #context} in UTF-8. */
   int MAX_CONTEXT_BYTES = 1 << 10;
 
-  /** By this another process goes on with the trace; opaque here; empty if there is none. */
+  /** Returns the opaque context with which another process continues the trace; may be empty. */
   default String context() {
     return "";
   }
 
-  /** It leaves for another member. */
+  /** Called when the request is forwarded to the leader. */
   default void forwarded(NodeId leader) {}
 
-  /** This member leads, and the request is this entry of its log. */
+  /** Called on the leader when it appends the request to its log. */
   default void appended(long term, long index) {}
 
-  /** The leader has the entry on disk. */
+  /** Called when the leader has the entry on disk. */
   default void durable() {}
 
-  /** A majority has it on disk; the state machine is next. */
+  /** Called when the entry is committed, before it is applied. */
   default void committed() {}
 
   /** Called once, just before the caller is answered. */

@@ -3,42 +3,39 @@ package io.pekkoraft.message;
 import java.util.function.Function;
 import org.apache.pekko.annotation.InternalApi;
 
-/**
- * An application's tracing, as the members and clients of one group see it. Called from any thread;
- * must neither block nor throw.
- */
+/** Connects the members and clients of one group to the application's tracing. The methods may be called from any thread, and must neither block nor throw. */
 @InternalApi
 public interface RequestTracer {
   /** Nothing is traced. */
   RequestTracer NONE = new RequestTracer() {};
 
-  /** What is done for a request. */
+  /** The operation that a trace covers. */
   enum Part {
-    /** A command is taken in here, and answered when it is applied. */
+    /** A command, from its submission until it is applied and answered. */
     PROPOSE,
-    /** A read is taken in here, and answered by the state machine. */
+    /** A read, from its submission until the state machine answers it. */
     READ,
-    /** The leader has a command appended and applied that another member has forwarded. */
+    /** The leader's work to append and apply a forwarded command. */
     COMMIT,
-    /** The leader finds out for another member what its clients' reads have to see. */
+    /** The leader's work to confirm a read index for another member. */
     CONFIRM
   }
 
-  /** The calling thread asks for something. */
+  /** Starts a trace for a request made by the calling thread. */
   default RequestTrace asked(Part part) {
     return RequestTrace.NONE;
   }
 
   /**
-   * Another process asks.
+   * Starts a trace for a request received from another process.
    *
-   * @param context {@link RequestTrace#context} there
+   * @param context the sender's {@link RequestTrace#context}
    */
   default RequestTrace heard(Part part, String context) {
     return RequestTrace.NONE;
   }
 
-  /** The same function; what it asks for, on whatever thread, belongs to the trace of this one. */
+  /** Wraps a function so that it runs in the caller's trace context on any thread. */
   default <T, R> Function<T, R> carried(Function<T, R> next) {
     return next;
   }

@@ -6,10 +6,10 @@ import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Tells a follower that its idle leader stops sending heartbeats, and that the follower should stop
- * waiting for them. It has no reply, and it proves no lease.
+ * waiting for them. The message has no reply, and does not extend the leader's lease.
  *
  * @param sentNanos the send time on the leader's clock
- * @param absent the members whose processes are away, so that the group sleeps without them
+ * @param absent the unreachable members, without which the group goes to sleep
  */
 @InternalApi
 public record Sleep(long term, long sentNanos, List<NodeId> absent)

@@ -9,9 +9,8 @@ import org.jspecify.annotations.Nullable;
  * The answer to {@link SnapshotWanted}: a part of a snapshot. Its term is at least that of the
  * leader that committed the snapshot's entries.
  *
- * @param snapshot null: there is none yet that goes far enough; without a state: this one is being
- *     written
- * @param bytes shared, not copied; none though the snapshot has some: it cannot be read
+ * @param snapshot the snapshot, or null if the sender has none that is recent enough. A descriptor without state means that the snapshot is still being written
+ * @param bytes the part, which is shared and not copied. No bytes for a non-empty snapshot mean that the sender cannot read it
  * @param checksum CRC-32C of {@code bytes}
  */
 @InternalApi
@@ -24,21 +23,21 @@ public record SnapshotPart(
     this(term, snapshot, offset, bytes, checksum(bytes));
   }
 
-  /** There is no snapshot to give yet. */
+  /** Returns the reply of a member that has no suitable snapshot yet. */
   public static SnapshotPart none(long term) {
     return new SnapshotPart(term, null, 0, NO_BYTES, 0);
   }
 
   /**
-   * The file of this snapshot is being written.
+   * Returns the reply of a member that is still writing the snapshot.
    *
-   * @param progress grows while that gets on, if the sender can tell
+   * @param progress a number that grows as the writing advances, if the sender can measure that
    */
   public static SnapshotPart writing(long term, SnapshotDescriptor snapshot, long progress) {
     return new SnapshotPart(term, snapshot.withoutState(), progress, NO_BYTES);
   }
 
-  /** Whether the bytes are as they were read. */
+  /** Returns whether the bytes match the checksum. */
   public boolean isWhole() {
     return checksum == checksum(bytes);
   }

@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
  * Asks any member for a part of a snapshot, and to keep that snapshot and the log after it during
  * the transfer.
  *
- * @param index up to here the snapshot has to go, at least
- * @param snapshot as its owner describes it; null for whichever the receiver has
- * @param offset of the part
- * @param maxBytes 0: the sender has it from somebody else, and asks only for the log to be kept
+ * @param index the index that the snapshot must cover
+ * @param snapshot the snapshot as its owner describes it, or null for any suitable snapshot
+ * @param offset the offset of the requested part
+ * @param maxBytes the maximum size of the part, or 0 if the sender fetches the snapshot elsewhere and asks only for the log to be kept
  */
 @InternalApi
 public record SnapshotWanted(

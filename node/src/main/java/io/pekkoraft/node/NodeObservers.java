@@ -67,9 +67,9 @@ public final class NodeObservers extends Setup {
   }
 
   /**
-   * Joins the observer that started the member with those that {@code system} was created with.
+   * Combines the given observer with those that are registered in the actor system.
    *
-   * @param starter hears what the member decides, first
+   * @param starter the observer of the code that starts the member, which is notified first
    */
   @InternalApi
   public static NodeObserver of(
@@ -153,7 +153,7 @@ public final class NodeObservers extends Setup {
     return new Both(one, other);
   }
 
-  /** Members that join are put into the book, for they have to be reached. */
+  /** Extends an observer so that it adds new members to the address book. */
   @InternalApi
   public static NodeObserver of(NodeObserver usual, AddressBook book) {
     return new Both(

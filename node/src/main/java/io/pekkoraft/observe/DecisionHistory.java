@@ -7,12 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
-/**
- * What a member has decided lately, in words, to explain its state. What happens again and again
- * takes one place, so that it does not drive out all else. Safe to use from any thread.
- */
+/** Descriptions of a member's recent decisions, used to explain its state. A repeated decision is stored once with a count, so that it does not evict all others. Thread-safe. */
 public final class DecisionHistory {
-  private static final int MOST = 100;
+  private static final int MAX_ENTRIES = 100;
 
   private record Seen(long atNanos, int times) {}
 
@@ -32,11 +29,11 @@ public final class DecisionHistory {
     add(votes, vote);
   }
 
-  /** The newest is the last. */
+  /** Adds an entry at the end, or moves it there if it is a repetition. */
   private void add(Map<String, Seen> all, String what) {
     Seen before = all.remove(what);
     all.put(what, new Seen(monotonicNanos.getAsLong(), before == null ? 1 : before.times() + 1));
-    if (all.size() > MOST) {
+    if (all.size() > MAX_ENTRIES) {
       all.remove(all.keySet().iterator().next());
     }
   }

@@ -3,12 +3,12 @@ package io.pekkoraft.observe;
 /**
  * The heap that the flight recorders of a process share. Up to four members keep full records,
  * which take about 3 MiB together. Each doubling of that number halves the records, down to a
- * minimum. Safe to use from any thread.
+ * minimum. Each member has its own share, because a busy group would evict the others from a common buffer. Thread-safe.
  */
 public final class FlightBudget {
   private static final int FULL_RECORDS = 4;
 
-  /** Enough for the last election, however many members there are. */
+  /** The minimum size, which is enough to show the last election. */
   private static final int FEWEST_LINES = 16;
 
   private int members;
@@ -17,7 +17,7 @@ public final class FlightBudget {
   /**
    * Counts a member.
    *
-   * @return to be run once, when the member has ended
+   * @return an action to run once, when the member has stopped
    */
   public Runnable add() {
     count(1);
@@ -29,7 +29,7 @@ public final class FlightBudget {
     halvings = Integer.SIZE - Integer.numberOfLeadingZeros((members - 1) / FULL_RECORDS);
   }
 
-  /** How many lines of a kind a member may keep now, if a full record has {@code full} of them. */
+  /** Returns the current line limit for a buffer that holds {@code full} lines in a full record. */
   int lines(int full) {
     return Math.max(FEWEST_LINES, full >> halvings);
   }

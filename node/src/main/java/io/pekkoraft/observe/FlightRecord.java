@@ -7,12 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a member has said, heard and decided lately, without the content of any message.
+ * A member's recent messages and decisions, without the payloads of the messages.
  *
- * @param bootId of the run of the member that all of it belongs to
- * @param nowNanos its monotonic clock when this was read
- * @param timeOfDayMicros its wall clock then
- * @param lines oldest first
+ * @param bootId the boot id of the member
+ * @param nowNanos the member's monotonic clock when the record was read
+ * @param timeOfDayMicros the member's wall clock at the same moment
+ * @param lines the events, oldest first
  */
 public record FlightRecord(
     GroupIdentity group,
@@ -24,16 +24,16 @@ public record FlightRecord(
   private static final String MAGIC = "pekko-raft-record-1";
   private static final int HEX = 16;
 
-  /** Something that happened at one instant, by the member's monotonic clock. */
+  /** An event, with its time on the member's monotonic clock. */
   public sealed interface Line {
     long atNanos();
   }
 
-  /** What became of a message here. */
+  /** Whether a message was sent, received or dropped. */
   public enum Way {
     SENT('>'),
     HEARD('<'),
-    /** It came, and was not let in. */
+    /** The message was received, but dropped. */
     REFUSED('x');
 
     private final char sign;
@@ -46,12 +46,12 @@ public record FlightRecord(
   /**
    * The header of a message.
    *
-   * @param peer who sent it, or was to get it
-   * @param kind the name of its class
-   * @param index the entry that it speaks of; 0 if it does of none
-   * @param number tells it from others of its kind
-   * @param detail a verdict, or how many entries it has
-   * @param commitIndex of this member
+   * @param peer the sender or the receiver
+   * @param kind the name of the message's class
+   * @param index the log index that the message refers to, or 0 if there is none
+   * @param number distinguishes the message from others of its kind
+   * @param detail a verdict, or the number of entries
+   * @param commitIndex the commit index of the recording member
    */
   public record Message(
       long atNanos,
@@ -65,12 +65,10 @@ public record FlightRecord(
       long commitIndex)
       implements Line {}
 
-  /**
-   * What the member decided, or found out; {@code role} and {@code term} are those from then on.
-   */
+  /** A decision or observation of the member, with its role and term afterwards. */
   public record Decision(long atNanos, Role role, long term, String what) implements Line {}
 
-  /** One line of text for each, which {@link #parse} reads again. */
+  /** Returns the text form, which has one line per event and is read by {@link #parse}. */
   public String toText() {
     StringBuilder text = new StringBuilder(64 * (lines.size() + 2));
     append(
@@ -111,7 +109,7 @@ public record FlightRecord(
   }
 
   /**
-   * @throws IllegalArgumentException if it is no such text; the message says where
+   * @throws IllegalArgumentException if the text is malformed; the message says where
    */
   public static FlightRecord parse(String text) {
     List<String> all = text.lines().toList();
@@ -123,7 +121,7 @@ public record FlightRecord(
     List<Line> lines = new ArrayList<>(all.size());
     int number = 1;
     try {
-      FlightRecord empty =
+      FlightRecord parsed =
           new FlightRecord(
               new GroupIdentity(head[1], head[2], Long.parseUnsignedLong(head[3], HEX)),
               NodeId.of(head[4]),
@@ -134,7 +132,7 @@ public record FlightRecord(
       for (; number < all.size(); number++) {
         lines.add(line(all.get(number)));
       }
-      return empty;
+      return parsed;
     } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException malformed) {
       throw new IllegalArgumentException(
           "line " + (number + 1) + " of a member's record is damaged: " + malformed.getMessage(),

@@ -16,26 +16,22 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 
-/**
- * Keeps the headers of the newest messages of a member, and what it has decided lately. Always on,
- * so it makes no object for a message. Votes, and whatever else comes seldom, have a place of their
- * own: a busy group does not drive them out. Safe to use from any thread.
- */
+/** Records the headers of a member's latest messages, and its recent decisions. The recorder is always on, so it allocates nothing per message. Rare messages, such as votes, have their own buffer, so that a busy group's traffic does not evict them. Thread-safe. */
 public final class FlightRecorder {
   private static final int OFTEN = 8192;
   private static final int SELDOM = 2048;
   private static final int DECISIONS = 1000;
   private static final Way[] WAYS = {Way.SENT, Way.HEARD, Way.REFUSED};
 
-  /** Beyond that the last one stands for all others. */
+  /** The maximum number of peers. Further peers are recorded under the name of the last one. */
   private static final int PEERS = 256;
 
   /**
-   * @param number of what was kept; for who reads it, how many there were from then on
+   * @param number the sequence number; in {@code read}, the line's age counted in events
    */
   private record Kept(int number, Line line) {}
 
-  /** The newest messages, as numbers. It grows as it is filled, and shrinks with its budget. */
+  /** A ring buffer of messages packed into longs. It grows on demand, within the budget. */
   private static final class Ring {
     private static final int FIELDS = 7;
     private static final int FIRST = 16;
@@ -45,10 +41,10 @@ public final class FlightRecorder {
     private int size;
     private int next;
 
-    /** Where the next message is put, if the ring may hold {@code most}. */
-    int next(int most) {
-      if (room > most || (size == room && room < most)) {
-        resize(Math.min(most, 2 * room));
+    /** Returns the array offset for the next message, after resizing to at most {@code limit}. */
+    int next(int limit) {
+      if (room > limit || (size == room && room < limit)) {
+        resize(Math.min(limit, 2 * room));
       }
       int at = next;
       next = at + 1 == room ? 0 : at + 1;
@@ -130,7 +126,7 @@ public final class FlightRecorder {
     return way == Way.SENT ? 0 : way == Way.HEARD ? 1 : 2;
   }
 
-  /** Of those that this member has spoken with: a few. */
+  /** Returns the index of a peer, adding it if necessary. Peers are few, so a scan is enough. */
   private int number(NodeId peer) {
     for (int i = 0; i < peers.size(); i++) {
       if (peers.get(i).equals(peer)) {
@@ -143,7 +139,7 @@ public final class FlightRecorder {
     return peers.size() - 1;
   }
 
-  /** What is told from now on is decided in this role. */
+  /** Sets the role and term that are recorded with later decisions. */
   synchronized void becomes(Role next, long inTerm) {
     role = next;
     term = inTerm;

@@ -4,7 +4,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Lists of groups in settings and in messages. */
+/** Formats and matches lists of group names. */
 public final class GroupNames {
   /** Up to this many groups are named one by one. More are summarized. */
   public static final int FEW = 10;

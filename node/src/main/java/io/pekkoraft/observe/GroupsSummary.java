@@ -12,13 +12,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Many groups at a glance, as the members in one process see them.
+ * A summary of the health of many groups, as the members in one process see it.
  *
- * @param groups the worst first, and then by name
+ * @param groups the groups, sorted by condition (worst first) and then by name
  */
 public record GroupsSummary(List<Row> groups) {
 
-  /** How a group is, from the worst to the best. */
+  /** The health of a group, from worst to best. */
   public enum Condition {
     /** The member has failed, has stopped applying, or cannot be asked. */
     STOPPED,
@@ -56,7 +56,7 @@ public record GroupsSummary(List<Row> groups) {
           status.group().group(), condition, leader == null ? "" : leader.value(), problem);
     }
 
-    /** A witness has no state that could lag. */
+    /** Describes the problem, if any. A witness has no state, so it is not checked for lag. */
     private static String problemOf(RaftStatus status) {
       if (!status.reason().isEmpty() || status.configuration().isWitness(status.node())) {
         return status.reason();

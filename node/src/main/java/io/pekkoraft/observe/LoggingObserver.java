@@ -22,10 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/**
- * Puts what a node decides in words: into its log, changes of role and alarms for everyone, single
- * messages for debugging; into its history, and beside the messages that led to it.
- */
+/** Writes a member's decisions to the logger, its {@link DecisionHistory} and its {@link FlightRecorder}. Role changes and alarms are logged at INFO or above, and individual votes and dropped messages at DEBUG. */
 public final class LoggingObserver implements NodeObserver {
   private static final Logger LOG = LoggerFactory.getLogger("io.pekkoraft.node");
 
@@ -55,11 +52,11 @@ public final class LoggingObserver implements NodeObserver {
     recorder.decided(what);
   }
 
-  private void say(Level level, String what) {
-    say(level, what, null);
+  private void report(Level level, String what) {
+    report(level, what, null);
   }
 
-  private void say(Level level, String what, @Nullable Throwable cause) {
+  private void report(Level level, String what, @Nullable Throwable cause) {
     keep(what);
     logs.log(LOG, level, group, name + ": " + what, cause);
   }
@@ -67,12 +64,12 @@ public final class LoggingObserver implements NodeObserver {
   @Override
   public void roleChanged(RaftStatus.Role from, RaftStatus.Role to, long term, String reason) {
     recorder.becomes(to, term);
-    say(Level.INFO, from + " -> " + to + " in term " + term + ": " + reason);
+    report(Level.INFO, from + " -> " + to + " in term " + term + ": " + reason);
   }
 
   @Override
   public void fetches(SnapshotDescriptor snapshot, NodeId from) {
-    say(
+    report(
         Level.INFO,
         "fetches the snapshot up to %d, of %d bytes, from %s"
             .formatted(snapshot.index(), snapshot.length(), from));
@@ -80,7 +77,7 @@ public final class LoggingObserver implements NodeObserver {
 
   @Override
   public void resumesFetch(SnapshotDescriptor snapshot, long storedBytes) {
-    say(
+    report(
         Level.INFO,
         "resumes the transfer: %d of %d bytes are here already"
             .formatted(storedBytes, snapshot.length()));
@@ -89,13 +86,13 @@ public final class LoggingObserver implements NodeObserver {
   @Override
   public void snapshotMoved(SnapshotWay way, long bytes, long nanos) {
     if (way == SnapshotWay.RECEIVED) {
-      say(Level.INFO, "has received the snapshot, of " + bytes + " bytes");
+      report(Level.INFO, "has received the snapshot, of " + bytes + " bytes");
     }
   }
 
   @Override
   public void leaderKnown(NodeId leader, long term) {
-    say(Level.INFO, leader + " leads term " + term);
+    report(Level.INFO, leader + " leads term " + term);
   }
 
   @Override
@@ -123,42 +120,42 @@ public final class LoggingObserver implements NodeObserver {
 
   @Override
   public void membersChanged(Configuration members) {
-    say(Level.INFO, "the members are " + members.describe());
+    report(Level.INFO, "the members are " + members.describe());
   }
 
   @Override
   public void autopilot(AutopilotRule.Decision decision) {
-    say(Level.INFO, "autopilot: " + decision.reason());
+    report(Level.INFO, "autopilot: " + decision.reason());
   }
 
   @Override
   public void alarm(String what) {
-    say(Level.ERROR, "ALARM: " + what);
+    report(Level.ERROR, "ALARM: " + what);
   }
 
   @Override
   public void hindered(String trouble) {
     if (trouble.isEmpty()) {
-      say(Level.INFO, "disk and state machine keep up again");
+      report(Level.INFO, "disk and state machine keep up again");
     } else {
-      say(Level.WARN, trouble);
+      report(Level.WARN, trouble);
     }
   }
 
   @Override
   public void stoppedApplying(StoppedApplying why, @Nullable Throwable cause) {
     String what = why + "; it votes and replicates as before";
-    say(Level.ERROR, what, cause);
+    report(Level.ERROR, what, cause);
   }
 
   @Override
   public void versionInForce(int version) {
-    say(Level.INFO, "version " + version + " of the state machine is in force");
+    report(Level.INFO, "version " + version + " of the state machine is in force");
   }
 
   @Override
   public void resultsDiffer(long index, NodeId other) {
-    say(
+    report(
         Level.ERROR,
         "the command at index %d has had another result here than on %s: the state machine is not deterministic, and the states may differ from there on (docs/state-machines.md, \"Members that differ\")"
             .formatted(index, other));
@@ -166,19 +163,19 @@ public final class LoggingObserver implements NodeObserver {
 
   @Override
   public void appliesAgain(long index) {
-    say(Level.INFO, "has resumed applying, from the state at entry " + index);
+    report(Level.INFO, "has resumed applying, from the state at entry " + index);
   }
 
-  /** Who is refused is told what helps; where in the program that was found out helps nobody. */
+  /** Logs the stack trace of an expected failure only at DEBUG, as its message has the remedy. */
   @Override
   public void failed(String reason, Throwable cause) {
-    boolean isRefused =
+    boolean isExpected =
         cause instanceof JournalRefusedException
             || cause instanceof DuplicateProcessException
             || Readmission.isNeededAfter(cause);
     String what = "has stopped taking part in the group: " + reason;
-    say(Level.ERROR, what, isRefused ? null : cause);
-    if (isRefused) {
+    report(Level.ERROR, what, isExpected ? null : cause);
+    if (isExpected) {
       LOG.debug("{}: that was found out here", name, cause);
     }
   }

@@ -30,10 +30,7 @@ import io.pekkoraft.message.Sleep;
 import io.pekkoraft.message.SnapshotPart;
 import io.pekkoraft.message.SnapshotWanted;
 
-/**
- * Takes from each message what {@link FlightRecord.Message} has of it. Makes no object: it is asked
- * for every message.
- */
+/** Extracts the fields of a {@link FlightRecord.Message} from a peer message. It runs for every message, so it stores them in its own fields instead of allocating an object. */
 final class MessageHeaders implements PeerMessage.Visitor<Boolean> {
   private static final int ABOUT_DUPLICATES = 15;
 
@@ -71,9 +68,7 @@ final class MessageHeaders implements PeerMessage.Visitor<Boolean> {
   long number;
   int detail;
 
-  /**
-   * @return whether such messages come all the time
-   */
+  /** Sets the fields from the message, and returns whether its kind is a frequent one. */
   boolean read(PeerMessage message) {
     return message.accept(this);
   }
@@ -82,131 +77,131 @@ final class MessageHeaders implements PeerMessage.Visitor<Boolean> {
     return KINDS[kind];
   }
 
-  private boolean is(int its, long itsIndex, long itsNumber, int itsDetail) {
-    kind = its;
-    index = itsIndex;
-    number = itsNumber;
-    detail = itsDetail;
-    return (its >= 5 && its <= 10) || its >= 17;
+  private boolean set(int newKind, long newIndex, long newNumber, int newDetail) {
+    kind = newKind;
+    index = newIndex;
+    number = newNumber;
+    detail = newDetail;
+    return (newKind >= 5 && newKind <= 10) || newKind >= 17;
   }
 
   @Override
   public Boolean onPreVoteRequest(PreVoteRequest m) {
-    return is(0, m.last().index(), m.round(), 0);
+    return set(0, m.last().index(), m.round(), 0);
   }
 
   @Override
   public Boolean onPreVoteReply(PreVoteReply m) {
-    return is(1, 0, m.round(), m.verdict().code());
+    return set(1, 0, m.round(), m.verdict().code());
   }
 
   @Override
   public Boolean onVoteRequest(VoteRequest m) {
-    return is(2, m.last().index(), m.transferId(), 0);
+    return set(2, m.last().index(), m.transferId(), 0);
   }
 
   @Override
   public Boolean onVoteReply(VoteReply m) {
-    return is(3, 0, 0, m.verdict().code());
+    return set(3, 0, 0, m.verdict().code());
   }
 
   @Override
   public Boolean onTimeoutNow(TimeoutNow m) {
-    return is(4, m.last().index(), m.transferId(), 0);
+    return set(4, m.last().index(), m.transferId(), 0);
   }
 
   @Override
   public Boolean onHeartbeat(Heartbeat m) {
-    return is(5, m.commitIndex(), m.sentNanos(), 0);
+    return set(5, m.commitIndex(), m.sentNanos(), 0);
   }
 
   @Override
   public Boolean onHeartbeatReply(HeartbeatReply m) {
-    return is(6, m.matchIndex(), m.sentNanos(), 0);
+    return set(6, m.matchIndex(), m.sentNanos(), 0);
   }
 
   @Override
   public Boolean onAppendEntries(AppendEntries m) {
-    return is(7, m.slice().lastIndex(), m.sentNanos(), m.slice().entries().size());
+    return set(7, m.slice().lastIndex(), m.sentNanos(), m.slice().entries().size());
   }
 
   @Override
   public Boolean onAppendReply(AppendReply m) {
-    return is(8, m.index(), m.sentNanos(), m.success() ? 1 : 0);
+    return set(8, m.index(), m.sentNanos(), m.success() ? 1 : 0);
   }
 
   @Override
   public Boolean onInstallSnapshot(InstallSnapshot m) {
-    return is(9, m.snapshot().index(), m.sentNanos(), 0);
+    return set(9, m.snapshot().index(), m.sentNanos(), 0);
   }
 
   @Override
   public Boolean onInstallSnapshotReply(InstallSnapshotReply m) {
-    return is(10, m.snapshotIndex(), m.sentNanos(), m.done() ? 1 : 0);
+    return set(10, m.snapshotIndex(), m.sentNanos(), m.done() ? 1 : 0);
   }
 
   @Override
   public Boolean onSnapshots(AboutSnapshots m) {
     if (m instanceof SnapshotWanted wanted) {
-      return is(22, wanted.index(), wanted.offset(), wanted.maxBytes());
+      return set(22, wanted.index(), wanted.offset(), wanted.maxBytes());
     }
     return m instanceof SnapshotPart part
-        ? is(23, 0, part.offset(), part.bytes().length())
-        : is(21, ((FetchSnapshot) m).last().index(), 0, 0);
+        ? set(23, 0, part.offset(), part.bytes().length())
+        : set(21, ((FetchSnapshot) m).last().index(), 0, 0);
   }
 
   @Override
   public Boolean onAcknowledged(Acknowledged m) {
-    return is(11, m.committed().index(), 0, 0);
+    return set(11, m.committed().index(), 0, 0);
   }
 
   @Override
   public Boolean onOtherLife(OtherLife m) {
-    return is(12, 0, 0, 0);
+    return set(12, 0, 0, 0);
   }
 
   @Override
   public Boolean onRemoved(Removed m) {
-    return is(13, m.committed().index(), 0, 0);
+    return set(13, m.committed().index(), 0, 0);
   }
 
   @Override
   public Boolean onIntroduction(Introduction m) {
-    return is(14, m.members().index(), 0, 0);
+    return set(14, m.members().index(), 0, 0);
   }
 
   @Override
   public Boolean onNamesakes(AboutNamesakes m) {
-    return is(
+    return set(
         m instanceof PeerMessage.LivesHeard ? ABOUT_DUPLICATES : ABOUT_DUPLICATES + 1, 0, 0, 0);
   }
 
   @Override
   public Boolean onSleep(AboutSleep m) {
-    return m instanceof Sleep sleep ? is(24, 0, sleep.sentNanos(), 0) : is(25, 0, 0, 0);
+    return m instanceof Sleep sleep ? set(24, 0, sleep.sentNanos(), 0) : set(25, 0, 0, 0);
   }
 
   @Override
   public Boolean onForwardProposal(ForwardProposal m) {
-    return is(17, 0, m.requests().get(0).requestId(), m.requests().size());
+    return set(17, 0, m.requests().get(0).requestId(), m.requests().size());
   }
 
   @Override
   public Boolean onForwardReply(ForwardReply m) {
-    return is(18, 0, m.outcomes().get(0).requestId(), m.outcomes().size());
+    return set(18, 0, m.outcomes().get(0).requestId(), m.outcomes().size());
   }
 
   @Override
   public Boolean onReadIndexRequest(ReadIndexRequest m) {
-    return is(19, 0, m.round(), 0);
+    return set(19, 0, m.round(), 0);
   }
 
   @Override
   public Boolean onReadIndexReply(ReadIndexReply m) {
-    return is(20, m.index(), m.round(), 0);
+    return set(20, m.index(), m.round(), 0);
   }
 
-  /** A record names the wire form, so that it matches the records and tools of every release. */
+  /** Records the wire form, which matches the flight records and tools of earlier releases. */
   @Override
   public Boolean onResignation(Resignation m) {
     return read(WireForms.toWire(m));

@@ -7,7 +7,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 
-/** Who traces the requests of an actor system. */
+/** Holds an actor system's factory for {@link RequestTracer}s. */
 public final class RequestTracers implements Extension {
   private static final ExtensionId<RequestTracers> ID =
       new ExtensionId<>() {
@@ -23,17 +23,16 @@ public final class RequestTracers implements Extension {
   private RequestTracers() {}
 
   /**
-   * Has all members and clients traced that are started in {@code system} from now on.
+   * Enables tracing for the members and clients that are started in {@code system} from now on.
    *
-   * @param tracers makes one for a group and the member that runs here; the latter is empty for a
-   *     client without one
+   * @param tracers creates a tracer from the group's name and the local member's id, which is empty for a remote client
    */
   public static void set(ActorSystem<?> system, BiFunction<String, String, RequestTracer> tracers) {
     ID.apply(system).tracers = tracers;
   }
 
   /**
-   * @param member empty for a client without one
+   * @param member the local member's id, or empty for a remote client
    */
   public static RequestTracer of(ActorSystem<?> system, String group, String member) {
     return Guarded.of(

@@ -11,19 +11,16 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
-/**
- * Measures how long snapshots take from one member to another, by what both say of them. Belongs to
- * the member's actor.
- */
+/** Measures the duration of snapshot transfers by watching {@code InstallSnapshot} messages and their replies. Used only by the member's actor. */
 public final class SnapshotsUnderWay {
 
-  private static final class UnderWay {
+  private static final class Transfer {
     final long index;
     final long sinceNanos;
     long throughBytes;
     long bytes;
 
-    UnderWay(long index, long sinceNanos) {
+    Transfer(long index, long sinceNanos) {
       this.index = index;
       this.sinceNanos = sinceNanos;
     }
@@ -31,8 +28,8 @@ public final class SnapshotsUnderWay {
 
   private final LongSupplier monotonicNanos;
   private final NodeObserver observer;
-  private final Map<NodeId, UnderWay> sent = new HashMap<>();
-  private final Map<NodeId, UnderWay> received = new HashMap<>();
+  private final Map<NodeId, Transfer> sent = new HashMap<>();
+  private final Map<NodeId, Transfer> received = new HashMap<>();
 
   public SnapshotsUnderWay(LongSupplier monotonicNanos, NodeObserver observer) {
     this.monotonicNanos = monotonicNanos;
@@ -40,30 +37,30 @@ public final class SnapshotsUnderWay {
   }
 
   public void sent(Envelope envelope) {
-    look(envelope.header().to(), envelope.message(), sent, received, SnapshotWay.RECEIVED);
+    track(envelope.header().to(), envelope.message(), sent, received, SnapshotWay.RECEIVED);
   }
 
   public void heard(Envelope envelope) {
-    look(envelope.header().from(), envelope.message(), received, sent, SnapshotWay.SENT);
+    track(envelope.header().from(), envelope.message(), received, sent, SnapshotWay.SENT);
   }
 
-  private void look(
+  private void track(
       NodeId peer,
       PeerMessage message,
-      Map<NodeId, UnderWay> ofParts,
-      Map<NodeId, UnderWay> ofAnswers,
+      Map<NodeId, Transfer> ofParts,
+      Map<NodeId, Transfer> ofAnswers,
       SnapshotWay answered) {
     if (message instanceof InstallSnapshot part && part.snapshot().hasState()) {
-      UnderWay present = ofParts.get(peer);
+      Transfer present = ofParts.get(peer);
       if (present == null || present.index != part.snapshot().index()) {
-        present = new UnderWay(part.snapshot().index(), monotonicNanos.getAsLong());
+        present = new Transfer(part.snapshot().index(), monotonicNanos.getAsLong());
         ofParts.put(peer, present);
       }
       present.bytes = part.snapshot().length();
       present.throughBytes = Math.max(present.throughBytes, part.offset() + part.bytes().length());
     } else if (message instanceof InstallSnapshotReply reply && reply.done()) {
-      UnderWay ended = ofAnswers.remove(peer);
-      if (ended != null // else the follower did not need it
+      Transfer ended = ofAnswers.remove(peer);
+      if (ended != null // otherwise the follower did not need the snapshot
           && ended.index == reply.snapshotIndex()
           && ended.throughBytes >= ended.bytes) {
         observer.snapshotMoved(

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-/** What a member knows, said to people who do not know the protocol by heart. */
+/** Formats parts of a member's status as text for operators. */
 public final class StatusTexts {
   private StatusTexts() {}
 
@@ -19,7 +19,7 @@ public final class StatusTexts {
             : String.format(Locale.ROOT, "%.1f s", time.toMillis() / 1000.0);
   }
 
-  /** What each of the other members waits for. */
+  /** Returns one line about the replication progress of each other member. */
   public static List<String> members(RaftStatus status) {
     return status.progress().stream()
         .filter(progress -> !progress.member().equals(status.node()))
@@ -27,12 +27,12 @@ public final class StatusTexts {
             progress ->
                 progress.member()
                     + " "
-                    + needs(progress, status.lag(progress.member()).isPresent())
+                    + describeProgress(progress, status.lag(progress.member()).isPresent())
                     + heldBackVersion(status, progress))
         .toList();
   }
 
-  /** Empty unless the leader knows a further version, which has to wait for this member. */
+  /** Returns a note if this member blocks the next state machine version, or an empty string. */
   private static String heldBackVersion(RaftStatus status, MemberProgress member) {
     int next = Math.max(1, status.version()) + 1;
     boolean leaderKnowsIt =
@@ -49,7 +49,7 @@ public final class StatusTexts {
         + (member.answers() ? "upgraded" : "back or removed");
   }
 
-  private static String needs(MemberProgress progress, boolean lagIsKnown) {
+  private static String describeProgress(MemberProgress progress, boolean lagIsKnown) {
     if (!lagIsKnown) {
       return progress.answers()
           ? "answers, and its lag is not known yet"

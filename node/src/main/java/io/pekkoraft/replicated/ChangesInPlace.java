@@ -3,8 +3,8 @@ package io.pekkoraft.replicated;
 import java.util.IdentityHashMap;
 
 /**
- * Finds out whether handlers change a part of the state in place. Some differences of a copy matter
- * only then: a {@code TreeMap} that comes back as a {@code LinkedHashMap} keeps its order until the
+ * Detects whether handlers change a part of the state in place. Some differences between the state and its deserialized copy matter
+ * only then: a {@code TreeMap} that is read back as a {@code LinkedHashMap} keeps its order until the
  * next key is added to it.
  */
 final class ChangesInPlace {
@@ -24,9 +24,9 @@ final class ChangesInPlace {
   }
 
   /**
-   * Whether an earlier check has met the same object with another content.
+   * Returns whether this object's content has changed since an earlier check.
    *
-   * @param content a hash of what matters in it
+   * @param content a hash of the relevant content
    */
   boolean hasChanged(Object part, int content) {
     Seen last = before.get(part);

@@ -12,7 +12,7 @@ import io.pekkoraft.annotation.StableApi;
  * <p>The command and its reply need a serializer in {@code pekko.actor.serialization-bindings}.
  * Commands are stored in the log, so later versions of the application must still read them.
  *
- * @param <R> the type of the reply; {@link org.apache.pekko.Done} if there is nothing to say
+ * @param <R> the type of the reply; {@link org.apache.pekko.Done} if there is no result
  */
 @StableApi
 public interface Command<R> {}

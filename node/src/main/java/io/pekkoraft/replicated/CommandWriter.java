@@ -1,8 +1,6 @@
 package io.pekkoraft.replicated;
 
-/**
- * Turns commands into bytes. A command that a member cannot read would stop it, so none is sent.
- */
+/** Serializes commands, and checks that they can be read back, because an unreadable command would stop the members. */
 record CommandWriter(Handlers<?> handlers, SerializedValues values) {
 
   /**

@@ -28,16 +28,15 @@ import scala.Product;
 
 /**
  * Walks through a state and the copy that its serializer has read back, and describes each
- * difference that a deterministic handler could notice. That is more than {@code equals} sees, such
- * as a lost order, and less than the bytes show, such as the order of a {@code HashSet}.
+ * difference that a deterministic handler could notice. This includes some that {@code equals} ignores, such as a lost iteration order. It excludes some that change the bytes, such as the order of a {@code HashSet}.
  *
  * <p>The descriptions name fields and classes. They never contain keys or values of the state.
  */
 final class CopyComparison {
-  private static final int MOST_DIFFERENCES = 20;
-  private static final int MOST_PATH_CHARS = 200;
+  private static final int MAX_DIFFERENCES = 20;
+  private static final int MAX_PATH_CHARS = 200;
 
-  /** An immutable value with fewer parts is compared again sooner than it is remembered. */
+  /** An immutable value with fewer parts is cheaper to compare again than to remember. */
   private static final int MANY_PARTS = 64;
 
   private static final String DECLARE =
@@ -49,9 +48,8 @@ final class CopyComparison {
   /**
    * A place in the state.
    *
-   * @param isEqual whether an enclosing object equals its copy, by an {@code equals} of its own.
-   *     Values that differ are then taken for caches
-   * @param isInRecord whether it is a field of an immutable object other than the state itself
+   * @param isEqual whether an enclosing object has a custom {@code equals} and equals its copy. Values that differ are then assumed to be caches
+   * @param isInRecord whether this is a field of an immutable object other than the state itself
    */
   private record Place(@Nullable Place parent, String step, boolean isEqual, boolean isInRecord) {
     Place at(String next) {
@@ -61,14 +59,14 @@ final class CopyComparison {
     String path() {
       String path =
           parent == null ? step : parent.path() + (step.contains("*") ? step : "." + step);
-      return path.substring(0, Math.min(path.length(), MOST_PATH_CHARS));
+      return path.substring(0, Math.min(path.length(), MAX_PATH_CHARS));
     }
   }
 
-  private record Met(Object copy, Place place) {}
+  private record Visited(Object copy, Place place) {}
 
   private final ChangesInPlace changes;
-  private final IdentityHashMap<Object, Met> met = new IdentityHashMap<>();
+  private final IdentityHashMap<Object, Visited> visited = new IdentityHashMap<>();
   private final Set<String> found = new LinkedHashSet<>();
   private long compared;
 
@@ -76,7 +74,7 @@ final class CopyComparison {
     this.changes = changes;
   }
 
-  /** Each difference has the path of its field and a remedy. The caller may change the set. */
+  /** Returns a mutable set of the differences, each with the path of its field and a remedy. */
   static Set<String> differences(Object state, Object copy, ChangesInPlace changes) {
     CopyComparison comparison = new CopyComparison(changes);
     comparison.compare(
@@ -86,7 +84,7 @@ final class CopyComparison {
 
   private void compare(@Nullable Object value, @Nullable Object copy, Place place) {
     compared++;
-    if (isSame(value, copy) || isSameScalar(value, copy) || found.size() >= MOST_DIFFERENCES) {
+    if (isSame(value, copy) || isSameScalar(value, copy) || found.size() >= MAX_DIFFERENCES) {
       return;
     }
     if (value == null || copy == null) {
@@ -119,13 +117,13 @@ final class CopyComparison {
         && value.equals(copy);
   }
 
-  /** Without {@code equals}, as in an {@code AtomicLong}, the text shows the value. */
+  /** Falls back to {@code toString} for a class without {@code equals}, such as AtomicLong. */
   private static boolean areEqual(Object value, Object copy) {
     ValueClass type = ValueClass.of(value);
     return type.hasEquals()
         ? value.equals(copy)
         : value.getClass() == copy.getClass()
-            && (!type.hasText() || value.toString().equals(copy.toString()));
+            && (!type.hasToString() || value.toString().equals(copy.toString()));
   }
 
   private void requireEqual(boolean isEqual, Object value, Object copy, Place place) {
@@ -139,23 +137,24 @@ final class CopyComparison {
   // --- objects that the state refers to twice
 
   private void compareOnce(Object value, Object copy, Place place) {
-    Met first = met.get(value);
+    Visited first = visited.get(value);
     if (first != null && isSame(first.copy(), copy)) {
       return;
     }
     if (!ValueClass.of(value).isMutable()) {
       long before = compared;
-      met.put(value, new Met(copy, place)); // one of its parts may refer back to it
+      visited.put(value, new Visited(copy, place)); // one of its parts may refer back to it
       compareParts(value, copy, place);
       if (compared - before <= MANY_PARTS) {
-        met.remove(value);
+        visited.remove(value);
       }
     } else if (first == null) {
-      met.put(value, new Met(copy, place));
+      visited.put(value, new Visited(copy, place));
       compareParts(value, copy, place);
     } else if ((changes.isOnlyWay() && !place.isInRecord())
         || changes.hasChanged(value, ValueClass.shallowHash(value))) {
-      // Records, and states that are copied for each change, often share what nobody changes.
+      // Records and copy-on-write states often share objects that are never modified. Sharing is
+      // therefore reported there only after the object has changed.
       differs(
           place,
           "is the same mutable object as %s, and comes back as two".formatted(first.place().path()),
@@ -198,7 +197,7 @@ final class CopyComparison {
     }
   }
 
-  /** Of a case class, option or tuple. Its other fields are mostly lazy values. */
+  /** Compares the elements of a Scala product. Its other fields are mostly lazy values. */
   private void compareElements(Product value, Product copy, Place place) {
     for (int i = 0; i < value.productArity(); i++) {
       compare(
@@ -256,10 +255,7 @@ final class CopyComparison {
     return keys;
   }
 
-  /**
-   * Compares each key with its copy, and passes their values on. A single key without an equal copy
-   * is compared with the copy that is left, which leads to the field in which they differ.
-   */
+  /** Matches each key with its copy, and passes both of their values to the consumer. If exactly one key on each side has no match, those two are compared, to find the field in which they differ. */
   private void pair(
       Map<?, ?> value,
       Map<?, ?> copy,
@@ -331,7 +327,7 @@ final class CopyComparison {
     return order != null && !order.equals(Comparator.naturalOrder());
   }
 
-  // --- words
+  // --- descriptions
 
   private static String otherClass(Object value, Object copy) {
     return "is a %s, and comes back as a %s"

@@ -47,7 +47,7 @@ public final class Handlers<S> {
    * state in place must refuse before its first change. Any other exception counts as a bug: it is
    * logged, changes in place remain, and the caller is told that the command may be done.
    *
-   * <p>A failure that other members may not meet stops this member instead, so that it does not
+   * <p>A failure that may not occur on other members stops this member instead, so that it does not
    * diverge. That is an {@link Error}, a missing class, an interrupt, or a {@link
    * ClassCastException} after the state was read from a snapshot.
    *
@@ -58,7 +58,7 @@ public final class Handlers<S> {
     return onAny(type, Objects.requireNonNull(handler, "handler")::apply);
   }
 
-  /** The same for a class that does not name its reply. */
+  /** Like {@link #onCommand}, for a class that need not implement {@link Command}. */
   <C> Handlers<S> onAny(Class<C> type, BiFunction<S, C, Update<S, ?>> handler) {
     Entry<S, Update<S, ?>> entry =
         new Entry<>(type, version, (state, command) -> handler.apply(state, type.cast(command)));
@@ -123,7 +123,7 @@ public final class Handlers<S> {
   }
 
   /**
-   * The first version that names the most specific type of a command; 0 if it has no handler.
+   * Returns the first version with a handler for the command's most specific type, or 0 if it has no handler.
    * Members of earlier versions may lack its class, even if they have a handler for its interface.
    */
   int versionNeededBy(Object command) {
@@ -140,12 +140,11 @@ public final class Handlers<S> {
     return entry.type() != than.type() && than.type().isAssignableFrom(entry.type());
   }
 
-  /** The handler of the command while the group is in the given version; null if there is none. */
+  /** Returns the command's handler in the given version, or null if there is none. */
   @Nullable Entry<S, Update<S, ?>> ofCommand(Object command, int activeVersion) {
     return newest(commands, command, activeVersion);
   }
 
-  /** The handler of the query; null if there is none. */
   @Nullable Entry<S, Object> ofQuery(Object query) {
     return newest(queries, query, 1);
   }

@@ -69,21 +69,21 @@ public abstract class Replicated<S> {
     return new ReplicatedValue<>(name, emptyState, commandType, handler);
   }
 
-  /** The name of the group. */
+  /** Returns the name of the group. */
   public final String name() {
     return name;
   }
 
   /**
-   * The state before the first command. It must be the same on all members and in all versions of
+   * Returns the state before the first command. It must be the same on all members and in all versions of
    * the application, because a member without a snapshot applies the whole log to it.
    */
   protected abstract S emptyState();
 
-  /** The handlers of all commands and queries, built from {@link #newHandlers}. */
+  /** Returns the handlers of all commands and queries, built from {@link #newHandlers}. */
   protected abstract Handlers<S> handlers();
 
-  /** No handlers yet. */
+  /** Returns an empty set of handlers, to which you add your own. */
   protected final Handlers<S> newHandlers() {
     return new Handlers<>();
   }

@@ -21,7 +21,7 @@ public final class ReplicatedInternals {
     return ref(definition, system, client, ClientScheduler.of(system));
   }
 
-  /** A handle that takes only its serializers and its settings from the actor system. */
+  /** Creates a handle that takes only its serializers and settings from the actor system. */
   public static <S> ReplicatedRef<S> ref(
       Replicated<S> definition,
       ActorSystem<?> system,
@@ -40,34 +40,28 @@ public final class ReplicatedInternals {
         RequestTimeout.of(config));
   }
 
-  /** The same handle, for a definition that is a {@link ReplicatedValue} with these commands. */
+  /** Casts the handle of a {@link ReplicatedValue} to its specific interface. */
   @SuppressWarnings("unchecked") // every handle implements both interfaces
   public static <C, S> ReplicatedValueRef<C, S> valueRef(ReplicatedRef<S> ref) {
     return (ReplicatedValueRef<C, S>) ref;
   }
 
-  /**
-   * A state machine for tests. It serializes the state before each command, to find a handler that
-   * changes the state in place and then throws. It throws at a command that leaves a state which
-   * does not survive its serializer.
-   */
+  /** Creates a state machine for tests. It serializes the state before each command, to detect a handler that changes the state in place and then throws. It also throws if the state after a command does not survive a serialization round trip. */
   public static StateMachine checkedStateMachine(Replicated<?> definition, ActorSystem<?> system) {
     return new ReplicatedMachine<>(definition, system).checkingRefusals().throwingAtFindings();
   }
 
-  /**
-   * As {@link #checkedStateMachine}, but it accepts a state that does not survive its serializer.
-   */
+  /** Like {@link #checkedStateMachine}, but does not throw if the round trip changes the state. */
   public static StateMachine tolerantStateMachine(Replicated<?> definition, ActorSystem<?> system) {
     return new ReplicatedMachine<>(definition, system).checkingRefusals();
   }
 
-  /** A copy of the state of a state machine that a definition has created. */
+  /** Returns a copy of the state of a machine that was created from a {@link Replicated}. */
   public static Object copyOfState(StateMachine machine) {
     return ((ReplicatedMachine<?>) machine).copyOfState();
   }
 
-  /** Turns commands into the bytes that a handle would propose. */
+  /** Returns a function that serializes commands as a handle does. */
   public static Function<Object, byte[]> commandWriter(
       Replicated<?> definition, ActorSystem<?> system) {
     return new CommandWriter(definition.handlers(), new SerializedValues(system))::write;

@@ -29,17 +29,14 @@ import org.slf4j.LoggerFactory;
  * <p>The state never leaves this class: replies and snapshots are serialized before the next
  * command is applied. So the state may be mutable.
  *
- * <p>A failure that all members meet alike ends only that command. A failure that may concern only
- * this process is thrown, so that this member stops applying and does not diverge. An unreadable
- * command is of the second kind, unlike in {@link io.pekkoraft.api.TypedStateMachine}: its sender
- * has read it back, so this member has other code than the sender.
+ * <p>A deterministic failure ends only that command. A failure that may be specific to this process is rethrown, so that this member stops applying instead of diverging. Unlike in {@link io.pekkoraft.api.TypedStateMachine}, an unreadable command stops the member too: the sender could deserialize it, so this member must have different code.
  */
 final class ReplicatedMachine<S>
     implements StateMachine, VaryingResults, SessionUsage, CheckedState {
   private static final Logger LOG = LoggerFactory.getLogger(Replicated.class);
   private static final String STATE = "the state";
 
-  /** Commands would notice the time in which a larger table of keys is written. */
+  /** A larger table of idempotency keys is written in the background, to not delay commands. */
   private static final long MANY_KEYS_BYTES = 4L << 20;
 
   private static final int SNAPSHOT_FORMAT = 0xE1;
@@ -54,19 +51,19 @@ final class ReplicatedMachine<S>
   private final RoundTripCheck roundTrip;
   private boolean checksRefusals;
 
-  /** Set in tests, which are told of a finding at the command that has caused it. */
+  /** Set in tests, to report a failed round trip at the command that caused it. */
   private @Nullable Consumer<String> onFinding;
 
   private int uncheckedCommands;
   private S state;
   private int version = 1;
 
-  /** Whether the log has had a request of this API. It is a part of the replicated state. */
+  /** Whether a command of this API has been applied. The flag is replicated with the state. */
   private boolean isInUse;
 
   private boolean hasManyKeys;
 
-  /** Whether the result of earlier commands came from a snapshot. Other members' may not have. */
+  /** Whether the state was restored from a snapshot, while others may have replayed the log. */
   private boolean isRestored;
 
   ReplicatedMachine(Replicated<S> definition, ActorSystem<?> system) {
@@ -97,7 +94,6 @@ final class ReplicatedMachine<S>
     return this;
   }
 
-  /** A copy, which later commands do not change. */
   S copyOfState() {
     return asState(values.read(STATE, values.write(STATE, state)));
   }
@@ -164,7 +160,7 @@ final class ReplicatedMachine<S>
     try {
       update = Objects.requireNonNull(handler.function().apply(state, command), "it returned null");
     } catch (Exception e) {
-      rethrowIfOfThisProcess(e);
+      rethrowIfProcessSpecific(e);
       if (isRestored && e instanceof ClassCastException) {
         throw new IllegalStateException(
             "This member has read its state from a snapshot, and a value may have come back with"
@@ -240,8 +236,8 @@ final class ReplicatedMachine<S>
         cause);
   }
 
-  /** Other members may not meet these, even where a library has wrapped them in an exception. */
-  private static void rethrowIfOfThisProcess(Exception thrown) {
+  /** Rethrows a failure that may not occur on other members, even if a library has wrapped it. */
+  private static void rethrowIfProcessSpecific(Exception thrown) {
     Set<Throwable> seen = new HashSet<>();
     for (Throwable cause = thrown; cause != null && seen.add(cause); cause = cause.getCause()) {
       if (cause instanceof Error error) {
@@ -263,7 +259,7 @@ final class ReplicatedMachine<S>
     }
   }
 
-  /** A handler throws these on purpose. Any other exception may come in the middle of a change. */
+  /** Returns whether the exception is a deliberate refusal. Any other may follow a change in place, and undoing that would need a copy of the state for each command. */
   private static boolean isRefusal(Exception thrown) {
     return thrown instanceof IllegalArgumentException || thrown instanceof IllegalStateException;
   }
@@ -323,7 +319,7 @@ final class ReplicatedMachine<S>
     hasManyKeys = bytes > MANY_KEYS_BYTES;
   }
 
-  /** The state is serialized at once in any case. Capturing it lets the keys be written later. */
+  /** Serializes the state at once, but lets a large key table be written in the background. */
   @Override
   public @Nullable CapturedState capture() {
     try {
@@ -338,7 +334,7 @@ final class ReplicatedMachine<S>
     serialized().writeTo(to);
   }
 
-  /** The state is read back first, because the log is cut once the snapshot is written. */
+  /** Serializes the state and verifies that it is readable, since the log is then truncated. */
   private CapturedState serialized() throws IOException {
     byte[] bytes;
     try {

@@ -33,7 +33,7 @@ import org.apache.pekko.annotation.DoNotInherit;
 public interface ReplicatedRef<S> extends AutoCloseable {
 
   /**
-   * Has the group apply a command. The command is retried until the timeout, and takes effect at
+   * Sends a command to the group. The command is retried until the timeout, and takes effect at
    * most once. Commands that are outstanding at the same time may take effect in any order.
    *
    * @param command is serialized before this method returns, so the caller may change it afterwards
@@ -46,10 +46,9 @@ public interface ReplicatedRef<S> extends AutoCloseable {
    * again. Each call gets the first reply. That includes a refusal by the handler. A call that
    * fails says nothing about earlier calls, so repeat it with the same key.
    *
-   * <p>A call with a known key and other serialized bytes is not applied, and fails as one that may
-   * be done. So keep the sets and maps of the command sorted: {@code Set.of} and {@code Map.of}
-   * have another order in each JVM. A repeated call also fails in that way if the member had no
-   * room for the first reply. It keeps {@code pekko-raft.idempotency-table-bytes} of replies.
+   * <p>A call with a known key but different serialized bytes is not applied, and fails with an unknown outcome. So keep the sets and maps of the command sorted: {@code Set.of} and {@code Map.of}
+   * have a different order in each JVM. A repeated call also fails in that way if the member had no
+   * room for the first reply. A member keeps up to {@code pekko-raft.idempotency-table-bytes} of replies.
    *
    * @param key 1 to 255 bytes of UTF-8, such as an order number
    * @param remembered how long the group remembers the key
@@ -92,19 +91,19 @@ public interface ReplicatedRef<S> extends AutoCloseable {
    */
   ReplicatedRef<S> withTimeout(Duration timeout);
 
-  /** The timeout of the requests of this handle. */
+  /** Returns the timeout of this handle's requests. */
   Duration timeout();
 
-  /** The name of the group. */
+  /** Returns the name of the group. */
   String name();
 
-  /** The client of the byte API that this handle uses. */
+  /** Returns the client of the byte API that this handle uses. */
   RaftClient client();
 
   /**
-   * This process's member of the group, for its status, events, backups and changes of the members.
+   * Returns the local member of the group, which offers status, events, backups and membership changes.
    *
-   * @throws IllegalStateException if this handle reaches the group in other processes
+   * @throws IllegalStateException if this handle is a remote client
    */
   default RaftGroup member() {
     if (client() instanceof RaftGroup member) {

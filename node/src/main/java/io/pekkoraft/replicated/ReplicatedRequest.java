@@ -50,14 +50,14 @@ public final class ReplicatedRequest<S> implements NoSerializationVerificationNe
     this.replyTo = (ActorRef<StatusReply<Object>>) (Object) requireNonNull(replyTo, "replyTo");
   }
 
-  /** Has the group apply a command, as {@link ReplicatedRef#ask} does. */
+  /** Sends a command to the group, as {@link ReplicatedRef#ask} does. */
   public static <S, R> ReplicatedRequest<S> command(
       Command<R> command, ActorRef<StatusReply<R>> replyTo) {
     return new ReplicatedRequest<>(typeOf(command), true, ref -> ref.ask(command), replyTo);
   }
 
   /**
-   * Has the group apply a command once for each key, as {@link ReplicatedRef#askOnce} does. If the
+   * Sends a command that takes effect once per key, as {@link ReplicatedRef#askOnce} does. If the
    * key or the duration is invalid, the reply is an error.
    */
   public static <S, R> ReplicatedRequest<S> commandOnce(
@@ -72,7 +72,7 @@ public final class ReplicatedRequest<S> implements NoSerializationVerificationNe
    * Like {@link #command}, for a state that {@link Replicated#of} has defined. The reply is the new
    * state, or an error if the command is not of the definition's command type.
    *
-   * @throws IllegalArgumentException if the command is a {@link Command}, which names another reply
+   * @throws IllegalArgumentException if the command is a {@link Command}, which declares its own reply type
    */
   public static <S> ReplicatedRequest<S> valueCommand(
       Object command, ActorRef<StatusReply<S>> replyTo) {

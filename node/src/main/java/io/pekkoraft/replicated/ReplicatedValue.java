@@ -55,7 +55,7 @@ public final class ReplicatedValue<C, S> extends Replicated<S> {
         });
   }
 
-  /** Scala's {@code classOf[Long]} is the primitive class, of which no command is an instance. */
+  /** Boxes a primitive class, such as Scala's {@code classOf[Long]}, which has no instances. */
   @SuppressWarnings("unchecked") // long.class is a Class<Long>
   private static <C> Class<C> boxed(Class<C> type) {
     return (Class<C>) MethodType.methodType(type).wrap().returnType();

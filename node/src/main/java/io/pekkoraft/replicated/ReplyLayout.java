@@ -19,17 +19,17 @@ final class ReplyLayout {
     return ByteBuffer.allocate(1 + value.length).put(REPLIED).put(value).array();
   }
 
-  /** The state is unchanged. */
+  /** Encodes a refusal, which has left the state unchanged. */
   static byte[] refused(String why) {
     return failure(REFUSED, why);
   }
 
-  /** The handler has run, but it failed or its reply cannot be serialized. */
+  /** Encodes the result of a handler that failed, or whose reply cannot be serialized. */
   static byte[] noReply(String why) {
     return failure(NO_REPLY, why);
   }
 
-  /** Takes the place of a reply that a member has no room to keep. */
+  /** Encodes the placeholder for a reply that a member has no room to keep. */
   static byte[] notKept(byte[] reply) {
     return ByteBuffer.allocate(1 + Long.BYTES).put(NOT_KEPT).putLong(digest(reply)).array();
   }
@@ -56,7 +56,7 @@ final class ReplyLayout {
     return Arrays.copyOfRange(reply, 1, reply.length);
   }
 
-  /** Why the reply has no value. */
+  /** Returns why the reply has no value. */
   static String text(byte[] reply) {
     if (is(REFUSED, reply) || is(NO_REPLY, reply)) {
       return new String(reply, 1, reply.length - 1, UTF_8);
@@ -68,7 +68,7 @@ final class ReplyLayout {
   }
 
   /**
-   * What members compare of a reply. It ignores the order of the bytes, because serializers write
+   * Returns the hash by which members compare replies. It ignores the order of the bytes, because serializers write
    * equal sets and maps in different orders. It also ignores the text of a failure, which comes
    * from an exception, and a value that may be compressed on some member.
    */

@@ -14,13 +14,13 @@ final class RequestLayout {
 
   private RequestLayout() {}
 
-  /** Whether it is the command without effect that clients up to 0.3.0 propose. */
+  /** Returns whether this is the no-op command that clients up to 0.3.0 propose. */
   static boolean isProbe(byte[] command) {
     return command.length == 1 && command[0] == PROBE;
   }
 
   /**
-   * @param version the one that the command needs
+   * @param version the state machine version that the command needs
    */
   static byte[] command(int version, byte[] value) {
     return ByteBuffer.allocate(COMMAND_HEADER + value.length)
@@ -30,7 +30,7 @@ final class RequestLayout {
         .array();
   }
 
-  /** The version that a command needs; less than 1 if the bytes are no command. */
+  /** Returns the version that a command needs, or less than 1 if the bytes are not a command. */
   static int versionOf(byte[] command) {
     return command.length > COMMAND_HEADER && command[0] == COMMAND
         ? ByteBuffer.wrap(command).getInt(1)
@@ -53,12 +53,12 @@ final class RequestLayout {
     return Arrays.copyOfRange(query, 1, query.length);
   }
 
-  /** A query that is refused until the group uses this version. */
+  /** Returns a query that is refused until the group uses this version. */
   static byte[] versionCheck(int version) {
     return ByteBuffer.allocate(1 + Integer.BYTES).put(VERSION_CHECK).putInt(version).array();
   }
 
-  /** The version that a query checks; less than 1 if it is no such check. */
+  /** Returns the version of a {@link #versionCheck} query, or less than 1 for any other query. */
   static int checkedVersion(byte[] query) {
     return query.length == 1 + Integer.BYTES && query[0] == VERSION_CHECK
         ? ByteBuffer.wrap(query).getInt(1)

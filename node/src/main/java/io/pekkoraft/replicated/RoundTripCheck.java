@@ -9,16 +9,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serializes the state, reads it back, and remembers how the copy differs. A difference refuses
- * nothing, because the handlers may not depend on it, and a member without snapshots fills its log.
- * Each snapshot passes this check, so a difference is reported before any member can restore it.
+ * Serializes the state, reads it back, and records how the copy differs. A difference is only reported. It stops neither the member nor the snapshot, because the handlers may not depend on it, all members would be affected at once, and their logs would fill up.
+ * Every snapshot goes through this check, so a difference is reported before any member can restore it.
  * The empty state needs no check, because all members begin with a copy of it.
  */
 final class RoundTripCheck {
   private static final Logger LOG = LoggerFactory.getLogger(Replicated.class);
   private static final String STATE = "the state";
   private static final int DIFFERENCES_SHOWN = 3;
-  private static final int MOST_ERROR_CHARS = 800;
+  private static final int MAX_ERROR_CHARS = 800;
 
   private final String name;
   private final SerializedValues values;
@@ -34,9 +33,9 @@ final class RoundTripCheck {
   }
 
   /**
-   * A handler has run.
+   * Records that a handler has run.
    *
-   * @param isReplaced whether it has returned another object than it was given
+   * @param isReplaced whether the handler returned a new state object
    */
   void changed(boolean isReplaced) {
     if (isReplaced) {
@@ -47,7 +46,7 @@ final class RoundTripCheck {
     }
   }
 
-  /** The state is a copy now, so earlier findings are of another one. */
+  /** Clears the findings, because a snapshot has replaced the state. */
   void restored() {
     finding = "";
     hasFailed = false;
@@ -71,7 +70,7 @@ final class RoundTripCheck {
     try {
       var unused = write(state);
     } catch (UnserializableException expected) {
-      // It is the finding now.
+      // The failure has been recorded as the finding.
     }
   }
 
@@ -95,7 +94,7 @@ final class RoundTripCheck {
     try {
       Set<String> found = CopyComparison.differences(state, copy, changes);
       if (!found.isEmpty()) {
-        // What differs between two copies as well is compared by identity, and shows nothing.
+        // Ignore parts that also differ between two copies, because they are compared by identity.
         Object second = values.read(STATE, bytes);
         found.removeAll(CopyComparison.differences(copy, second, new ChangesInPlace()));
       }
@@ -128,7 +127,7 @@ final class RoundTripCheck {
     finding =
         "no snapshot can be written, so the log will fill up. Send a command that removes the"
             + " value, or correct the serializer. The cause is that "
-            + error.substring(0, Math.min(error.length(), MOST_ERROR_CHARS));
+            + error.substring(0, Math.min(error.length(), MAX_ERROR_CHARS));
     if (!hasFailed) {
       LOG.warn("'{}': {}", name, finding);
     }

@@ -6,10 +6,7 @@ import scala.collection.Set;
 import scala.collection.SortedOps;
 import scala.jdk.javaapi.CollectionConverters;
 
-/**
- * Opens Scala's collections to {@link CopyComparison}. Their {@code equals} takes a {@code Long}
- * for an {@code Integer}, although a handler that unboxes the wrong one fails.
- */
+/** Adapts Scala's collections for {@link CopyComparison}. Their own {@code equals} is too lenient: it treats a {@code Long} and an {@code Integer} as equal, although a handler that unboxes the wrong one fails. */
 final class ScalaValues {
 
   private ScalaValues() {}
@@ -18,7 +15,7 @@ final class ScalaValues {
     return value instanceof Map || value instanceof Set || value instanceof Seq;
   }
 
-  /** A view of what {@link #isCollection} accepts. */
+  /** Returns a Java view of a Scala map, set or sequence. */
   static Object asJava(Object collection) {
     if (collection instanceof Map<?, ?> map) {
       return CollectionConverters.asJava(map);
@@ -28,14 +25,14 @@ final class ScalaValues {
         : CollectionConverters.asJava((Seq<?>) collection);
   }
 
-  /** A view of a set, or of the keys of a map, in their order. */
+  /** Returns a Java view of a set or of a map's keys, in iteration order. */
   static java.util.Set<?> keys(Object collection) {
     return collection instanceof Map<?, ?> map
         ? CollectionConverters.asJava(map).keySet()
         : CollectionConverters.asJava((Set<?>) collection);
   }
 
-  /** Whether it is a set or map that promises an order. */
+  /** Returns whether the collection is a set or map with a defined iteration order. */
   static boolean isOrdered(Object collection) {
     return collection instanceof SortedOps
         || collection instanceof scala.collection.SeqMap

@@ -24,7 +24,7 @@ final class SerializedValues {
     }
   }
 
-  /** By default, Pekko's JSON serializer compresses what is larger. */
+  /** The size above which Pekko's JSON serializer compresses by default. */
   private static final int COMPRESSED_ABOVE = 32 * 1024;
 
   private static final int GZIP_MAGIC = 0x1F8B08;
@@ -39,7 +39,7 @@ final class SerializedValues {
   }
 
   /**
-   * @param role what the value is, such as "the command"
+   * @param role names the value in error messages, such as "the command"
    */
   byte[] write(String role, Object value) {
     try {
@@ -64,13 +64,13 @@ final class SerializedValues {
     }
   }
 
-  /** For what is stored: Jackson, for one, writes many classes that it cannot read. */
+  /** Serializes a value and checks that it is readable, which Jackson does not guarantee. */
   byte[] writeReadable(String role, Object value) {
     return writeReadable(role, value, copy -> true);
   }
 
   /**
-   * @param isUsable whether what was read back can take the place of the value
+   * @param isUsable tests whether the deserialized copy can replace the value
    */
   byte[] writeReadable(String role, Object value, Predicate<Object> isUsable) {
     byte[] bytes = write(role, value);
@@ -91,10 +91,9 @@ final class SerializedValues {
   }
 
   /**
-   * Whether Pekko's Jackson serializers have compressed a value, or do so with their default
-   * settings. Equal values may then have quite different bytes on different members.
+   * Returns whether a value is compressed, or so large that Pekko's Jackson serializers would compress it by default. Equal values may then have quite different bytes on different members.
    *
-   * @param offset where the bytes begin that {@link #write} has returned
+   * @param offset the start of the bytes that {@link #write} returned
    */
   static boolean mayBeCompressed(byte[] bytes, int offset) {
     Input input = new Input(bytes);

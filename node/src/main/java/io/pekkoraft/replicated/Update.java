@@ -4,7 +4,7 @@ import io.pekkoraft.annotation.StableApi;
 import java.util.Objects;
 
 /**
- * What a command handler returns: the new state, and the reply to the caller.
+ * The result of a command handler: the new state, and the reply to the caller.
  *
  * @param <S> the type of the state
  * @param <R> the type of the reply
@@ -30,12 +30,12 @@ public final class Update<S, R> {
         Objects.requireNonNull(reply, "the reply is null; reply with Done.done() or an Optional"));
   }
 
-  /** The state after the command. */
+  /** Returns the state after the command. */
   public S state() {
     return state;
   }
 
-  /** The reply to the caller. */
+  /** Returns the reply to the caller. */
   public R reply() {
     return reply;
   }

@@ -11,14 +11,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@link CopyComparison} has to know of a class.
+ * The properties of a class that {@link CopyComparison} needs.
  *
- * @param isOpaque whether its fields are a library's own business, or cannot be read
+ * @param isOpaque whether the fields are library internals or inaccessible
  * @param isMutable whether an instance is known to allow changes in place
- * @param fields empty if it is opaque
+ * @param fields the instance fields, or an empty list if the class is opaque
  */
 record ValueClass(
-    boolean isOpaque, boolean isMutable, boolean hasEquals, boolean hasText, List<Field> fields) {
+    boolean isOpaque, boolean isMutable, boolean hasEquals, boolean hasToString, List<Field> fields) {
 
   private static final Pattern OF_LIBRARY =
       Pattern.compile(
@@ -68,7 +68,7 @@ record ValueClass(
         readable);
   }
 
-  /** Immutable classes may cache their hash, and case classes of Scala may have lazy values. */
+  /** Returns whether the field makes its class mutable. Cached hashes and lazy values do not. */
   private static boolean isVariable(Field field) {
     return (field.getModifiers() & (Modifier.FINAL | Modifier.TRANSIENT)) == 0
         && !field.getName().toLowerCase(Locale.ROOT).contains("hash")
@@ -91,7 +91,7 @@ record ValueClass(
     }
   }
 
-  /** A hash that changes when this object itself does, whatever becomes of those it refers to. */
+  /** Returns a hash of the object itself, which ignores changes inside objects it refers to. */
   static int shallowHash(Object value) {
     List<@Nullable Object> parts = new ArrayList<>();
     if (value instanceof Map<?, ?> map) {

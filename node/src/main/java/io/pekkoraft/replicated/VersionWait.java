@@ -12,13 +12,13 @@ import java.util.function.LongSupplier;
 
 /**
  * Holds a command back until the group uses the version that it needs. During an upgrade the group
- * would refuse it, and remember that refusal under its key.
+ * would refuse it, and remember that refusal under the command's idempotency key.
  */
 final class VersionWait {
   private final PatientClient client;
   private final LongSupplier clock;
 
-  /** The group was seen to use this version. */
+  /** The highest version that the group is known to use. */
   private final AtomicInteger seen = new AtomicInteger(1);
 
   VersionWait(PatientClient client, LongSupplier clock) {

@@ -38,13 +38,13 @@ import org.slf4j.event.Level;
 public final class LeaderSpreader implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderSpreader.class);
 
-  /** For a member that stops before it answers. A transfer ends after an election timeout. */
+  /** Covers a member that stops before it answers. Transfers end within an election timeout. */
   private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(10);
 
-  /** The pause after failed transfers to a process doubles at most this often. */
-  private static final int MOST_DOUBLINGS = 6;
+  /** The limit of the exponential backoff after failed transfers to a process. */
+  private static final int MAX_DOUBLINGS = 6;
 
-  /** The leaders have come to rest if none has changed for this many times {@code steady-for}. */
+  /** Guesses are forgotten after this many {@code steady-for} periods without a leader change. */
   private static final int RESTING_PERIODS = 6;
 
   private static final ExtensionId<LeaderSpreader> ID =
@@ -68,7 +68,7 @@ public final class LeaderSpreader implements Extension {
   private final SpreadSettings settings;
   private final TimeAndChance time;
 
-  /** Counted apart, or one process could lead all busy partitions and another only idle groups. */
+  /** Journal partitions are balanced separately, so that no process leads all the busy groups. */
   private final Pool partitions = new Pool();
 
   private final Pool applicationGroups = new Pool();
@@ -101,10 +101,10 @@ public final class LeaderSpreader implements Extension {
   }
 
   /**
-   * Includes a member until it has {@code ended}.
+   * Registers a member until the stage {@code ended} completes.
    *
    * @param isPartition whether the group belongs to the replicated journal
-   * @return an observer that has to hear the member's decisions
+   * @return an observer that the caller must register with the member
    */
   public synchronized NodeObserver add(
       String group,
@@ -132,7 +132,7 @@ public final class LeaderSpreader implements Extension {
     pool.members.remove(group, member);
   }
 
-  /** A process that gives up or loses a leadership may be shutting down, or in trouble. */
+  /** Pauses transfers to the former leader, which may be shutting down or unhealthy. */
   private synchronized void leaderReplaced(String group, NodeId former) {
     long now = time.monotonicNanos();
     Duration period = settings.steadyFor().plus(settings.interval());
@@ -142,13 +142,13 @@ public final class LeaderSpreader implements Extension {
     leaderChangedNanos = now;
     pause(former, settings.steadyFor());
     forgetOldHandovers(now);
-    // Spreading never moves a leadership that is this new, so the process could not keep it.
+    // Spreading never moves such a recent leadership, so the process must have lost it.
     if (recent.stream().anyMatch(one -> one.group().equals(group) && one.to().equals(former))) {
       backOff(group, former, "did not keep the leadership");
     }
   }
 
-  /** The failures of a process are forgotten when it has kept all that it was handed. */
+  /** Drops old handovers, and resets the failure count of a process that has kept them all. */
   private void forgetOldHandovers(long now) {
     while (!recent.isEmpty()
         && now - recent.element().atNanos() >= settings.steadyFor().toNanos()) {
@@ -160,8 +160,8 @@ public final class LeaderSpreader implements Extension {
   }
 
   private void backOff(String group, NodeId target, String why) {
-    recent.removeIf(one -> one.to().equals(target)); // losing many at once is one failure
-    int doublings = Math.min(failures.merge(target, 1, Integer::sum), MOST_DOUBLINGS);
+    recent.removeIf(one -> one.to().equals(target)); // several lost groups count as one failure
+    int doublings = Math.min(failures.merge(target, 1, Integer::sum), MAX_DOUBLINGS);
     Duration length = settings.steadyFor().multipliedBy(1L << doublings);
     pause(target, length);
     log(
@@ -207,7 +207,7 @@ public final class LeaderSpreader implements Extension {
     return move.isPresent();
   }
 
-  /** The last survey may be seconds old, so the leader is asked again first. */
+  /** Begins a transfer. The last survey may be seconds old, so the target is checked again. */
   private void begin(Pool pool, SpreadRule.Move move) {
     SpreadMember member = Objects.requireNonNull(pool.members.get(move.group()));
     NodeId to = move.target().node();
@@ -232,7 +232,7 @@ public final class LeaderSpreader implements Extension {
             .thenAccept(result -> ended(pool, move, result));
   }
 
-  /** Requests have waited in vain during an aborted transfer, so those must become rare. */
+  /** Handles a transfer's outcome. Backs off after an abort, which delays requests for nothing. */
   private synchronized void ended(Pool pool, SpreadRule.Move move, TransferOutcome outcome) {
     isTransferring = false;
     NodeId to = move.target().node();

@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
-/** What the {@link LeaderSpreader} knows of one local member. Safe to use from any thread. */
+/** The {@link LeaderSpreader}'s record of one local member. Thread-safe. */
 final class SpreadMember implements NodeObserver {
   private final String group;
   private final NodeId self;
@@ -43,7 +43,7 @@ final class SpreadMember implements NodeObserver {
     return self.equals(leader);
   }
 
-  /** Empty if this member knows no leader, or cannot lead. */
+  /** Returns the input for {@link SpreadRule}; empty if this member knows no leader or cannot lead. */
   Optional<SpreadRule.Led> view(Predicate<NodeId> mayReceive) {
     NodeId known = leader;
     List<NodeId> all = candidates;
@@ -53,7 +53,7 @@ final class SpreadMember implements NodeObserver {
             new SpreadRule.Led(group, all, known, successors.stream().filter(mayReceive).toList()));
   }
 
-  /** Asks the member who is fit to take over from it. That does not wake a sleeping member. */
+  /** Asks the member which followers could take over. This does not wake a sleeping member. */
   void askForSuccessors(Duration steadyFor, Consumer<List<NodeId>> then) {
     actor.tell(
         new NodeCommand.GetFitFollowers(

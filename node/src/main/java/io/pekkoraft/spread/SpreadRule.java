@@ -13,17 +13,12 @@ import java.util.Set;
 
 /**
  * Decides which leadership a process hands to which other process. A process knows only the groups
- * that it hosts, so it cannot compare its total load with that of another. It uses two kinds of
+ * that it hosts, so it cannot compare its total load with that of another. In return, the rule needs no coordinator and no messages. There are two kinds of
  * move:
  *
  * <ol>
- *   <li>Groups with the same candidates form a <i>set</i>, all of whose leaders every candidate
- *       knows. A process hands a group to a candidate that leads at least two fewer of the set.
- *       Each such move makes the set more even, so these moves come to an end.
- *   <li>A process can still have the odd group of many sets. If it leads more than its share, it
- *       hands a group to a candidate that leads one fewer of the set. That is a <i>guess</i>, since
- *       the candidate may have to pass a group on. It leaves the set as even as it was, and is made
- *       only once for each set and candidate, so guesses come to an end too.
+ *   <li>Groups with the same candidates form a <i>set</i>. Every candidate knows the leaders of all groups in the set. A process hands a group to a candidate that leads at least two fewer groups of the set. Each such move improves the balance, so these moves terminate.
+ *   <li>A process can still lead one extra group in each of many sets. If it leads more than its share, it hands a group to a candidate that leads one fewer in that set. This is a <i>guess</i>, since the candidate may then have to pass a group on. A guess does not change the set's balance, and is made only once per set and candidate, so guesses terminate too.
  * </ol>
  */
 final class SpreadRule {
@@ -34,7 +29,7 @@ final class SpreadRule {
    * A group as this process sees it.
    *
    * @param candidates the voters that are not witnesses, sorted
-   * @param successors those that are fit to take over now; empty unless this process leads
+   * @param successors the candidates that could take over now; empty unless this process leads
    */
   record Led(String name, List<NodeId> candidates, NodeId leader, List<NodeId> successors) {}
 
@@ -79,10 +74,7 @@ final class SpreadRule {
                 .thenComparingDouble(move -> -surplus.getOrDefault(move.target().node(), 0.0)));
   }
 
-  /**
-   * Only groups that the target could take count against it. It may not run the others, and would
-   * then see the opposite gap and hand the leadership back.
-   */
+  /** Returns a move within the set to the target, if it leads fewer groups. The gap counts only groups that the target could take. The target may not run the others, in which case it would see the opposite gap and hand the leadership back. */
   private static Optional<Move> move(List<Led> set, NodeId to) {
     List<Led> movable = set.stream().filter(group -> group.successors().contains(to)).toList();
     long gap = movable.size() - ledBy(to, set);
@@ -92,7 +84,7 @@ final class SpreadRule {
         .map(group -> new Move(group.name(), new Target(group.candidates(), to), gap));
   }
 
-  /** An equal part of the set. Candidates that are known to be unfit take no part. */
+  /** Returns this process's fair share of the set, excluding candidates known to be unfit. */
   private static double share(NodeId self, List<Led> set) {
     Set<NodeId> fit = new HashSet<>();
     for (Led group : set) {

@@ -9,22 +9,19 @@ import org.apache.pekko.actor.Scheduler;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Ends what waits for an answer by the timer of the actor system, which a simulation replaces.
- * Where that has ended, so has the waiting.
- */
+/** Timeouts for futures. They use the actor system's scheduler, so a simulation controls them. When the scheduler shuts down, all pending timeouts fire at once. */
 public final class Deadlines {
   /**
-   * Renews leases and ends requests in time, even while the members' thread or the application's
+   * The dispatcher that renews leases and expires requests on time, even while the members' thread or the application's
    * threads are blocked.
    */
   public static final String DISPATCHER = "pekko-raft.dispatcher";
 
-  /** Far below what Pekko's scheduler can hold. */
+  /** The longest delay, which is well below the limit of Pekko's scheduler. */
   private static final Duration LONGEST = Duration.ofDays(30);
 
-  /** Also run when the system ends before the time is over. */
-  private record AtTheLatest(Runnable task) implements Scheduler.TaskRunOnClose {
+  /** A task that also runs if the scheduler shuts down before the task is due. */
+  private record RunOnClose(Runnable task) implements Scheduler.TaskRunOnClose {
     @Override
     public void run() {
       task.run();
@@ -34,16 +31,16 @@ public final class Deadlines {
   private Deadlines() {}
 
   /**
-   * Completes {@code future} with a value, unless it is completed before.
+   * Completes {@code future} with a fallback value if it is still incomplete after the delay.
    *
-   * @param otherwise what with; called on any thread when the time is over
+   * @param otherwise supplies the fallback value; may be called on any thread
    * @return the future itself
    */
   public static <T> CompletableFuture<T> complete(
       ActorSystem<?> system, CompletableFuture<T> future, Duration after, Supplier<T> otherwise) {
     Duration delay =
         after.isNegative() ? Duration.ZERO : after.compareTo(LONGEST) < 0 ? after : LONGEST;
-    AtTheLatest end = new AtTheLatest(() -> future.complete(otherwise.get()));
+    RunOnClose end = new RunOnClose(() -> future.complete(otherwise.get()));
     Cancellable timer;
     try {
       timer = system.scheduler().scheduleOnce(delay, end, system.executionContext());
@@ -55,17 +52,13 @@ public final class Deadlines {
     return future;
   }
 
-  /** Fails {@code future} with a {@link TimeoutException} instead. */
+  /** Fails {@code future} with a {@link TimeoutException} if it is incomplete after the delay. */
   public static <T> CompletableFuture<T> fail(
       ActorSystem<?> system, CompletableFuture<T> future, Duration after) {
     return fail(system, future, after, null);
   }
 
-  /**
-   * The same.
-   *
-   * @param message of the exception
-   */
+  /** Fails {@code future} after the delay with a {@link TimeoutException} that has this message. */
   public static <T> CompletableFuture<T> fail(
       ActorSystem<?> system,
       CompletableFuture<T> future,

@@ -5,7 +5,7 @@ import com.typesafe.config.ConfigException;
 import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** The timeout of every request whose caller gives none. Read it once, not for each request. */
+/** The default timeout of requests. Read it once, not for each request. */
 public final class RequestTimeout {
   private static final String PATH = "pekko-raft.request-timeout";
 

@@ -8,16 +8,13 @@ import org.apache.pekko.actor.setup.Setup;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * The clocks and the random numbers of all that pekko-raft runs in an actor system: those of the
- * process, unless the system was created with others, as a simulation does:
+ * The clocks and the random generator that pekko-raft uses in an actor system. The default is the real ones. A simulation supplies its own when it creates the system:
  *
  * <pre>{@code
  * ActorSystem.create(guardian, name, BootstrapSetup.create(config).and(new TimeAndChance(clock, random)));
  * }</pre>
  *
- * <p>Timers are Pekko's: a test that gives another clock also gives a scheduler ({@code
- * pekko.scheduler.implementation}) that keeps the same time. Safe to use from any thread, as far as
- * what it was made of is.
+ * <p>Timers use Pekko's scheduler, so a test that replaces the clock must also set a matching {@code pekko.scheduler.implementation}. An instance is thread-safe if its clocks and generator are.
  */
 public final class TimeAndChance extends Setup {
   private static final TimeAndChance OF_THE_PROCESS =
@@ -31,19 +28,19 @@ public final class TimeAndChance extends Setup {
   private final RandomGenerator random;
 
   /**
-   * Without a time of day: 1970 begins where the clock does.
+   * Creates an instance whose wall clock is the monotonic clock, with 0 as the start of 1970.
    *
-   * @param monotonicNanos as {@link System#nanoTime}: not a wall clock, which may jump
-   * @param random from which identities and seeds are drawn; in production nobody else's
+   * @param monotonicNanos a monotonic clock like {@link System#nanoTime}
+   * @param random the source of identities and seeds; in production, its sequence must be unique
    */
   public TimeAndChance(LongSupplier monotonicNanos, RandomGenerator random) {
     this(monotonicNanos, () -> monotonicNanos.getAsLong() / 1000, random);
   }
 
   /**
-   * @param monotonicNanos as {@link System#nanoTime}: not a wall clock, which may jump
+   * @param monotonicNanos a monotonic clock like {@link System#nanoTime}
    * @param timeOfDayMicros a wall clock, in microseconds since 1970
-   * @param random from which identities and seeds are drawn; in production nobody else's
+   * @param random the source of identities and seeds; in production, its sequence must be unique
    */
   public TimeAndChance(
       LongSupplier monotonicNanos, LongSupplier timeOfDayMicros, RandomGenerator random) {
@@ -52,7 +49,7 @@ public final class TimeAndChance extends Setup {
     this.random = random;
   }
 
-  /** What {@code system} was created with. Look it up once, it costs more than asking the clock. */
+  /** Returns the actor system's instance. Keep it, as the lookup costs more than a clock read. */
   public static TimeAndChance of(ActorSystem<?> system) {
     return system.settings().setup().get(TimeAndChance.class).orElse(OF_THE_PROCESS);
   }
@@ -62,14 +59,12 @@ public final class TimeAndChance extends Setup {
     return OF_THE_PROCESS;
   }
 
-  /** Nanoseconds since some instant, which may be negative. */
+  /** Returns the nanoseconds since an arbitrary origin. The value may be negative. */
   public long monotonicNanos() {
     return monotonicNanos.getAsLong();
   }
 
-  /**
-   * Microseconds since 1970, as people set them: they may jump, also back. No timeout is made so.
-   */
+  /** Returns the wall clock in microseconds since 1970. It may jump, so never use it for timeouts. */
   public long timeOfDayMicros() {
     return timeOfDayMicros.getAsLong();
   }
@@ -78,7 +73,7 @@ public final class TimeAndChance extends Setup {
     return random;
   }
 
-  /** A random number for one start of a process or a member. Never 0, which stands for none. */
+  /** Returns a random id for one start of a process or member. It is never 0, which means none. */
   public long newBootId() {
     long bootId;
     do {

@@ -26,10 +26,10 @@ class CapturableMapTest {
     }
   }
 
-  /** Changes come before and between the steps of the reader of a view. */
+  /** The map is modified while the view is being iterated. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  void a_view_is_what_the_map_was(long seed) {
+  void a_view_keeps_the_entries_from_the_time_of_capture(long seed) {
     Random random = new Random(seed);
     for (int round = 0; round < 2_000; round++) {
       change(random);

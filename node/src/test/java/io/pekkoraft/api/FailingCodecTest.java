@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 final class FailingCodecTest {
   private static final Codec<String> TEXT = Codec.text();
 
-  /** Only its index is asked for. */
+  /** A stub that supports only {@code index()}. */
   private static final CommandContext CONTEXT =
       (CommandContext)
           Proxy.newProxyInstance(
@@ -35,7 +35,7 @@ final class FailingCodecTest {
     return Codec.of(TEXT::toBytes, bytes -> raise(error));
   }
 
-  @SuppressWarnings("NullAway") // as an application's code may
+  @SuppressWarnings("NullAway") // an application's codec may return null
   private static List<Codec<String>> unwritable() {
     return List.of(
         Codec.of(text -> TEXT.toBytes(raise(new StackOverflowError())), TEXT::fromBytes),
@@ -95,7 +95,7 @@ final class FailingCodecTest {
   }
 
   @Test
-  void a_command_that_only_its_sender_can_read_may_be_done_because_a_replay_applies_it() {
+  void a_command_that_only_its_sender_can_read_is_indeterminate_because_a_replay_applies_it() {
     Outcome why = why(propose(TEXT, TEXT, machine(unreadable(new AssertionError()), TEXT)));
     assertThat(applied).isEmpty();
     replayWithNewerCodec();
@@ -105,7 +105,7 @@ final class FailingCodecTest {
 
   /** Members compare their results, also with those of earlier releases. */
   @Test
-  void an_unreadable_command_has_the_result_that_it_had_in_all_releases() {
+  void an_unreadable_command_has_the_same_result_as_in_earlier_releases() {
     StateMachine machine = machine(unreadable(new AssertionError()), TEXT);
     assertThat(machine.apply(CONTEXT, new byte[0])).containsExactly(1);
   }
@@ -128,14 +128,14 @@ final class FailingCodecTest {
   }
 
   @Test
-  void a_command_that_other_members_may_be_able_to_read_is_not_passed_over() {
+  void a_process_specific_decoding_error_is_rethrown() {
     for (Error error : List.of(new NoClassDefFoundError(), new StackOverflowError())) {
       assertThatThrownBy(() -> propose(TEXT, TEXT, machine(unreadable(error), TEXT)))
           .isSameAs(error);
     }
   }
 
-  /** It would stop all members, which have the same codec. */
+  /** Such a command would stop all members, because they have the same codec. */
   @Test
   void a_command_that_is_nested_too_deeply_to_be_read_back_is_rejected() {
     assertThat(why(unreadable(new StackOverflowError()), TEXT))
@@ -144,7 +144,7 @@ final class FailingCodecTest {
   }
 
   @Test
-  void a_command_whose_answer_cannot_be_written_or_read_is_said_to_be_done() {
+  void a_command_whose_answer_cannot_be_written_or_read_is_reported_as_applied() {
     List<Codec<String>> failing = new ArrayList<>(unwritable());
     failing.add(unreadable(new NoClassDefFoundError()));
     for (Codec<String> codec : failing) {

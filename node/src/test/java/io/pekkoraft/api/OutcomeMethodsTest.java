@@ -55,7 +55,7 @@ class OutcomeMethodsTest {
   }
 
   @Test
-  void only_a_refusal_says_that_members_and_leader_are_unchanged() {
+  void a_membership_change_or_transfer_may_be_done_unless_it_was_refused() {
     MembershipOutcome refused =
         new MembershipOutcome.Refused(MembershipOutcome.Refusal.IMPOSSIBLE, "");
     MembershipOutcome unknown = new MembershipOutcome.Unknown("");

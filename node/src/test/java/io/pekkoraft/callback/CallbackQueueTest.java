@@ -11,7 +11,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** A task "blocks" here by running other workers, or looking for them, before it returns. */
+/** The tests use one thread. A task simulates blocking by running other workers inside itself. */
 final class CallbackQueueTest {
   private final Queue<Runnable> workers = new ArrayDeque<>();
   private final List<String> done = new ArrayList<>();
@@ -79,7 +79,7 @@ final class CallbackQueueTest {
     assertThat(done).containsExactly("interrupted: false");
   }
 
-  /** Has only so many threads at a time, as in a container with a limit on processes. */
+  /** Returns a queue that can start only a limited number of threads, as in a container. */
   private CallbackQueue withThreads(AtomicInteger free) {
     return new CallbackQueue(
         worker -> {
@@ -119,7 +119,7 @@ final class CallbackQueueTest {
   }
 
   @Test
-  void without_threads_the_caller_runs_the_task() {
+  void the_caller_runs_the_task_if_the_executor_rejects_it() {
     CallbackQueue queue =
         new CallbackQueue(
             worker -> {

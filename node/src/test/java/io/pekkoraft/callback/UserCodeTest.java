@@ -39,7 +39,7 @@ final class UserCodeTest {
   }
 
   @Test
-  void a_lack_of_memory_is_passed_on() {
+  void an_out_of_memory_error_is_rethrown() {
     OutOfMemoryError fatal = new OutOfMemoryError();
     assertThatThrownBy(() -> UserCode.run(() -> raise(fatal), failure -> {})).isSameAs(fatal);
     assertThatThrownBy(() -> UserCode.call(() -> raise(fatal), failure -> "")).isSameAs(fatal);

@@ -17,11 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/**
- * Visits every state that a client can reach among an epoch, two successors and an unrelated epoch,
- * on each route and with the answers in every order. {@link EpochWorld} checks that no confirmation
- * comes from a predecessor of a known epoch, and that the journal keeps its formation.
- */
+/** Searches all states that a client can reach with four epochs: an original one, two successors, and one of an unrelated formation. It covers each route and every order of answers. {@link EpochWorld} checks that no command is confirmed by an epoch that the client knows to be replaced, and that the journal's client never changes its formation. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class EpochSearchTest {
@@ -32,7 +28,7 @@ class EpochSearchTest {
     }
   }
 
-  /** Each pair of epochs that have confirmed two commands of one client in a row. */
+  /** The observed epoch changes between two consecutive confirmed commands. */
   private final Set<String> changes = new HashSet<>();
 
   private final List<Step> steps = new ArrayList<>();
@@ -48,14 +44,14 @@ class EpochSearchTest {
   }
 
   @Test
-  void an_ordinary_client_goes_forward_or_to_another_formation_but_never_back() {
+  void an_ordinary_client_moves_to_a_later_or_unrelated_epoch_but_never_to_an_earlier_one() {
     search(false, world -> {});
 
     assertThat(changes).contains("FIRST THIRD", "SECOND UNRELATED", "UNRELATED FIRST");
   }
 
   @Test
-  void the_journal_of_a_process_without_a_member_only_goes_forward() {
+  void a_journal_client_without_a_local_member_moves_only_to_later_epochs() {
     search(true, world -> world.useMember(null));
 
     assertThat(changes).containsExactlyInAnyOrder("FIRST SECOND", "FIRST THIRD", "SECOND THIRD");
@@ -63,7 +59,7 @@ class EpochSearchTest {
 
   @Test
   @Tag("sweep")
-  void so_does_the_journal_of_a_process_whose_member_is_of_any_epoch() {
+  void a_journal_client_with_a_local_member_of_any_epoch_moves_only_to_later_epochs() {
     steps.add(new Step("the member answers", EpochWorld::memberAnswers));
     steps.add(new Step("the member passes a check", world -> world.checkMember(true)));
     steps.add(new Step("the member fails a check", world -> world.checkMember(false)));
@@ -80,7 +76,7 @@ class EpochSearchTest {
 
   @Test
   @Tag("sweep")
-  void a_placed_partition_has_the_formation_of_its_table_while_its_member_comes_and_goes() {
+  void a_partition_client_keeps_the_placement_tables_formation_while_its_member_changes() {
     steps.add(new Step("the member answers", EpochWorld::memberAnswers));
 
     List<Step> common = List.copyOf(steps);

@@ -22,18 +22,15 @@ import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One client, made of the real classes without their actor, and four groups of one name that have
- * one member each. Each step checks the client's promises.
- */
+/** The model for {@link EpochSearchTest}: one client, built from the real classes without their actor, and four epochs of a group with one member each. Each confirmed command is checked against the client's invariants. */
 final class EpochWorld {
   private static final Duration TIMEOUT = Duration.ofHours(1);
   private static final byte[] NOTHING = {};
 
-  /** An answer names the epoch that gave it by its position here. */
+  /** The index in an answer is the position of the answering epoch in this list. */
   private static final List<Epoch> EPOCHS = List.of(Epoch.values());
 
-  /** Within a formation, each replaces those before it. The last successor's number runs over. */
+  /** FIRST, SECOND and THIRD replace each other in turn. THIRD's number overflows the sign bit. */
   enum Epoch {
     FIRST(0x7000_0000_0000_0001L),
     SECOND(0x7fff_0000_0000_0001L),
@@ -58,7 +55,7 @@ final class EpochWorld {
   /** The epochs that have confirmed a command, in their order. */
   final List<Epoch> confirmed = new ArrayList<>();
 
-  /** The promise that was broken, if any. */
+  /** The violated invariant, or empty if there is none. */
   String violation = "";
 
   private final ManualScheduler scheduler = new ManualScheduler();
@@ -83,7 +80,7 @@ final class EpochWorld {
     }
   }
 
-  // --- steps; one that is not possible now does nothing
+  // --- steps; a step that is not currently possible does nothing
 
   void useMember(@Nullable Epoch epoch) {
     member = epoch;
@@ -153,7 +150,7 @@ final class EpochWorld {
   }
 
   /**
-   * Equal for worlds that behave alike from now on. This world cannot be used afterwards.
+   * Returns a key that is equal for worlds with the same future behaviour. This world cannot be used afterwards.
    *
    * @param hasChecks false if {@link #checkMember} is never called
    */
@@ -230,7 +227,7 @@ final class EpochWorld {
       sender.send();
     }
 
-    /** Each member answers all that it was sent, whichever epoch it was meant for. */
+    /** Makes each member confirm all its pending requests, regardless of their epoch. */
     void answer() {
       for (RemoteMember from : group.contacts()) {
         Outcome done = new Outcome.Committed(EPOCHS.indexOf(Epoch.valueOf(from.process)), NOTHING);

@@ -7,7 +7,7 @@ import java.lang.reflect.Proxy;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** The member of the route's process comes back in a group that was formed separately. */
+/** Tests the route's epoch after its local member has rejoined a separately formed group. */
 class GroupRouteTest {
   private static final long FIRST = 1;
   private static final long UNRELATED = 2;
@@ -34,12 +34,12 @@ class GroupRouteTest {
   }
 
   @Test
-  void the_route_follows_a_sole_founder_that_gives_up_its_second_group() {
+  void the_route_adopts_the_new_epoch_if_its_node_is_the_only_configured_member() {
     assertThat(epochAfterReturn(true)).isEqualTo(UNRELATED);
   }
 
   @Test
-  void the_route_follows_no_other_member() {
+  void the_route_keeps_its_epoch_if_other_members_are_configured() {
     assertThat(epochAfterReturn(false)).isEqualTo(FIRST);
   }
 }

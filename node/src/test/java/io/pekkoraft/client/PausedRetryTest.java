@@ -25,7 +25,7 @@ class PausedRetryTest {
   private final CompletableFuture<Duration> secondAttempt = new CompletableFuture<>();
   private final AtomicInteger attempts = new AtomicInteger();
 
-  /** The thread of the retry pauses just when it has read the clock. */
+  /** A clock that blocks the retrying thread until the test releases it. */
   private long nanos() {
     if (!Thread.currentThread().equals(testThread)) {
       retryIsPaused.complete(null);
@@ -43,7 +43,7 @@ class PausedRetryTest {
   }
 
   @Test
-  void a_request_that_ends_while_its_retry_is_about_to_be_sent_may_have_been_done()
+  void a_request_that_ends_just_before_its_retry_is_sent_is_indeterminate()
       throws Exception {
     ActorSystem<Void> system =
         ActorSystem.create(

@@ -40,7 +40,7 @@ class RequestQueueTest {
   }
 
   @Test
-  void requests_that_come_together_are_signalled_once_and_drawn_together() {
+  void waiting_requests_cause_one_signal_and_are_drawn_as_one_batch() {
     queue.submit(COMMAND, SECOND);
     queue.submit(COMMAND, SECOND);
     assertThat(signals).hasValue(1);
@@ -49,7 +49,7 @@ class RequestQueueTest {
   }
 
   @Test
-  void without_a_credit_a_request_is_refused_at_once_and_an_answer_gives_its_credit_back() {
+  void a_full_queue_refuses_requests_until_one_is_answered() {
     queue.submit(COMMAND, SECOND);
     queue.submit(COMMAND, SECOND);
     assertThat(outcome(queue.submit(COMMAND, SECOND))).isInstanceOf(Outcome.Overloaded.class);
@@ -58,7 +58,7 @@ class RequestQueueTest {
   }
 
   @Test
-  void a_listener_is_told_of_each_request_that_failed_and_of_no_other() {
+  void the_failure_listener_receives_only_the_failed_requests() {
     List<Outcome> failures = new ArrayList<>();
     queue.tellFailures(failures::add);
     queue.submit(COMMAND, SECOND);
@@ -73,7 +73,7 @@ class RequestQueueTest {
   }
 
   @Test
-  void a_listener_is_told_how_long_one_committed_command_at_a_time_took() {
+  void latency_is_sampled_for_one_committed_command_at_a_time() {
     List<Long> times = new ArrayList<>();
     queue.tellTimes(times::add);
     Outcome committed = new Outcome.Committed(1, COMMAND);
@@ -92,7 +92,7 @@ class RequestQueueTest {
     assertThat(times).containsExactly(7L);
   }
 
-  /** A leader parses these before it takes them, and would fail at an empty command. */
+  /** The leader parses these requests before it takes them, and would fail on cleared bytes. */
   @Test
   void a_change_of_members_and_a_skip_stay_readable_if_they_expire_after_they_were_drawn() {
     Configuration members = new Configuration(List.of(new Member(new NodeId("a"), 1, "")));
@@ -131,7 +131,7 @@ class RequestQueueTest {
 
   /** A leader in another process, of this version or an earlier one, sends only the text. */
   @Test
-  void a_refusal_that_comes_over_the_wire_gets_its_type_back() {
+  void a_membership_refusal_from_the_wire_is_decoded() {
     Configuration members = new Configuration(List.of(new Member(new NodeId("a"), 1, "")));
     var change = queue.submitMembers(members, members, SECOND).toCompletableFuture();
 
@@ -142,9 +142,9 @@ class RequestQueueTest {
             new MembershipOutcome.Refused(MembershipOutcome.Refusal.STILL_RUNS, "a runs"));
   }
 
-  /** Its deadline comes, on the scheduler's thread, while the node is about to append it. */
+  /** The request expires on the scheduler's thread while the member is about to append it. */
   @Test
-  void a_request_that_was_taken_keeps_its_command_when_its_deadline_comes() {
+  void a_taken_request_keeps_its_command_when_it_expires() {
     var answer = queue.submit(COMMAND, SECOND);
     ClientRequest request = queue.draw().get(0);
     assertThat(request.mayTakeEffect()).isTrue();
@@ -155,7 +155,7 @@ class RequestQueueTest {
   }
 
   @Test
-  void a_request_without_time_is_not_begun() {
+  void a_request_without_a_positive_timeout_times_out_at_once() {
     for (Duration none : List.of(Duration.ZERO, Duration.ofMillis(-1))) {
       assertThat(outcome(queue.submit(COMMAND, none))).isEqualTo(new Outcome.TimedOut(none));
     }
@@ -163,15 +163,15 @@ class RequestQueueTest {
   }
 
   @Test
-  @SuppressWarnings("NullAway") // what a caller does wrong
-  void null_is_the_callers_mistake_and_never_reaches_the_node() {
+  @SuppressWarnings("NullAway") // passes null on purpose
+  void a_null_argument_throws_and_nothing_is_queued() {
     assertThatThrownBy(() -> queue.submit(null, SECOND)).hasMessage("command");
     assertThatThrownBy(() -> queue.submit(COMMAND, null)).isInstanceOf(NullPointerException.class);
     assertThat(queue.draw()).isEmpty();
   }
 
   @Test
-  void a_request_that_nobody_took_was_certainly_not_done_at_its_deadline() {
+  void a_request_that_was_not_taken_times_out_at_its_deadline() {
     var answer = queue.submit(COMMAND, SECOND);
     now.addAndGet(SECOND.toNanos() - 1);
     queue.expire();
@@ -183,7 +183,7 @@ class RequestQueueTest {
   }
 
   @Test
-  void each_request_has_its_own_deadline_whichever_came_first() {
+  void requests_expire_in_the_order_of_their_deadlines() {
     var later = queue.submit(COMMAND, SECOND);
     var sooner = queue.submit(COMMAND, SECOND.dividedBy(2));
     now.addAndGet(SECOND.toNanos() / 2);
@@ -196,7 +196,7 @@ class RequestQueueTest {
   }
 
   @Test
-  void an_answered_request_may_not_take_effect_any_more() {
+  void an_expired_request_can_no_longer_take_effect() {
     queue.submit(COMMAND, SECOND);
     ClientRequest drawn = queue.draw().get(0);
     now.addAndGet(SECOND.toNanos());
@@ -214,7 +214,7 @@ class RequestQueueTest {
   }
 
   @Test
-  void the_first_answer_stays() {
+  void a_second_answer_is_ignored() {
     var answer = queue.submit(COMMAND, SECOND);
     ClientRequest drawn = queue.draw().get(0);
     drawn.complete(new Outcome.NoLeader("first"));
@@ -228,7 +228,7 @@ class RequestQueueTest {
   }
 
   @Test
-  void a_closed_queue_answers_all_that_wait_and_all_that_come() {
+  void a_closed_queue_fails_pending_and_new_requests() {
     var untouched = queue.submit(COMMAND, SECOND);
     var taken = queue.submit(COMMAND, SECOND);
     List<ClientRequest> drawn = queue.draw();

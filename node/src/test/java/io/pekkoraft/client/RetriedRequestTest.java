@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class RetriedRequestTest {
   @Test
-  void only_what_may_act_twice_waits_all_its_time_for_an_answer_that_may_be_lost() {
+  void only_a_non_idempotent_request_uses_its_whole_timeout_for_one_attempt() {
     RequestQueue queue = new RequestQueue(1, () -> 0, Duration.ofMillis(50));
     List<Duration> waits = new ArrayList<>();
     Function<Duration, CompletionStage<Outcome>> unanswered =

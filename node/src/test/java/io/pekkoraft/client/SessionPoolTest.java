@@ -53,7 +53,7 @@ class SessionPoolTest {
   }
 
   @Test
-  void a_command_whose_session_has_ended_goes_by_another_without_a_further_request() {
+  void a_command_whose_session_has_ended_is_retried_at_once_in_a_new_session() {
     assertThat(propose(Refusal.sessionEnded("it is over"), DONE)).isEqualTo(DONE);
 
     assertThat(calls).containsExactly("propose in 1", "close 1", "propose in 2");

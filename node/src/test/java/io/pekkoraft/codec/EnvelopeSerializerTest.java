@@ -84,7 +84,7 @@ class EnvelopeSerializerTest {
 
   @Test
   void a_result_is_read_as_it_was_written() {
-    // Apart from the others, because results are not compared by content.
+    // Tested separately, because equals does not compare the content of a result.
     Outcome.Committed sent = new Outcome.Committed(12, new byte[] {1, 2, 3});
     Envelope read =
         (Envelope) read(serializer.toBinary(new Envelope(HEADER, new ForwardReply(3, 9, sent))));
@@ -95,9 +95,9 @@ class EnvelopeSerializerTest {
     assertThat(result.result()).containsExactly(1, 2, 3);
   }
 
-  /** Short and long payloads: those are copied, these are not. */
+  /** Covers short payloads, which are copied, and long ones, which are not. */
   @Test
-  void a_run_for_several_followers_is_laid_out_once() {
+  void entries_for_several_followers_are_serialized_once() {
     List<LogEntry> entries = new ArrayList<>();
     long hash = 5;
     for (int i = 0; i < 6; i++) {
@@ -113,7 +113,7 @@ class EnvelopeSerializerTest {
       assertThat(toOne).isEqualTo(plain);
       Envelope toAnother = append(2, toOne.message());
       assertThat(serializer.toBinary(toOne)).isEqualTo(serializer.toBinary(plain));
-      some.clear(); // nobody looks at them again
+      some.clear(); // the second message must reuse the serialized entries
       assertThat(read(serializer.toBinary(toAnother))).isEqualTo(append(2, plain.message()));
     }
   }
@@ -137,7 +137,7 @@ class EnvelopeSerializerTest {
   }
 
   @Test
-  void a_header_that_comes_again_is_not_built_again() {
+  void a_repeated_header_is_read_from_the_cache() {
     byte[] frame = serializer.toBinary(new Envelope(HEADER, new PeerMessage.OtherLife(1)));
 
     Header first = ((Envelope) read(frame)).header();
@@ -156,7 +156,7 @@ class EnvelopeSerializerTest {
   }
 
   @Test
-  void what_a_later_version_adds_to_a_header_is_passed_over() {
+  void header_fields_of_a_later_version_are_skipped() {
     Envelope sent = new Envelope(HEADER, new PeerMessage.OtherLife(1));
     byte[] frame = serializer.toBinary(sent);
     int lengthAt = Frame.PROLOGUE_BYTES + 1;
@@ -171,7 +171,7 @@ class EnvelopeSerializerTest {
   }
 
   @Test
-  void what_is_not_in_the_list_cannot_be_sent() {
+  void an_unregistered_type_cannot_be_sent() {
     assertThatThrownBy(() -> serializer.toBinary("text"))
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> serializer.toBinary(new NodeCommand.Persisted(1)))
@@ -180,7 +180,7 @@ class EnvelopeSerializerTest {
   }
 
   @Test
-  void what_could_not_be_read_again_is_not_sent() {
+  void a_message_that_the_receiver_could_not_read_is_not_written() {
     refusesToWrite(new Heartbeat(1L << 62, 0, 0, 0));
     refusesToWrite(new Heartbeat(1, -1, 0, 0));
     LogEntry entry = LogEntry.following(5, 1, 1, LogEntry.Kind.NO_OP, new byte[0]);
@@ -196,7 +196,7 @@ class EnvelopeSerializerTest {
   }
 
   @Test
-  void after_a_refusal_the_next_message_goes_through() {
+  void the_serializer_still_works_after_refusing_a_message() {
     refusesToWrite(new Heartbeat(-1, 0, 0, 0));
     Envelope sent = new Envelope(HEADER, new Heartbeat(1, 0, 0, 0));
 
@@ -204,7 +204,7 @@ class EnvelopeSerializerTest {
   }
 
   @Test
-  void a_reason_that_is_too_long_is_cut() {
+  void a_reason_that_is_too_long_is_truncated() {
     Outcome.Rejected sent = new Outcome.Rejected("é".repeat(9_000));
     Envelope read =
         (Envelope) read(serializer.toBinary(new Envelope(HEADER, new ForwardReply(1, 1, sent))));

@@ -33,19 +33,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Bytes that no member would send. One named exception may come of them, nothing else. {@code
+ * Checks that malformed input causes {@link MalformedBytesException} and no other failure. {@code
  * -Draft.frames=N} reads N mutated frames.
  */
 @Tag("slow")
 class HostileBytesTest {
   private static final int FRAMES = Integer.getInteger("raft.frames", 100_000);
 
-  /** After so many, no class is loaded any more that a frame can ask for. */
+  /** Enough frames to load all classes that decoding needs, before allocations are measured. */
   private static final int WARM_UP_FRAMES = 100_000;
 
   private static final AtomicBoolean CANARY = new AtomicBoolean();
 
-  /** Would be noticed if bytes could bring it to life. */
+  /** Sets a flag if the input causes this class to be initialized. */
   public static final class Canary {
     static {
       CANARY.set(true);
@@ -55,8 +55,8 @@ class HostileBytesTest {
   private final EnvelopeSerializer serializer = new EnvelopeSerializer();
 
   @Test
-  @Timeout(value = 3, unit = TimeUnit.HOURS) // a second, unless told to read more
-  void mutated_frames_are_refused_by_the_named_exception_and_cost_little() throws IOException {
+  @Timeout(value = 3, unit = TimeUnit.HOURS) // takes a second, unless raft.frames is raised
+  void mutated_frames_are_refused_as_malformed_and_allocate_little() throws IOException {
     List<byte[]> frames = new ArrayList<>();
     RandomMessages messages = new RandomMessages(5);
     for (int i = 0; i < 10 * messages.types(); i++) {
@@ -65,7 +65,7 @@ class HostileBytesTest {
 
     readMutations(frames, WARM_UP_FRAMES, Long.MAX_VALUE);
     int accepted = readMutations(frames, FRAMES, 8192);
-    // As QualityFigures of the test kit would, which this module does not see.
+    // Uses the format of the test kit's QualityFigures, on which this module cannot depend.
     Path figures = Path.of("target/quality", System.getProperty("raft.quality.column", "verify"));
     Files.createDirectories(figures);
     Files.writeString(
@@ -77,9 +77,7 @@ class HostileBytesTest {
             FRAMES - accepted));
   }
 
-  /**
-   * Returns how many were good frames by chance, most of them because their checksum was corrected.
-   */
+  /** Returns how many mutated frames were still valid, mostly because of a corrected checksum. */
   private int readMutations(List<byte[]> frames, int count, long allowedBesideTwiceTheSize) {
     Random random = new Random(42);
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
@@ -99,7 +97,7 @@ class HostileBytesTest {
       }
       if (value != null) {
         accepted++;
-        // Without a fitting checksum only an unchanged frame passes.
+        // Unless the checksum was corrected, only an unchanged frame may be accepted.
         if (!resealed && frames.stream().noneMatch(known -> Arrays.equals(known, frame))) {
           throw new AssertionError("mutation " + i + " passed the checksum");
         }
@@ -112,7 +110,7 @@ class HostileBytesTest {
 
   @Test
   void an_unknown_type_number_is_refused() {
-    // As the message, as the envelope, and Kryo's own number for a string.
+    // An unregistered id, a message without an envelope, Kryo's id for a string, and null.
     refuses(frame(body -> body.writeVarInt(99 + 2, true)), "99");
     refuses(frame(body -> body.writeVarInt(24 + 2, true)), "expected a Envelope");
     refuses(frame(body -> body.writeVarInt(1 + 2, true)), "no message has the type number 1");
@@ -173,7 +171,7 @@ class HostileBytesTest {
                 EnvelopeSerializerTest.HEADER,
                 new PeerMessage.ForwardProposal(
                     1, 1, new io.pekkoraft.message.Bytes(new byte[100]))));
-    // The length of the command, one byte before its 100, becomes 2^28 - 1 in four.
+    // Replace the command's one-byte length with a four-byte varint for 2^28 - 1.
     byte[] claims = Arrays.copyOf(valid, valid.length);
     int at = claims.length - 101;
     claims[at] = claims[at + 1] = claims[at + 2] = -1;
@@ -187,7 +185,7 @@ class HostileBytesTest {
   }
 
   @Test
-  void every_cut_is_refused_but_for_what_an_older_version_says() {
+  void a_truncated_frame_is_refused_unless_it_is_valid_in_an_older_version() {
     RandomMessages messages = new RandomMessages(6);
     for (int type = 0; type < messages.types(); type++) {
       var envelope = messages.envelope(type);
@@ -212,7 +210,7 @@ class HostileBytesTest {
     }
   }
 
-  /** Behind the prologue; -1 if nowhere. */
+  /** Returns the offset of the first difference after the prologue, or -1 if there is none. */
   private static int differsAt(byte[] one, byte[] other) {
     int from = Frame.PROLOGUE_BYTES;
     return Arrays.mismatch(one, from, one.length, other, from, other.length);
@@ -270,7 +268,7 @@ class HostileBytesTest {
     }
   }
 
-  /** Makes the checksum fit, so that the checks behind it are reached. */
+  /** Corrects the checksum, so that the later checks are reached. */
   static void seal(byte[] frame) {
     CRC32C crc = new CRC32C();
     crc.update(frame, Frame.PROLOGUE_BYTES, frame.length - Frame.PROLOGUE_BYTES);

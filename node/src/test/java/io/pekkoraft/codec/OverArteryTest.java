@@ -24,7 +24,7 @@ import org.apache.pekko.testkit.javadsl.TestKit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What cannot be read costs the receiver that message, not the actor and not the connection. */
+/** An unreadable message is dropped, and the receiving actor and the connection keep working. */
 @Tag("slow")
 class OverArteryTest {
 
@@ -32,7 +32,7 @@ class OverArteryTest {
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Garbage(byte[] bytes) {}
 
-  /** Takes the place of the real serializer at a sender that does not play by the rules. */
+  /** Replaces the sender's serializer, so that it can send malformed bytes. */
   public static final class GarbageSerializer extends SerializerWithStringManifest {
     private final EnvelopeSerializer real = new EnvelopeSerializer();
 

@@ -58,7 +58,7 @@ class SerializationCheckTest {
   }
 
   @Test
-  void a_type_without_or_with_another_serializer_is_refused() {
+  void a_type_with_a_missing_or_wrong_serializer_is_refused() {
     ActorSystem started =
         start(
             """

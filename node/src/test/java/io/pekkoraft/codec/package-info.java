@@ -1,4 +1,4 @@
-/** What is sent is read again, and what is not a message is refused. */
+/** Tests that messages survive serialization, and that malformed input is refused. */
 @NullMarked
 package io.pekkoraft.codec;
 

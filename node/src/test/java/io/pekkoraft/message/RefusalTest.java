@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class RefusalTest {
   @Test
-  void the_end_of_a_session_is_recognized_in_the_words_of_every_release() {
+  void an_ended_session_is_recognized_by_the_phrase_of_earlier_releases() {
     Outcome released =
         new Outcome.Rejected(
             "session 7 is over: it was closed, or not used for its time to live; open another");
@@ -23,7 +23,7 @@ class RefusalTest {
   }
 
   @Test
-  void each_cause_survives_as_an_outcome() {
+  void each_cause_is_decoded_from_its_outcome() {
     assertThat(Refusal.of(Refusal.sessionEnded("it is over"))).isEqualTo(Refusal.SESSION_ENDED);
     assertThat(Refusal.of(Refusal.otherEpoch(-1))).isEqualTo(Refusal.OTHER_EPOCH);
     assertThat(Refusal.of(Refusal.MEMBER_IS_STOPPING)).isEqualTo(Refusal.MEMBER_STOPPED);
@@ -36,13 +36,13 @@ class RefusalTest {
   }
 
   @Test
-  void any_other_rejection_is_the_fault_of_the_request() {
+  void any_other_rejection_means_an_invalid_request() {
     assertThat(Refusal.of(new Outcome.Rejected("entry 7 is skipped on all members")))
         .isEqualTo(Refusal.INVALID);
   }
 
   @Test
-  void a_command_that_may_be_done_has_no_other_cause_whatever_its_reason_quotes() {
+  void an_indeterminate_outcome_is_unanswered_even_if_its_reason_quotes_another_cause() {
     String quoted = ((Outcome.Rejected) Refusal.SESSION_CLOSED).reason();
 
     assertThat(Refusal.of(new Outcome.Indeterminate("lost; asked again: " + quoted)))

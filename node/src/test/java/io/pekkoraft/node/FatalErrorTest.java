@@ -29,17 +29,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * What a process cannot survive, as a lack of memory, ends it: nothing of it leads on. Pekko does
- * that, by {@code System.exit}, unless it is told to end the actor system alone, as here.
- */
+/** A fatal error, such as an {@code OutOfMemoryError}, must end the process and its leadership. Pekko normally calls {@code System.exit}. This test configures it to terminate only the actor system. */
 class FatalErrorTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   @TempDir Path temp;
 
-  /** Has no memory left for a command that is not empty. */
-  private record Hungry(boolean appliesQuickly) implements StateMachine {
+  /** Throws an {@code OutOfMemoryError} for any non-empty command. */
+  private record OutOfMemoryMachine(boolean appliesQuickly) implements StateMachine {
     @Override
     public byte[] apply(long index, byte[] command) {
       if (command.length > 0) {
@@ -86,7 +83,7 @@ class FatalErrorTest {
             7,
             new Configuration(List.of(new Member(self, 7, "pekko://dies"))),
             true,
-            new Hungry(quick),
+            new OutOfMemoryMachine(quick),
             temp.resolve("snapshots"),
             SettingsReader.protocol(system.settings().config().getConfig("pekko-raft")),
             "pekko-raft.persistence.journal",
@@ -96,7 +93,7 @@ class FatalErrorTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void a_lack_of_memory_in_the_state_machine_ends_all_and_is_no_answer(boolean quick)
+  void an_out_of_memory_error_terminates_the_system_and_the_command_is_indeterminate(boolean quick)
       throws Exception {
     ActorSystem<Void> system = system();
     try {
@@ -111,7 +108,7 @@ class FatalErrorTest {
     }
   }
 
-  /** A quick one is asked on the member's thread, once its actor has done all it was told. */
+  /** A quick state machine runs on the member's thread, but only once its own actor is idle. */
   private static boolean isAppliedOnItsThread(Outcome outcome, boolean quick) {
     return outcome instanceof Outcome.Committed done
         && new String(done.result(), UTF_8).contains("state-machine") != quick;

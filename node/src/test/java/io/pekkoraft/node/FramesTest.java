@@ -44,7 +44,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The largest messages of the largest settings that a start allows, over Artery. */
+/** Sends the largest messages that the startup check of the size settings allows over Artery. */
 @Tag("slow")
 class FramesTest {
   private static final int MOST = Transport.MAX_BYTES;
@@ -140,7 +140,7 @@ class FramesTest {
   }
 
   @Test
-  void whatever_a_start_allows_arrives() {
+  void messages_of_the_largest_allowed_sizes_arrive() {
     checkSizes(settings(MOST_APPEND_BYTES, MOST_BYTES, MOST_BYTES));
     refuses("max-append-bytes", settings(MOST_APPEND_BYTES + 1, 1, 1));
     refuses("max-command-bytes", settings(1, MOST_BYTES + 1, 1));
@@ -165,7 +165,7 @@ class FramesTest {
   }
 
   @Test
-  void what_a_start_refuses_would_be_lost() {
+  void a_message_of_a_size_that_the_startup_check_refuses_is_lost() {
     refuses("max-command-bytes", settings(1, MOST, 1));
 
     remote.tell(new Envelope(HEADER, append(1, MOST)));

@@ -9,9 +9,9 @@ import org.junit.jupiter.api.Test;
 
 class NodeObserversTest {
 
-  /** What is not passed on is heard by nobody, the log included. */
+  /** An event that the combined observer does not forward would not even be logged. */
   @Test
-  void all_that_a_node_decides_reaches_every_observer() throws NoSuchMethodException {
+  void the_combined_observer_overrides_every_method() throws NoSuchMethodException {
     Class<?> both =
         Stream.of(NodeObservers.class.getDeclaredClasses())
             .filter(NodeObserver.class::isAssignableFrom)

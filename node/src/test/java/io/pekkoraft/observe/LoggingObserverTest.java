@@ -15,14 +15,14 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** What people read of a node that takes no part any more. */
+/** Tests the line that is logged when a member fails. */
 class LoggingObserverTest {
 
-  private static List<ILoggingEvent> said(RuntimeException cause) {
+  private static List<ILoggingEvent> logged(RuntimeException cause) {
     Logger logger = (Logger) LoggerFactory.getLogger("io.pekkoraft.node");
-    ListAppender<ILoggingEvent> said = new ListAppender<>();
-    said.start();
-    logger.addAppender(said);
+    ListAppender<ILoggingEvent> logged = new ListAppender<>();
+    logged.start();
+    logger.addAppender(logged);
     logger.setAdditive(false);
     logger.setLevel(Level.INFO);
     try {
@@ -37,16 +37,16 @@ class LoggingObserverTest {
               GroupLogs.unlimited())
           .failed(String.valueOf(cause.getMessage()), cause);
     } finally {
-      logger.detachAppender(said);
+      logger.detachAppender(logged);
       logger.setAdditive(true);
       logger.setLevel(null);
     }
-    return said.list;
+    return logged.list;
   }
 
   @Test
-  void an_old_copy_is_told_what_helps_and_not_where_it_was_found_out() {
-    assertThat(said(Readmission.ofLostLog()))
+  void a_lost_log_is_logged_with_the_remedy_and_without_a_stack_trace() {
+    assertThat(logged(Readmission.ofLostLog()))
         .singleElement()
         .satisfies(
             line -> {
@@ -56,8 +56,8 @@ class LoggingObserverTest {
   }
 
   @Test
-  void a_mistake_of_the_program_is_told_with_its_place() {
-    assertThat(said(new IllegalStateException("a handler threw")))
+  void an_unexpected_exception_is_logged_with_its_stack_trace() {
+    assertThat(logged(new IllegalStateException("a handler threw")))
         .singleElement()
         .satisfies(line -> assertThat(line.getThrowableProxy()).isNotNull());
   }

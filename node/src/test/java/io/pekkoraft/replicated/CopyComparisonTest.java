@@ -22,7 +22,7 @@ import scala.Option;
 import scala.Some;
 import scala.math.Ordering;
 
-/** Which differences between a state and its copy are reported, and in which words. */
+/** Tests which differences between a state and its copy are reported, and their descriptions. */
 class CopyComparisonTest {
   private record Box(Object item) {}
 
@@ -110,7 +110,7 @@ class CopyComparisonTest {
   }
 
   @Test
-  void values_of_scala_are_compared_by_their_parts() {
+  void scala_values_are_compared_by_their_parts() {
     assertThat(found(new Some<>(1L), new Some<>(1)))
         .startsWith("Box.item.value is a java.lang.Long");
     assertThat(found(new Some<>(1L), Option.empty())).contains("comes back as a scala.None");
@@ -121,7 +121,7 @@ class CopyComparisonTest {
   }
 
   @Test
-  void a_collection_of_scala_that_comes_back_in_another_order_is_found() {
+  void a_reordered_scala_collection_is_reported() {
     Ordering<String> natural = Ordering.String$.MODULE$;
     var rising = new scala.collection.immutable.TreeSet<>(natural).incl("a").incl("b");
     var falling = new scala.collection.immutable.TreeSet<>(natural.reverse()).incl("a").incl("b");
@@ -140,7 +140,7 @@ class CopyComparisonTest {
         .startsWith("Box.item.right is a java.lang.Long");
   }
 
-  /** Its child refers back to it. */
+  /** Returns a parent whose only child refers back to it. */
   private static Box parentOfOne() {
     Object[] children = new Object[1];
     Box parent = new Box(children);
@@ -149,7 +149,7 @@ class CopyComparisonTest {
   }
 
   @Test
-  void a_value_that_the_copy_shares_too_is_not_compared_for_each_way_to_it() {
+  void a_shared_value_is_not_compared_again_for_each_path_to_it() {
     Object state = 1;
     Object copy = 1;
     for (int i = 0; i < 60; i++) {

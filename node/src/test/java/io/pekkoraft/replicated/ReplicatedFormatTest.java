@@ -74,7 +74,7 @@ class ReplicatedFormatTest {
     assertThat(ReplyLayout.refused("x".repeat(1025))).hasSize(1 + 1024);
   }
 
-  /** Members of different releases compare it, and snapshots hold it. */
+  /** Members of different releases compare the digest, and snapshots store it. */
   @Test
   void the_digest_of_a_reply_stays_the_same() {
     assertThat(ReplyLayout.notKept(hex("d0" + FIVE))).isEqualTo(hex("d3 a47cb7d6bd00e6e5"));
@@ -93,7 +93,7 @@ class ReplicatedFormatTest {
   }
 
   @Test
-  void beside_many_keys_the_state_is_captured_with_the_same_bytes() throws IOException {
+  void with_many_idempotency_keys_the_state_is_captured_in_the_snapshot_format() throws IOException {
     ReplicatedMachine<Long> machine = new ReplicatedMachine<>(COUNTER, PEKKO.system());
     assertThat(machine.capture()).isNull();
     machine.sessionsUse(64 << 20, 64 << 20, key -> false);

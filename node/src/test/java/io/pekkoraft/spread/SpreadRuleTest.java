@@ -77,7 +77,7 @@ class SpreadRuleTest {
   }
 
   @Test
-  void groups_on_the_same_processes_end_even_with_the_fewest_moves() {
+  void groups_on_the_same_processes_are_balanced_with_the_fewest_moves() {
     for (int seed = 1; seed <= SEEDS; seed++) {
       int processes = 1 + seed % 7;
       Model model = new Model(seed, processes, processes, seed);
@@ -106,7 +106,7 @@ class SpreadRuleTest {
   }
 
   @Test
-  void the_moves_end_although_processes_do_not_run_all_their_groups() {
+  void the_moves_terminate_even_if_processes_do_not_run_all_their_groups() {
     for (int seed = 1; seed <= SEEDS; seed++) {
       Model model = new Model(seed, 3 + seed % 4, 3, 10 + seed / 2);
       for (int i = 0; i < model.leaders.size(); i++) {
@@ -136,7 +136,7 @@ class SpreadRuleTest {
   }
 
   @Test
-  void the_odd_group_stays_where_it_is_while_a_process_is_away() {
+  void an_imbalance_of_one_group_causes_no_move_while_a_process_is_down() {
     Model model = new Model(1, 3, 3, 9);
     model.running.forEach(running -> running.remove(2));
     model.settle();
