@@ -37,8 +37,8 @@ import org.slf4j.LoggerFactory;
  * that say otherwise.
  */
 final class ClientEndpoint {
-  /** Tells the actor to call {@link #leave}. */
-  static final Object LEAVE = new Object();
+  /** Tells the actor to call {@link #flush}. */
+  static final Object FLUSH = new Object();
 
   private static final Logger LOG = LoggerFactory.getLogger(ClientEndpoint.class);
 
@@ -85,14 +85,14 @@ final class ClientEndpoint {
       };
 
   /**
-   * @param signal sends {@link #LEAVE} to the actor; called by any thread
+   * @param signal sends {@link #FLUSH} to the actor; called by any thread
    */
   ClientEndpoint(Clients clients, Runnable signal) {
     this.clients = clients;
     this.signal = signal;
   }
 
-  void hear(ClientEnvelope envelope) {
+  void receive(ClientEnvelope envelope) {
     Caller caller;
     try {
       caller =
@@ -201,7 +201,7 @@ final class ClientEndpoint {
     }
   }
 
-  void leave() {
+  void flush() {
     signalled.set(false);
     Map<Caller, List<Answered>> all = new LinkedHashMap<>();
     for (Outgoing next = outgoing.poll(); next != null; next = outgoing.poll()) {

@@ -58,10 +58,10 @@ public final class Clients implements Extension {
                     context -> {
                       ClientEndpoint endpoint =
                           new ClientEndpoint(
-                              this, () -> context.getSelf().tell(ClientEndpoint.LEAVE));
+                              this, () -> context.getSelf().tell(ClientEndpoint.FLUSH));
                       return Behaviors.receiveMessage(
                           message -> {
-                            hear(endpoint, message);
+                            receive(endpoint, message);
                             return Behaviors.same();
                           });
                     }),
@@ -75,11 +75,11 @@ public final class Clients implements Extension {
     return ID.apply(system);
   }
 
-  private void hear(ClientEndpoint endpoint, Object message) {
+  private void receive(ClientEndpoint endpoint, Object message) {
     if (!(message instanceof ClientEnvelope envelope)) {
-      endpoint.leave();
+      endpoint.flush();
     } else if (envelope.fromClient()) {
-      endpoint.hear(envelope);
+      endpoint.receive(envelope);
     } else {
       ActorRef<? super ClientEnvelope> client = clients.get(envelope.client());
       if (client != null) {

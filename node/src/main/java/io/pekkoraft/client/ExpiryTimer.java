@@ -85,7 +85,7 @@ public final class ExpiryTimer implements Extension {
     }
     Entry entry = new Entry(added++, queue, tell);
     entries.add(entry);
-    queue.tellDeadlines(() -> watch(entry));
+    queue.setDeadlineListener(() -> watch(entry));
     watch(entry);
     return () -> remove(entry);
   }

@@ -122,7 +122,7 @@ public final class RequestQueue implements RequestChannel {
   }
 
   /** Sets a listener that runs, on any thread, when {@link #hasDeadlines} may have become true. */
-  public void tellDeadlines(Runnable listener) {
+  public void setDeadlineListener(Runnable listener) {
     onDeadline = listener;
   }
 

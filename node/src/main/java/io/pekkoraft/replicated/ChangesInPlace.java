@@ -19,7 +19,7 @@ final class ChangesInPlace {
   }
 
   /** Whether no handler has returned a new state yet, so that all changes were made in place. */
-  boolean isOnlyWay() {
+  boolean areAllInPlace() {
     return !isStateReplaced;
   }
 
@@ -35,7 +35,7 @@ final class ChangesInPlace {
     return hasChanged;
   }
 
-  void checkEnds() {
+  void finishCheck() {
     before = now;
     now = new IdentityHashMap<>();
   }

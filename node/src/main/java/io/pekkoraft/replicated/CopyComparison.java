@@ -151,7 +151,7 @@ final class CopyComparison {
     } else if (first == null) {
       visited.put(value, new Visited(copy, place));
       compareParts(value, copy, place);
-    } else if ((changes.isOnlyWay() && !place.isInRecord())
+    } else if ((changes.areAllInPlace() && !place.isInRecord())
         || changes.hasChanged(value, ValueClass.shallowHash(value))) {
       // Records and copy-on-write states often share objects that are never modified. Sharing is
       // therefore reported there only after the object has changed.
@@ -299,7 +299,7 @@ final class CopyComparison {
     } else if (isSorted(value)
         && !isSorted(copy)
         && ValueClass.of(value).isMutable()
-        && (changes.isOnlyWay() || changes.hasChanged(value, ValueClass.shallowHash(keys)))) {
+        && (changes.areAllInPlace() || changes.hasChanged(value, ValueClass.shallowHash(keys)))) {
       differs(place, otherClass(value, copy) + ", which does not sort what is added", DECLARE);
     }
   }

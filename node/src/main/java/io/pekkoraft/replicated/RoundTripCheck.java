@@ -104,7 +104,7 @@ final class RoundTripCheck {
       LOG.debug("'{}': the state cannot be compared with its copy", name, e);
       return List.of();
     } finally {
-      changes.checkEnds();
+      changes.finishCheck();
     }
   }
 

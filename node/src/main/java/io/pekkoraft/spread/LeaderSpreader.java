@@ -195,7 +195,7 @@ public final class LeaderSpreader implements Extension {
 
   /** Returns false if the rule proposes nothing. */
   private boolean beginMove(Pool pool) {
-    List<SpreadRule.Led> groups =
+    List<SpreadRule.GroupView> groups =
         pool.members.values().stream()
             .flatMap(member -> member.view(id -> !pausedUntilNanos.containsKey(id)).stream())
             .toList();

@@ -31,7 +31,7 @@ final class SpreadRule {
    * @param candidates the voters that are not witnesses, sorted
    * @param successors the candidates that could take over now; empty unless this process leads
    */
-  record Led(String name, List<NodeId> candidates, NodeId leader, List<NodeId> successors) {}
+  record GroupView(String name, List<NodeId> candidates, NodeId leader, List<NodeId> successors) {}
 
   /** A set of groups, and one of its candidates. */
   record Target(List<NodeId> candidates, NodeId node) {}
@@ -54,10 +54,10 @@ final class SpreadRule {
    *
    * @param guessed the targets of its earlier guesses
    */
-  static Optional<Move> decide(NodeId self, List<Led> groups, Set<Target> guessed) {
-    Map<List<NodeId>, List<Led>> sets = new LinkedHashMap<>();
+  static Optional<Move> decide(NodeId self, List<GroupView> groups, Set<Target> guessed) {
+    Map<List<NodeId>, List<GroupView>> sets = new LinkedHashMap<>();
     Map<NodeId, Double> surplus = new HashMap<>();
-    for (Led group : groups) {
+    for (GroupView group : groups) {
       sets.computeIfAbsent(group.candidates(), absent -> new ArrayList<>()).add(group);
       surplus.merge(group.leader(), 1.0, Double::sum);
       for (NodeId candidate : group.candidates()) {
@@ -75,8 +75,8 @@ final class SpreadRule {
   }
 
   /** Returns a move within the set to the target, if it leads fewer groups. The gap counts only groups that the target could take. The target may not run the others, in which case it would see the opposite gap and hand the leadership back. */
-  private static Optional<Move> move(List<Led> set, NodeId to) {
-    List<Led> movable = set.stream().filter(group -> group.successors().contains(to)).toList();
+  private static Optional<Move> move(List<GroupView> set, NodeId to) {
+    List<GroupView> movable = set.stream().filter(group -> group.successors().contains(to)).toList();
     long gap = movable.size() - ledBy(to, set);
     return movable.stream()
         .min(Comparator.comparingInt(group -> group.successors().size()))
@@ -85,16 +85,16 @@ final class SpreadRule {
   }
 
   /** Returns this process's fair share of the set, excluding candidates known to be unfit. */
-  private static double share(NodeId self, List<Led> set) {
+  private static double share(NodeId self, List<GroupView> set) {
     Set<NodeId> fit = new HashSet<>();
-    for (Led group : set) {
+    for (GroupView group : set) {
       fit.add(group.leader());
       fit.addAll(group.successors());
     }
     return (double) set.size() / (fit.contains(self) ? fit.size() : set.get(0).candidates().size());
   }
 
-  private static long ledBy(NodeId node, List<Led> groups) {
+  private static long ledBy(NodeId node, List<GroupView> groups) {
     return groups.stream().filter(group -> group.leader().equals(node)).count();
   }
 }

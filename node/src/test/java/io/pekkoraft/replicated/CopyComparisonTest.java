@@ -43,7 +43,7 @@ class CopyComparisonTest {
 
   private String found(Object state, Object copy) {
     Set<String> found = CopyComparison.differences(new Box(state), new Box(copy), changes);
-    changes.checkEnds();
+    changes.finishCheck();
     return String.join("\n", found);
   }
 

@@ -44,13 +44,13 @@ class SpreadRuleTest {
     }
 
     Optional<SpreadRule.Move> decide(NodeId self) {
-      List<SpreadRule.Led> seen = new ArrayList<>();
+      List<SpreadRule.GroupView> seen = new ArrayList<>();
       for (int i = 0; i < leaders.size(); i++) {
         List<NodeId> others = new ArrayList<>(running.get(i));
         if (others.remove(self)) {
           NodeId leader = leaders.get(i);
           seen.add(
-              new SpreadRule.Led(
+              new SpreadRule.GroupView(
                   "" + i, candidates.get(i), leader, leader.equals(self) ? others : List.of()));
         }
       }
@@ -124,10 +124,10 @@ class SpreadRuleTest {
   @Test
   void a_guess_is_made_only_once() {
     NodeId a = NodeId.of("a");
-    List<SpreadRule.Led> groups =
+    List<SpreadRule.GroupView> groups =
         Stream.of("b", "c")
             .map(NodeId::of)
-            .map(other -> new SpreadRule.Led("with " + other, List.of(a, other), a, List.of(other)))
+            .map(other -> new SpreadRule.GroupView("with " + other, List.of(a, other), a, List.of(other)))
             .toList();
     Set<SpreadRule.Target> guessed = new HashSet<>();
     guessed.add(SpreadRule.decide(a, groups, guessed).orElseThrow().target());
