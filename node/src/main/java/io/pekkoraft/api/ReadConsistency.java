@@ -72,7 +72,7 @@ public sealed interface ReadConsistency {
   record AtMost(Duration age) implements ReadConsistency {
     public AtMost {
       if (age.isNegative()) {
-        throw new IllegalArgumentException("no state is of the future: " + age);
+        throw new IllegalArgumentException("the age must not be negative: " + age);
       }
     }
   }
@@ -84,7 +84,7 @@ public sealed interface ReadConsistency {
   record NotBefore(long index) implements ReadConsistency {
     public NotBefore {
       if (index < 0) {
-        throw new IllegalArgumentException("no entry stands at " + index);
+        throw new IllegalArgumentException("the index must not be negative: " + index);
       }
     }
   }

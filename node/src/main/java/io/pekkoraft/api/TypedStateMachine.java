@@ -89,7 +89,7 @@ public abstract class TypedStateMachine<C, Q, A> implements StateMachine {
   /** Always throws. The member calls the overload that takes a context. */
   @Override
   public final byte[] apply(long index, byte[] command) {
-    throw new UnsupportedOperationException("a typed state machine is told more than the index");
+    throw new UnsupportedOperationException("a typed state machine needs the command's context");
   }
 
   @Override

@@ -67,7 +67,7 @@ public final class ClientSession implements RaftSession {
       Duration timeToLive,
       EpochBinding viewEpoch) {
     if (timeToLive.isNegative() || timeToLive.isZero()) {
-      throw new IllegalArgumentException("a session has to live for some time, not " + timeToLive);
+      throw new IllegalArgumentException("a session's time to live must be positive, not " + timeToLive);
     }
     this.client = client;
     this.scheduler = scheduler;

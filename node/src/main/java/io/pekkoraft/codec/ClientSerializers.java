@@ -114,7 +114,7 @@ final class ClientSerializers {
       long timeoutNanos = Fields.readCounter(input, "time");
       byte[] command = Fields.readBytes(input, "command", Limits.MAX_FRAME_BYTES);
       if (kind == SESSION && SessionRequest.ofBytes(command) instanceof SessionRequest.Tick) {
-        throw new MalformedBytesException("the leader alone says how late it is");
+        throw new MalformedBytesException("only the leader may advance the log time");
       }
       return new Request(
           id,
@@ -132,7 +132,7 @@ final class ClientSerializers {
         case AT_MOST -> ReadConsistency.atMost(Duration.ofNanos(Fields.readCounter(input, "age")));
         case LOCAL -> ReadConsistency.local();
         case NOT_BEFORE -> ReadConsistency.notBefore(Fields.readCounter(input, "index"));
-        default -> throw new MalformedBytesException("no request has the kind " + kind);
+        default -> throw new MalformedBytesException("unknown request kind " + kind);
       };
     }
   }
@@ -189,7 +189,7 @@ final class ClientSerializers {
       Bytes bytes = new Bytes(Fields.readBytes(input, "part", Limits.MAX_FRAME_BYTES));
       if (length > Limits.MAX_FRAME_BYTES || from + bytes.length() > length) {
         throw new MalformedBytesException(
-            "no part of " + length + " bytes is at " + from + " with " + bytes);
+            "invalid part: " + bytes + " at offset " + from + " of " + length + " bytes");
       }
       return new Part(request, index, (int) length, (int) from, bytes);
     }

@@ -61,7 +61,7 @@ final class DuplicateProcessSerializers {
       }
       long ending = doubted == ONE_ENDS ? input.readLong() : Header.UNKNOWN_LIFE;
       if (doubted == ONE_ENDS && ending == Header.UNKNOWN_LIFE) {
-        throw new MalformedBytesException("no boot id has to stop");
+        throw new MalformedBytesException("the boot id of the process to stop is missing");
       }
       return new LivesHeard(term, member, readBootIds(input), doubted > 0, ending);
     }

@@ -94,7 +94,7 @@ public final class EnvelopeSerializer extends SerializerWithStringManifest
   private static void checkManifest(String manifest) {
     if (!manifest.equals(MANIFEST)) {
       throw new MalformedBytesException(
-          "no message has this manifest of " + manifest.length() + " characters");
+          "unknown manifest of " + manifest.length() + " characters");
     }
   }
 

@@ -67,7 +67,7 @@ final class ForwardSerializers {
       LogEntry.Kind kind = LogEntry.Kind.of(input.readByte());
       byte[] command = Fields.readBytes(input, "command", Limits.MAX_FRAME_BYTES);
       if (kind == LogEntry.Kind.NO_OP) {
-        throw new IllegalArgumentException("no client asks for an entry of the protocol's own");
+        throw new IllegalArgumentException("a NO_OP entry cannot be forwarded");
       }
       if (kind == LogEntry.Kind.SKIP) {
         SkippedEntry.ofPayload(command);

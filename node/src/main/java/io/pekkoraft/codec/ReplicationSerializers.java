@@ -181,7 +181,7 @@ final class ReplicationSerializers {
       for (int i = 0; i < count; i++) {
         long step = Fields.readCounter(input, "place");
         if (step < 1 || step > previousIndex + entries - index) {
-          throw new MalformedBytesException("a request stands outside of the run");
+          throw new MalformedBytesException("a request's index is outside the message's entries");
         }
         index += step;
         request = Fields.checkCounter("request", request + input.readVarLong(false));

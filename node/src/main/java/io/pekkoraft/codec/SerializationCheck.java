@@ -60,7 +60,7 @@ public final class SerializationCheck {
         problems.add(
             type.getName()
                 + " would go through Java serialization (pekko.actor.allow-java-serialization is"
-                + " on), which runs code that arrives");
+                + " on), which allows remote code execution");
       } else if (found.getClass() != wanted) {
         problems.add(
             type.getName()

@@ -117,6 +117,6 @@ final class WireTypes {
   }
 
   private static String number(@Nullable Registration registration) {
-    return registration == null ? "of nothing" : String.valueOf(registration.getId());
+    return registration == null ? "for null" : String.valueOf(registration.getId());
   }
 }

@@ -971,7 +971,7 @@ public sealed interface PeerMessage extends Carried {
 
   private static void requireSome(List<?> all) {
     if (all.isEmpty()) {
-      throw new IllegalArgumentException("a message about no request");
+      throw new IllegalArgumentException("a message needs at least one request or outcome");
     }
   }
 }

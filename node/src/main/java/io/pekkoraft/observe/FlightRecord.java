@@ -116,7 +116,7 @@ public record FlightRecord(
     String[] head = all.isEmpty() ? new String[0] : all.get(0).split(" ", -1);
     if (head.length != 8 || !head[0].equals(MAGIC)) {
       throw new IllegalArgumentException(
-          "this is no record of a member: it begins with no " + MAGIC);
+          "this is not a flight record: it does not begin with " + MAGIC);
     }
     List<Line> lines = new ArrayList<>(all.size());
     int number = 1;
@@ -165,6 +165,6 @@ public record FlightRecord(
         return way;
       }
     }
-    throw new IllegalArgumentException("'" + sign + "' begins no line");
+    throw new IllegalArgumentException("'" + sign + "' is not a valid line prefix");
   }
 }

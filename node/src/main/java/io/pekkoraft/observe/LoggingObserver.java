@@ -176,7 +176,7 @@ public final class LoggingObserver implements NodeObserver {
     String what = "has stopped taking part in the group: " + reason;
     report(Level.ERROR, what, isExpected ? null : cause);
     if (isExpected) {
-      LOG.debug("{}: that was found out here", name, cause);
+      LOG.debug("{}: stack trace of the failure", name, cause);
     }
   }
 }

@@ -114,7 +114,7 @@ class HostileBytesTest {
     refuses(frame(body -> body.writeVarInt(99 + 2, true)), "99");
     refuses(frame(body -> body.writeVarInt(24 + 2, true)), "expected a Envelope");
     refuses(frame(body -> body.writeVarInt(1 + 2, true)), "no message has the type number 1");
-    refuses(frame(body -> body.writeVarInt(0, true)), "type number of nothing");
+    refuses(frame(body -> body.writeVarInt(0, true)), "type number for null");
 
     byte[] heartbeat = serializer.toBinary(envelope());
     int typeAt = heartbeat.length - 2;
