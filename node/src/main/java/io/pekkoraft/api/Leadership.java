@@ -100,7 +100,10 @@ public final class Leadership {
     return shown(() -> 0);
   }
 
-  /** Returns a read-only view that runs a task before each lease check. The task returns the number of nanoseconds for which it blocked. */
+  /**
+   * Returns a read-only view that runs a task before each lease check. The task returns the number
+   * of nanoseconds for which it blocked.
+   */
   @InternalApi
   public Leadership shown(LongSupplier beforeLeaseCheck) {
     return new Leadership(this, beforeLeaseCheck);

@@ -267,9 +267,10 @@ public interface RaftGroup extends RaftClient {
   }
 
   /**
-   * Returns this member's events as a stream. Each materialization begins with the current state, and
-   * completes when the member has stopped. A member cannot wait for a consumer, so the stream fails
-   * with a {@link org.apache.pekko.stream.BufferOverflowException} when 1,024 events are waiting.
+   * Returns this member's events as a stream. Each materialization begins with the current state,
+   * and completes when the member has stopped. A member cannot wait for a consumer, so the stream
+   * fails with a {@link org.apache.pekko.stream.BufferOverflowException} when 1,024 events are
+   * waiting.
    *
    * <pre>{@code
    * member.events().runForeach(event -> log.info("{}", event), system);

@@ -64,14 +64,17 @@ public final class RaftRequestException extends RuntimeException {
     return request;
   }
 
-  /** Returns true if the command has taken effect or may still do so, at most once. If the result is false, the command never takes effect and can be sent again. It is always false for a read. */
+  /**
+   * Returns true if the command has taken effect or may still do so, at most once. If the result is
+   * false, the command never takes effect and can be sent again. It is always false for a read.
+   */
   public boolean mayBeDone() {
     return mayBeDone;
   }
 
   /**
-   * Returns the reason. {@link Outcome.Rejected} and {@link Outcome.TooLarge} mean that the request itself
-   * was refused. All others are about the condition of the group.
+   * Returns the reason. {@link Outcome.Rejected} and {@link Outcome.TooLarge} mean that the request
+   * itself was refused. All others are about the condition of the group.
    */
   public Outcome outcome() {
     return outcome;

@@ -55,7 +55,8 @@ public interface RaftSession extends AutoCloseable {
   CompletionStage<Outcome> propose(byte[] command, Duration timeout);
 
   /**
-   * Like {@link #propose(byte[], Duration)}, for a caller that needs the actual send time to compute when the session expires.
+   * Like {@link #propose(byte[], Duration)}, for a caller that needs the actual send time to
+   * compute when the session expires.
    *
    * @param afterWait runs just before the first send, if the command was queued
    */

@@ -17,7 +17,10 @@ import org.apache.pekko.serialization.Serializers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A codec that uses Pekko Serialization. The layout is the serializer's id (4 bytes, little-endian), the manifest (text), and the serialized value. */
+/**
+ * A codec that uses Pekko Serialization. The layout is the serializer's id (4 bytes,
+ * little-endian), the manifest (text), and the serialized value.
+ */
 final class SerializationCodec<T> implements Codec<T> {
   private static final Logger LOG = LoggerFactory.getLogger(Codec.class);
   private static final String MANIFEST = "manifest";

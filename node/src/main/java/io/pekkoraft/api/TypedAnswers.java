@@ -3,7 +3,11 @@ package io.pekkoraft.api;
 import io.pekkoraft.callback.UserCode;
 import java.util.Arrays;
 
-/** The encoding of a {@link TypedStateMachine}'s results: a status byte, followed by the answer if there is one. A result must be equal on all members, so it omits the exception of a failed codec. The encoding must never change, because members compare results with members of earlier releases. */
+/**
+ * The encoding of a {@link TypedStateMachine}'s results: a status byte, followed by the answer if
+ * there is one. A result must be equal on all members, so it omits the exception of a failed codec.
+ * The encoding must never change, because members compare results with members of earlier releases.
+ */
 final class TypedAnswers {
   static final byte[] UNREADABLE = {1};
   static final byte[] UNWRITABLE = {2};

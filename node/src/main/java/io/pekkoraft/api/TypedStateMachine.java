@@ -16,10 +16,11 @@ import org.slf4j.LoggerFactory;
  * codecs or other methods of {@code StateMachine}. It has a reply type for each command, and it
  * retries safely.
  *
- * <p>A member ignores a command that it cannot decode, such as one with a class or an enum
- * constant that it does not know. The outcome is {@code Indeterminate}, because the command stays
- * in the log, and a member with a newer codec applies it. All members must therefore be able to
- * decode the same commands: upgrade them all before a client sends new ones. The member does not stop at such a command, because one client could then stop the whole group.
+ * <p>A member ignores a command that it cannot decode, such as one with a class or an enum constant
+ * that it does not know. The outcome is {@code Indeterminate}, because the command stays in the
+ * log, and a member with a newer codec applies it. All members must therefore be able to decode the
+ * same commands: upgrade them all before a client sends new ones. The member does not stop at such
+ * a command, because one client could then stop the whole group.
  *
  * <p>A {@link LinkageError} or {@link VirtualMachineError} during decoding concerns only one
  * process, so that member stops applying instead, as if {@link #onCommand} had thrown the error. If
@@ -73,7 +74,12 @@ public abstract class TypedStateMachine<C, Q, A> implements StateMachine {
     }
   }
 
-  /** Rethrows an error that is specific to this process. Other members may be able to decode the command, so this member would diverge if it ignored it. Jackson wraps such errors in checked exceptions, so their causes are searched. An unchecked exception always counts as an unreadable command, because old logs must replay as before. */
+  /**
+   * Rethrows an error that is specific to this process. Other members may be able to decode the
+   * command, so this member would diverge if it ignored it. Jackson wraps such errors in checked
+   * exceptions, so their causes are searched. An unchecked exception always counts as an unreadable
+   * command, because old logs must replay as before.
+   */
   private static void rethrowIfProcessSpecific(Throwable thrown) {
     if (thrown instanceof RuntimeException) {
       return;

@@ -11,7 +11,11 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs tasks that are usually short, but may block, without waking a thread for each.
  *
- * <p>A worker takes tasks until the queue is empty. Before it runs a task, it requests another worker if more tasks are queued. A burst of short tasks therefore wakes few threads, and no task waits behind a blocked one. A fixed pool would deadlock if all its callbacks waited for other requests. Tasks run in no defined order. The queue needs no clock, so it also works on virtual time.
+ * <p>A worker takes tasks until the queue is empty. Before it runs a task, it requests another
+ * worker if more tasks are queued. A burst of short tasks therefore wakes few threads, and no task
+ * waits behind a blocked one. A fixed pool would deadlock if all its callbacks waited for other
+ * requests. Tasks run in no defined order. The queue needs no clock, so it also works on virtual
+ * time.
  */
 final class CallbackQueue implements Executor {
   private static final Logger LOG = LoggerFactory.getLogger(CallbackQueue.class);

@@ -42,7 +42,11 @@ public final class Completions implements Extension {
     return ID.apply(system);
   }
 
-  /** Returns a stage with the same result that is completed on the {@link #executor}. Cancelling it does not cancel the given stage. Returns the given stage itself if it is already complete, or if {@code pekko-raft.direct-completion} is on. */
+  /**
+   * Returns a stage with the same result that is completed on the {@link #executor}. Cancelling it
+   * does not cancel the given stage. Returns the given stage itself if it is already complete, or
+   * if {@code pekko-raft.direct-completion} is on.
+   */
   public <T> CompletionStage<T> handOver(CompletionStage<T> stage) {
     if (isDirect || isComplete(stage)) {
       return stage;
@@ -63,12 +67,19 @@ public final class Completions implements Extension {
     return stage.getClass() == CompletableFuture.class && stage.toCompletableFuture().isDone();
   }
 
-  /** Returns the executor for application code, regardless of {@code pekko-raft.direct-completion}. Tasks may block and may run concurrently. After the actor system has terminated, they run on the calling thread instead of being rejected. */
+  /**
+   * Returns the executor for application code, regardless of {@code pekko-raft.direct-completion}.
+   * Tasks may block and may run concurrently. After the actor system has terminated, they run on
+   * the calling thread instead of being rejected.
+   */
   public Executor executor() {
     return executor;
   }
 
-  /** Returns the executor for a blocking callback on a stage from {@link #handOver}. It switches threads only with direct completion, because otherwise the stage has already done so. */
+  /**
+   * Returns the executor for a blocking callback on a stage from {@link #handOver}. It switches
+   * threads only with direct completion, because otherwise the stage has already done so.
+   */
   public Executor forBlocking() {
     return isDirect ? executor : Runnable::run;
   }

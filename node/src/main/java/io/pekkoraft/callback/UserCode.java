@@ -40,7 +40,11 @@ public final class UserCode {
     }
   }
 
-  /** Like {@link #run}, but passes fatal errors to the handler too. Use it inside a completion stage, which would swallow a rethrown error, so that a watch or a leader's work would stop unnoticed. */
+  /**
+   * Like {@link #run}, but passes fatal errors to the handler too. Use it inside a completion
+   * stage, which would swallow a rethrown error, so that a watch or a leader's work would stop
+   * unnoticed.
+   */
   public static boolean runInStage(Runnable code, Consumer<Throwable> onFailure) {
     try {
       code.run();

@@ -1,7 +1,7 @@
 /**
- * Protects members from the application's code. {@link io.pekkoraft.callback.UserCode} catches
- * its exceptions, and {@link io.pekkoraft.callback.Completions} runs its callbacks on
- * threads that may block.
+ * Protects members from the application's code. {@link io.pekkoraft.callback.UserCode} catches its
+ * exceptions, and {@link io.pekkoraft.callback.Completions} runs its callbacks on threads that may
+ * block.
  */
 @InternalApi
 @NullMarked

@@ -115,7 +115,10 @@ final class ClientEndpoint {
     }
   }
 
-  /** Submits the requests to the member. Requests for another epoch are refused, and the client is told the member's epoch, so that it can decide which of them to retry. */
+  /**
+   * Submits the requests to the member. Requests for another epoch are refused, and the client is
+   * told the member's epoch, so that it can decide which of them to retry.
+   */
   private void onRequests(Caller caller, Requests requests) {
     String group = requests.group();
     ServedMember member = clients.member(group);
@@ -158,7 +161,13 @@ final class ClientEndpoint {
               reply(
                   caller,
                   new View(
-                      0, 0, "", noMemberReason(look.group()), addresses(view), unknown, view.epoch())));
+                      0,
+                      0,
+                      "",
+                      noMemberReason(look.group()),
+                      addresses(view),
+                      unknown,
+                      view.epoch())));
     } else if (member == null) {
       List<String> others = clients.otherPlacesFor(look.group());
       reply(caller, new View(0, 0, "", noMemberReason(look.group()), others, unknown));

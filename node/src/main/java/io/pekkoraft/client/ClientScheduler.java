@@ -39,8 +39,8 @@ public interface ClientScheduler {
   <T> CompletionStage<T> handOver(CompletionStage<T> stage);
 
   /**
-   * Returns a stage that completes with true after the delay, or with false if the scheduler shuts down first. The stage
-   * is {@linkplain #handOver handed over}.
+   * Returns a stage that completes with true after the delay, or with false if the scheduler shuts
+   * down first. The stage is {@linkplain #handOver handed over}.
    */
   default CompletionStage<Boolean> sleep(Duration delay) {
     CompletableFuture<Boolean> slept = new CompletableFuture<>();

@@ -21,7 +21,9 @@ import org.jspecify.annotations.Nullable;
  * retried without taking effect twice. The first command opens it, and it then sends keep-alives
  * until it is closed. Thread-safe.
  *
- * <p>The group stores a limited number of answers per session. Commands beyond that limit wait in a backlog, and are numbered when they leave it. Only one thread at a time sends them, which preserves their order.
+ * <p>The group stores a limited number of answers per session. Commands beyond that limit wait in a
+ * backlog, and are numbered when they leave it. Only one thread at a time sends them, which
+ * preserves their order.
  */
 public final class ClientSession implements RaftSession {
   /** How many keep-alives are sent within the time to live. */
@@ -67,7 +69,8 @@ public final class ClientSession implements RaftSession {
       Duration timeToLive,
       EpochBinding viewEpoch) {
     if (timeToLive.isNegative() || timeToLive.isZero()) {
-      throw new IllegalArgumentException("a session's time to live must be positive, not " + timeToLive);
+      throw new IllegalArgumentException(
+          "a session's time to live must be positive, not " + timeToLive);
     }
     this.client = client;
     this.scheduler = scheduler;
@@ -193,7 +196,8 @@ public final class ClientSession implements RaftSession {
   private CompletionStage<Outcome> start(
       long number, byte[] command, EpochBinding commandEpoch, Duration timeout) {
     return client
-        .retryIdempotent(ResultType.COMMAND, timeout, left -> ask(number, command, commandEpoch, left))
+        .retryIdempotent(
+            ResultType.COMMAND, timeout, left -> ask(number, command, commandEpoch, left))
         .whenComplete((outcome, failure) -> answered(number));
   }
 
@@ -348,7 +352,8 @@ public final class ClientSession implements RaftSession {
             .retryIdempotent(
                 ResultType.COMMAND,
                 timeToLive,
-                left -> channel.submitOnce(keepAlive, left, inEpoch).thenApply(this::checkSessionEnd))
+                left ->
+                    channel.submitOnce(keepAlive, left, inEpoch).thenApply(this::checkSessionEnd))
             .thenRun(this::scheduleKeepAlive);
   }
 

@@ -3,7 +3,10 @@ package io.pekkoraft.client;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.annotation.InternalApi;
 
-/** Restricts a set of requests to one epoch. If no epoch is given, the binding takes the one in which the first request is served. Thread-safe. */
+/**
+ * Restricts a set of requests to one epoch. If no epoch is given, the binding takes the one in
+ * which the first request is served. Thread-safe.
+ */
 @InternalApi
 public final class EpochBinding {
 

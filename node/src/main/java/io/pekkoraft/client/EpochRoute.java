@@ -8,7 +8,11 @@ import io.pekkoraft.message.Refusal;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** Sends requests to a group without a session, for callers whose requests are idempotent. Each request is bound to an epoch, and fails with {@link Refusal#OTHER_EPOCH} if the route now uses another one. Thread-safe. */
+/**
+ * Sends requests to a group without a session, for callers whose requests are idempotent. Each
+ * request is bound to an epoch, and fails with {@link Refusal#OTHER_EPOCH} if the route now uses
+ * another one. Thread-safe.
+ */
 public interface EpochRoute {
   /** Returns a route that sends all requests to one member. */
   static EpochRoute to(RaftClient member) {

@@ -16,7 +16,12 @@ import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.jspecify.annotations.Nullable;
 
-/** The timer that watches the request deadlines of all members and remote clients of a process. It runs only while queues are registered. A tick does not expire requests itself, but notifies the owner of each queue that has overdue requests. Idle members are therefore not woken, and a blocking callback cannot stop the timer. Thread-safe. */
+/**
+ * The timer that watches the request deadlines of all members and remote clients of a process. It
+ * runs only while queues are registered. A tick does not expire requests itself, but notifies the
+ * owner of each queue that has overdue requests. Idle members are therefore not woken, and a
+ * blocking callback cannot stop the timer. Thread-safe.
+ */
 public final class ExpiryTimer implements Extension {
   /** Requests end at most this long after their deadline. */
   private static final Duration INTERVAL = Duration.ofMillis(10);

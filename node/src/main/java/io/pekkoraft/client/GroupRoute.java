@@ -21,11 +21,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Routes a group's requests to the local member. It falls back to a remote client if there is no local member, or while only the other members can serve requests. Thread-safe.
+ * Routes a group's requests to the local member. It falls back to a remote client if there is no
+ * local member, or while only the other members can serve requests. Thread-safe.
  *
- * <p>Both paths share one {@link KnownEpochs}. A request is sent only in the current epoch, and its answer is accepted only if that epoch is still current. The writes of a process therefore cannot alternate between two histories.
+ * <p>Both paths share one {@link KnownEpochs}. A request is sent only in the current epoch, and its
+ * answer is accepted only if that epoch is still current. The writes of a process therefore cannot
+ * alternate between two histories.
  *
- * <p>When a request is refused or slow, the route probes the local member with a small read, because the member's status would not reveal a hung state machine. If the probe fails locally but succeeds remotely, requests use the remote client until a local probe succeeds or a remote one fails. Each switch ends the pending requests with an unknown outcome, so that the caller retries them.
+ * <p>When a request is refused or slow, the route probes the local member with a small read,
+ * because the member's status would not reveal a hung state machine. If the probe fails locally but
+ * succeeds remotely, requests use the remote client until a local probe succeeds or a remote one
+ * fails. Each switch ends the pending requests with an unknown outcome, so that the caller retries
+ * them.
  */
 public final class GroupRoute implements EpochRoute {
   private static final Logger LOG = LoggerFactory.getLogger(GroupRoute.class);
@@ -88,7 +95,11 @@ public final class GroupRoute implements EpochRoute {
     this.scheduler = scheduler;
   }
 
-  /** Routes later requests to the given member, or to the remote client if it is null. Once a route has been without a member, it keeps its remote client, which tracks membership changes in case it is needed again. */
+  /**
+   * Routes later requests to the given member, or to the remote client if it is null. Once a route
+   * has been without a member, it keeps its remote client, which tracks membership changes in case
+   * it is needed again.
+   */
   public void use(@Nullable RaftGroup next) {
     List<Request<?>> abandoned;
     synchronized (this) {
@@ -122,7 +133,12 @@ public final class GroupRoute implements EpochRoute {
     return epochs.present();
   }
 
-  /** Reports the local member's epoch, which is trusted even without a leader. If this node is the only configured member, a changed epoch overrides the known one: the member has abandoned a group that it formed by mistake. Other members change their epoch only after data loss, when they join whichever group they find, so that change does not override. */
+  /**
+   * Reports the local member's epoch, which is trusted even without a leader. If this node is the
+   * only configured member, a changed epoch overrides the known one: the member has abandoned a
+   * group that it formed by mistake. Other members change their epoch only after data loss, when
+   * they join whichever group they find, so that change does not override.
+   */
   private synchronized void reportMemberEpoch() {
     long named = member == null ? 0 : member.epoch();
     if (listsOnlyItself && memberEpoch != 0 && named != memberEpoch) {
@@ -297,7 +313,10 @@ public final class GroupRoute implements EpochRoute {
             >= PROBE_TIMEOUT.toNanos();
   }
 
-  /** Probes the local member with a read that a healthy follower answers without contacting the leader. A leader is not probed, because a remote client would send its requests there too. */
+  /**
+   * Probes the local member with a read that a healthy follower answers without contacting the
+   * leader. A leader is not probed, because a remote client would send its requests there too.
+   */
   private CompletionStage<Boolean> serves(RaftGroup own) {
     if (own.epoch() != epoch()) {
       return done(false);
@@ -326,7 +345,8 @@ public final class GroupRoute implements EpochRoute {
   /** Probes the other members. If they fail too, the local member stays in use for weak reads. */
   private CompletionStage<Done> tryOthers(RaftGroup own, boolean isOnMember) {
     ReadConsistency ofLeader = ReadConsistency.linearizable();
-    return isAnswered(connected().readIn(EpochBinding.NONE, smallQuery, ofLeader, REMOTE_PROBE_TIMEOUT))
+    return isAnswered(
+            connected().readIn(EpochBinding.NONE, smallQuery, ofLeader, REMOTE_PROBE_TIMEOUT))
         .thenCompose(
             othersServe ->
                 othersServe && isOnMember

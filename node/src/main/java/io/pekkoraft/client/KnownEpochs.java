@@ -6,7 +6,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongPredicate;
 
-/** The epochs that a client has seen, and the one that {@link EpochRule} allows it to use. All routes from one client to its group share an instance. A <em>formation</em> is a newly formed group together with the epochs that were recovered or restored from it. Thread-safe. */
+/**
+ * The epochs that a client has seen, and the one that {@link EpochRule} allows it to use. All
+ * routes from one client to its group share an instance. A <em>formation</em> is a newly formed
+ * group together with the epochs that were recovered or restored from it. Thread-safe.
+ */
 public final class KnownEpochs {
   private final boolean staysInFormation;
 

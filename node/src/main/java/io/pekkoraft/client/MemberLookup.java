@@ -25,7 +25,11 @@ public final class MemberLookup {
   private final Clients clients;
   private final KnownEpochs epochs = KnownEpochs.ofAnyFormation();
 
-  /** The processes whose latest answer listed no members. If such a process is the leader, it runs 0.2.0, whose messages carry no epoch. The message alone cannot reveal that, because the counter of 0.2.0 overflows into the epoch bits on the fourth day of a term. */
+  /**
+   * The processes whose latest answer listed no members. If such a process is the leader, it runs
+   * 0.2.0, whose messages carry no epoch. The message alone cannot reveal that, because the counter
+   * of 0.2.0 overflows into the epoch bits on the fourth day of a term.
+   */
   private final Set<String> withoutEpoch = ConcurrentHashMap.newKeySet();
 
   private long number;
@@ -69,8 +73,8 @@ public final class MemberLookup {
   }
 
   /**
-   * Updates the addresses. Any known process can add some. Only the leader can remove some, since the list of any
-   * other member may be out of date.
+   * Updates the addresses. Any known process can add some. Only the leader can remove some, since
+   * the list of any other member may be out of date.
    *
    * @param leader address of the process that is known to lead; empty if there is none
    */
@@ -93,7 +97,8 @@ public final class MemberLookup {
   }
 
   /**
-   * Returns whether a message may come from a current epoch. A new epoch is accepted only after one of its members has answered a lookup.
+   * Returns whether a message may come from a current epoch. A new epoch is accepted only after one
+   * of its members has answered a lookup.
    *
    * @param isOf tests whether the message belongs to a given epoch
    */

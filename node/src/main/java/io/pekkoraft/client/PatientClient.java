@@ -62,7 +62,8 @@ public final class PatientClient {
   /**
    * Returns a function that proposes a command with a key, within a timeout.
    *
-   * @throws IllegalArgumentException if {@link RaftClient#proposeOnce} would reject the arguments, even if the group has not formed yet
+   * @throws IllegalArgumentException if {@link RaftClient#proposeOnce} would reject the arguments,
+   *     even if the group has not formed yet
    */
   public BiFunction<byte[], Duration, CompletionStage<Outcome>> withKey(
       String key, Duration remembered) {
@@ -73,12 +74,14 @@ public final class PatientClient {
             ResultType.COMMAND,
             timeout,
             left ->
-                client.proposeOnce(key, bounded, command, left).thenApply(PatientClient::rejectedAsUnknown));
+                client
+                    .proposeOnce(key, bounded, command, left)
+                    .thenApply(PatientClient::rejectedAsUnknown));
   }
 
   /**
-   * Turns a rejection into an unknown outcome. The group rejects a known key if the command's bytes differ, but it may still be the same
-   * command, serialized by another process.
+   * Turns a rejection into an unknown outcome. The group rejects a known key if the command's bytes
+   * differ, but it may still be the same command, serialized by another process.
    */
   private static Outcome rejectedAsUnknown(Outcome ofKey) {
     return ofKey instanceof Outcome.Rejected rejected

@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
  * Tells the remote clients of a process when to poll their members, with one timer and one watch of
  * the transport. Both exist only while there are clients. Thread-safe.
  *
- * <p>An active client is notified in each round, unless polls are being throttled. A resting (idle) client is notified once every {@link #IDLE_ROUNDS}. With {@code pekko-raft.sleep.clients}, that interval is multiplied by the number of resting clients. When a member's process disconnects or reconnects, all resting clients poll, because the process may have been replaced.
+ * <p>An active client is notified in each round, unless polls are being throttled. A resting (idle)
+ * client is notified once every {@link #IDLE_ROUNDS}. With {@code pekko-raft.sleep.clients}, that
+ * interval is multiplied by the number of resting clients. When a member's process disconnects or
+ * reconnects, all resting clients poll, because the process may have been replaced.
  */
 final class PollTimer {
   /** The number of rounds between polls of a member that has no pending requests. */
@@ -32,7 +35,10 @@ final class PollTimer {
   /** Spreads the polls after the loss of a process, when the members may be electing leaders. */
   private static final int TURNS_IN_A_ROUND = 50;
 
-  /** After a round with more polls than this, active clients skip some rounds. Otherwise the polls of a thousand clients could crowd out requests, and late answers would make members look lost. */
+  /**
+   * After a round with more polls than this, active clients skip some rounds. Otherwise the polls
+   * of a thousand clients could crowd out requests, and late answers would make members look lost.
+   */
   private static final int POLLS_IN_AN_INTERVAL = 300;
 
   /** A notification to a client. */

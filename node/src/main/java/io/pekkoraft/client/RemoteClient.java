@@ -29,15 +29,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A client of a group whose members run in other processes. It sends each command through one of
- * its own sessions. A session holds a limited number of unanswered commands, so the client has a {@link
- * SessionPool}. A state machine can see when a session ends, so the client closes those that are
- * idle only with {@code pekko-raft.sleep.clients}.
+ * its own sessions. A session holds a limited number of unanswered commands, so the client has a
+ * {@link SessionPool}. A state machine can see when a session ends, so the client closes those that
+ * are idle only with {@code pekko-raft.sleep.clients}.
  */
 public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCloseable {
   /** Room in the queue for opening, keeping alive and closing sessions. */
   private static final int SPARE_REQUESTS = 64;
 
-  /** Numbers the client actors. Pekko stops actors in the order of their names, so all numbers have ten digits. The order is then independent of earlier clients in this JVM, and simulations are reproducible. */
+  /**
+   * Numbers the client actors. Pekko stops actors in the order of their names, so all numbers have
+   * ten digits. The order is then independent of earlier clients in this JVM, and simulations are
+   * reproducible.
+   */
   private static final AtomicLong STARTED = new AtomicLong(1_000_000_000);
 
   private final ClientScheduler scheduler;
@@ -130,8 +134,9 @@ public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCl
 
   /**
    * Limits the unanswered requests of this client, and of all remote clients of the process. The
-   * queue cannot enforce the limit, because it does not hold requests that wait for a retry. The commands of a caller's own session
-   * are limited by that session instead, because they may renew or release a lock.
+   * queue cannot enforce the limit, because it does not hold requests that wait for a retry. The
+   * commands of a caller's own session are limited by that session instead, because they may renew
+   * or release a lock.
    */
   private <R> CompletionStage<R> admitted(
       ResultType<R> type, Supplier<CompletionStage<R>> request) {
@@ -160,7 +165,10 @@ public final class RemoteClient implements RaftClient, GroupRoute.Remote, AutoCl
     return outcome instanceof Outcome.TimedOut && why != null ? new Outcome.NoLeader(why) : outcome;
   }
 
-  /** Returns a view that sends commands without a session, and therefore does not retry a command whose outcome is unknown. */
+  /**
+   * Returns a view that sends commands without a session, and therefore does not retry a command
+   * whose outcome is unknown.
+   */
   public RaftClient withoutSession() {
     return new Access(false, EpochBinding.NONE);
   }

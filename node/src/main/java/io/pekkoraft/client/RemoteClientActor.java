@@ -34,7 +34,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The actor of a {@link RemoteClient}. It polls the members and marks unresponsive ones as lost. Answers to polls go to the {@link RemoteGroup}, and requests and their outcomes to the {@link RequestSender}. Each client has its own actor, so that a busy group does not delay others.
+ * The actor of a {@link RemoteClient}. It polls the members and marks unresponsive ones as lost.
+ * Answers to polls go to the {@link RemoteGroup}, and requests and their outcomes to the {@link
+ * RequestSender}. Each client has its own actor, so that a busy group does not delay others.
  *
  * <p>A client that has not been used for a while <i>rests</i>: the {@link PollTimer} then visits it
  * only when a poll is due. The next request or question about its health wakes it. With {@code

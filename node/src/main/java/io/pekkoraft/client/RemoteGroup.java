@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A remote client's view of its group: the members, the leader and the epoch. It learns them
- * from the members' answers to its polls, and chooses where a request goes. Used by one actor.
+ * A remote client's view of its group: the members, the leader and the epoch. It learns them from
+ * the members' answers to its polls, and chooses where a request goes. Used by one actor.
  */
 final class RemoteGroup {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteGroup.class);
@@ -87,7 +87,8 @@ final class RemoteGroup {
   }
 
   /**
-   * @param leftOut the number of rounds that were skipped because of throttling; they count towards the time without a leader
+   * @param leftOut the number of rounds that were skipped because of throttling; they count towards
+   *     the time without a leader
    */
   long nextRound(int leftOut) {
     leaderSeenInRound -= leftOut;
@@ -111,7 +112,10 @@ final class RemoteGroup {
     contacts().forEach(this::poll);
   }
 
-  /** Polls the processes that have not answered since the given time, and sends them no requests until they answer. */
+  /**
+   * Polls the processes that have not answered since the given time, and sends them no requests
+   * until they answer.
+   */
   void distrustAnswersBefore(long nanos) {
     for (RemoteMember contact : contacts()) {
       if (!contact.isReachable() || contact.answeredNanos - nanos < 0) {
@@ -181,7 +185,8 @@ final class RemoteGroup {
     } else {
       contact.trouble = epochs.whyNotUsed(contact.epoch);
       forgetIfLeader(contact);
-      // This member may be removed or cut off, but one of its peers may know the new epoch's leader.
+      // This member may be removed or cut off, but one of its peers may know the new epoch's
+      // leader.
       view.members().forEach(this::add);
     }
   }
@@ -265,7 +270,12 @@ final class RemoteGroup {
     forgetIfLeader(contact);
   }
 
-  /** Returns whether the pending requests at this view's member should be sent elsewhere at once. A removed member reports a commit index but no term, and would hold them for an election timeout. This applies only to the journal's clients ({@code AT_LEADER}), whose requests are all idempotent. */
+  /**
+   * Returns whether the pending requests at this view's member should be sent elsewhere at once. A
+   * removed member reports a commit index but no term, and would hold them for an election timeout.
+   * This applies only to the journal's clients ({@code AT_LEADER}), whose requests are all
+   * idempotent.
+   */
   boolean abandons(View view) {
     return weakReads == WeakReads.AT_LEADER && view.term() == 0 && view.commitIndex() > 0;
   }
@@ -291,7 +301,10 @@ final class RemoteGroup {
     return contact.isReachable() && !contact.isOutdated && isOfEpoch(contact);
   }
 
-  /** Returns the leader. If the leader has been unreachable for about two election timeouts, returns a member that can forward to it. Returns null if there is neither. */
+  /**
+   * Returns the leader. If the leader has been unreachable for about two election timeouts, returns
+   * a member that can forward to it. Returns null if there is neither.
+   */
   @Nullable RemoteMember routeToLeader() {
     RemoteMember direct = contacts.get(leader);
     if (direct != null && serves(direct)) {

@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * A remote client's record of one process that has, or may have, a member of its group. The
- * client polls the process with {@link ClientMessage.Look}: five times in an election timeout while
- * it waits for an answer from there, and otherwise rarely.
+ * A remote client's record of one process that has, or may have, a member of its group. The client
+ * polls the process with {@link ClientMessage.Look}: five times in an election timeout while it
+ * waits for an answer from there, and otherwise rarely.
  */
 final class RemoteMember {
   /** A member that misses this many polls in a row is considered lost. */

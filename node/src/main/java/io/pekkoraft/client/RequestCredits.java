@@ -9,9 +9,9 @@ import org.apache.pekko.actor.typed.ExtensionId;
 
 /**
  * Limits the unanswered requests of all members in a process: {@code
- * pekko-raft.total-max-requests}. Each request holds one credit. A member may take any unused credits, and is
- * guaranteed an equal share among the members that have requests. So a group that is stuck cannot make
- * another one refuse all requests. Thread-safe, and without locks.
+ * pekko-raft.total-max-requests}. Each request holds one credit. A member may take any unused
+ * credits, and is guaranteed an equal share among the members that have requests. So a group that
+ * is stuck cannot make another one refuse all requests. Thread-safe, and without locks.
  *
  * <p>The remote clients of the process share a second set of credits in the same way, so they take
  * none from its members.

@@ -33,12 +33,13 @@ import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds client requests until an actor takes them with {@link #draw}: the actor of a member, or a {@link
- * RemoteClientActor}. This keeps them out of the mailbox, where they would delay peers and timers.
- * Only a fixed number of requests may be unanswered; any more are refused at once. Thread-safe.
+ * Holds client requests until an actor takes them with {@link #draw}: the actor of a member, or a
+ * {@link RemoteClientActor}. This keeps them out of the mailbox, where they would delay peers and
+ * timers. Only a fixed number of requests may be unanswered; any more are refused at once.
+ * Thread-safe.
  *
- * <p>The actor is signalled once and then takes all waiting requests, so they form batches while it is
- * busy.
+ * <p>The actor is signalled once and then takes all waiting requests, so they form batches while it
+ * is busy.
  */
 public final class RequestQueue implements RequestChannel {
   private static final int MAX_DRAWN = 4096;
@@ -218,7 +219,10 @@ public final class RequestQueue implements RequestChannel {
         new QueuedRequest.OfRead(this, query, consistency, false, timeout, inEpoch, trace));
   }
 
-  /** Submits a linearizable read without a query. It completes once all previously committed entries have been passed to the state machine. */
+  /**
+   * Submits a linearizable read without a query. It completes once all previously committed entries
+   * have been passed to the state machine.
+   */
   public CompletionStage<ReadOutcome> submitReadBarrier(Duration timeout) {
     ReadConsistency consistency = ReadConsistency.linearizable();
     RequestTrace trace = tracer.asked(Part.READ);

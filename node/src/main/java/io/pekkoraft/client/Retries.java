@@ -8,8 +8,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Retries requests according to a {@link RetryPolicy}, with a fixed pause. It is for code on top of the
- * public {@link io.pekkoraft.api.RaftClient}, which may refuse a request without retrying it.
+ * Retries requests according to a {@link RetryPolicy}, with a fixed pause. It is for code on top of
+ * the public {@link io.pekkoraft.api.RaftClient}, which may refuse a request without retrying it.
  */
 public final class Retries {
   private static final Duration PAUSE_FOR_LEADER = Duration.ofMillis(50);
@@ -45,7 +45,8 @@ public final class Retries {
   }
 
   /**
-   * Retries an idempotent change. It is retried even if the member has failed, because that member may rejoin as a new one.
+   * Retries an idempotent change. It is retried even if the member has failed, because that member
+   * may rejoin as a new one.
    *
    * @param firstAttempt how long the first attempt may take if there is time for another
    * @param sleep as for {@link #untilLed}

@@ -12,9 +12,11 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements retries and sessions for local members, the {@link RemoteClient} and the simulator. Thread-safe.
+ * Implements retries and sessions for local members, the {@link RemoteClient} and the simulator.
+ * Thread-safe.
  *
- * <p>Its stages complete within their timeout, on the library's threads. Pass them through {@link ClientScheduler#handOver} before returning them to the application.
+ * <p>Its stages complete within their timeout, on the library's threads. Pass them through {@link
+ * ClientScheduler#handOver} before returning them to the application.
  */
 public final class RetryingClient {
   /** The limit of the exponential backoff, which is needed as a refusal may cost a log entry. */
@@ -32,7 +34,8 @@ public final class RetryingClient {
   }
 
   /**
-   * @param maxRequests the limit on pending commands per session. A value below {@link SessionTable#MAX_ANSWERS} is raised to that
+   * @param maxRequests the limit on pending commands per session. A value below {@link
+   *     SessionTable#MAX_ANSWERS} is raised to that
    */
   public RetryingClient(ClientScheduler scheduler, RequestChannel channel, int maxRequests) {
     this.maxPerSession = Math.max(maxRequests, SessionTable.MAX_ANSWERS);
@@ -51,8 +54,8 @@ public final class RetryingClient {
   }
 
   /**
-   * Sends and retries a command with an idempotency key. Another epoch may have lost the key, so the command
-   * stays in the epoch of the first attempt that may have taken effect.
+   * Sends and retries a command with an idempotency key. Another epoch may have lost the key, so
+   * the command stays in the epoch of the first attempt that may have taken effect.
    */
   public CompletionStage<Outcome> submitOnce(
       SessionRequest request, Duration timeout, EpochBinding epoch) {

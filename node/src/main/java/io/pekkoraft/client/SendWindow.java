@@ -5,8 +5,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Flow control for a remote client: limits the requests in flight. A refusal
- * pauses the client and halves the window, and answers widen it again.
+ * Flow control for a remote client: limits the requests in flight. A refusal pauses the client and
+ * halves the window, and answers widen it again.
  */
 final class SendWindow {
   private static final long MAX_BYTES = 4L << 20;

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * commands need, and replaces one that has ended. Thread-safe.
  *
  * <p>It can also close an idle session, since each keep-alive is a write that wakes a sleeping
- * group. This cannot make a command take effect twice, because an idle session has nothing to retry.
+ * group. This cannot make a command take effect twice, because an idle session has nothing to
+ * retry.
  *
  * @param <S> the type of the sessions
  */

@@ -10,7 +10,11 @@ import io.pekkoraft.layout.SlotPool;
 import io.pekkoraft.message.ClientEnvelope;
 import io.pekkoraft.message.ClientMessage;
 
-/** Serializes a {@link ClientEnvelope} as a {@link Frame} with the magic byte {@code 'K'}. The frame version always stays 1. If the envelope names another protocol version, the message inside it is skipped. */
+/**
+ * Serializes a {@link ClientEnvelope} as a {@link Frame} with the magic byte {@code 'K'}. The frame
+ * version always stays 1. If the envelope names another protocol version, the message inside it is
+ * skipped.
+ */
 public final class ClientSerializer extends FrameSerializer {
   private static final int MAX_VERSION = 1 << 20;
 

@@ -42,7 +42,11 @@ final class ClientSerializers {
 
   private ClientSerializers() {}
 
-  /** Layout: group, request count, requests, {@link Traces}, epoch. A request has its id (as a delta from the previous id), kind, age or index (for reads that need one), remaining timeout, and command. */
+  /**
+   * Layout: group, request count, requests, {@link Traces}, epoch. A request has its id (as a delta
+   * from the previous id), kind, age or index (for reads that need one), remaining timeout, and
+   * command.
+   */
   static final class OfRequests extends MessageSerializer<Requests> {
     @Override
     void write(Output output, Requests requests) {
@@ -195,7 +199,10 @@ final class ClientSerializers {
     }
   }
 
-  /** Layout: term, commit index, leader's address, reason, member count, member addresses, unknown request ids, epoch. */
+  /**
+   * Layout: term, commit index, leader's address, reason, member count, member addresses, unknown
+   * request ids, epoch.
+   */
   static final class OfView extends MessageSerializer<View> {
     @Override
     void write(Output output, View view) {

@@ -6,7 +6,11 @@ import com.esotericsoftware.kryo.kryo5.util.DefaultClassResolver;
 import io.pekkoraft.layout.MalformedBytesException;
 import org.jspecify.annotations.Nullable;
 
-/** Resolves types only by their registered ids. Even with registration required, Kryo's default resolver loads a class named in the input before rejecting it, and it accepts primitives and strings. */
+/**
+ * Resolves types only by their registered ids. Even with registration required, Kryo's default
+ * resolver loads a class named in the input before rejecting it, and it accepts primitives and
+ * strings.
+ */
 final class ClosedClassResolver extends DefaultClassResolver {
   /** Kryo reserves the lower ids for primitives and strings. */
   static final int FIRST_ID = 10;

@@ -36,7 +36,11 @@ final class DuplicateProcessSerializers {
     return bootIds;
   }
 
-  /** Layout: term, node, flag (1 byte), boot id count, boot ids (8 bytes each). The flag is 1 if a duplicate is suspected, and otherwise 0. It is 2 if a process must stop, and is then followed by that process's boot id. */
+  /**
+   * Layout: term, node, flag (1 byte), boot id count, boot ids (8 bytes each). The flag is 1 if a
+   * duplicate is suspected, and otherwise 0. It is 2 if a process must stop, and is then followed
+   * by that process's boot id.
+   */
   static final class OfLivesHeard extends MessageSerializer<LivesHeard> {
     @Override
     void write(Output output, LivesHeard heard) {

@@ -12,7 +12,8 @@ import org.apache.pekko.serialization.SerializerWithStringManifest;
 /**
  * The Pekko serializer for the {@link Envelope}s that members exchange. Thread-safe.
  *
- * <p>Unreadable bytes cause a {@link MalformedBytesException}. Pekko's remoting then logs and drops that message, and keeps the connection.
+ * <p>Unreadable bytes cause a {@link MalformedBytesException}. Pekko's remoting then logs and drops
+ * that message, and keeps the connection.
  */
 public final class EnvelopeSerializer extends SerializerWithStringManifest
     implements ByteBufferSerializer, PiecesSerializer {
@@ -35,7 +36,8 @@ public final class EnvelopeSerializer extends SerializerWithStringManifest
   }
 
   /**
-   * @throws IllegalArgumentException if {@code message} has an unsupported type, or a receiver could not decode it
+   * @throws IllegalArgumentException if {@code message} has an unsupported type, or a receiver
+   *     could not decode it
    */
   @Override
   public byte[] toBinary(Object message) {
@@ -59,7 +61,8 @@ public final class EnvelopeSerializer extends SerializerWithStringManifest
   }
 
   /**
-   * @throws MalformedBytesException if the bytes are not a valid message of a supported version; no other exception is thrown
+   * @throws MalformedBytesException if the bytes are not a valid message of a supported version; no
+   *     other exception is thrown
    */
   @Override
   public Object fromBinary(byte[] bytes, String manifest) {
@@ -93,8 +96,7 @@ public final class EnvelopeSerializer extends SerializerWithStringManifest
 
   private static void checkManifest(String manifest) {
     if (!manifest.equals(MANIFEST)) {
-      throw new MalformedBytesException(
-          "unknown manifest of " + manifest.length() + " characters");
+      throw new MalformedBytesException("unknown manifest of " + manifest.length() + " characters");
     }
   }
 

@@ -29,7 +29,10 @@ final class ForwardSerializers {
 
   private ForwardSerializers() {}
 
-  /** Layout: term, request count, requests, {@link Traces}. A request has its id (as a delta from the previous id), entry kind, and command. */
+  /**
+   * Layout: term, request count, requests, {@link Traces}. A request has its id (as a delta from
+   * the previous id), entry kind, and command.
+   */
   static final class OfProposal extends MessageSerializer<ForwardProposal> {
     @Override
     void write(Output output, ForwardProposal forward) {
@@ -90,7 +93,10 @@ final class ForwardSerializers {
     return Fields.checkCounter("request", before + input.readVarLong(false));
   }
 
-  /** Layout: term, outcome count, outcomes. An outcome has its request id (as a delta from the previous id), type id, and fields. */
+  /**
+   * Layout: term, outcome count, outcomes. An outcome has its request id (as a delta from the
+   * previous id), type id, and fields.
+   */
   static final class OfReply extends Serializer<ForwardReply> {
     OfReply() {
       super(false, true);

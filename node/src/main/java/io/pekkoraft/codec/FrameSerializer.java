@@ -8,7 +8,10 @@ import io.pekkoraft.layout.MalformedBytesException;
 import org.apache.pekko.annotation.InternalApi;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
-/** A serializer that writes each value as a {@link Frame}. Its identifier and manifest must never change, because they are sent to other nodes and stored in journals. */
+/**
+ * A serializer that writes each value as a {@link Frame}. Its identifier and manifest must never
+ * change, because they are sent to other nodes and stored in journals.
+ */
 @InternalApi
 public abstract class FrameSerializer extends SerializerWithStringManifest {
   private final int identifier;
@@ -21,7 +24,8 @@ public abstract class FrameSerializer extends SerializerWithStringManifest {
    * @param version the only frame version that is accepted
    * @param description names the kind of value in error messages
    */
-  protected FrameSerializer(int identifier, String manifest, char magic, int version, String description) {
+  protected FrameSerializer(
+      int identifier, String manifest, char magic, int version, String description) {
     this.identifier = identifier;
     this.manifest = manifest;
     this.magic = (byte) magic;

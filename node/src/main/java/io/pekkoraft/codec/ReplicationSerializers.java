@@ -25,7 +25,10 @@ final class ReplicationSerializers {
 
   private ReplicationSerializers() {}
 
-  /** Layout: term, commit index, send time, transfer id, election timeout, {@code provenNanos} (optional), result hashes, durable index, shared index (omitted if 0). */
+  /**
+   * Layout: term, commit index, send time, transfer id, election timeout, {@code provenNanos}
+   * (optional), result hashes, durable index, shared index (omitted if 0).
+   */
   static final class OfHeartbeat extends MessageSerializer<Heartbeat> {
     @Override
     void write(Output output, Heartbeat heartbeat) {
@@ -123,7 +126,11 @@ final class ReplicationSerializers {
     }
   }
 
-  /** Layout: term, commit index, send time, transfer id, election timeout, the previous entry's position and chain hash (8 bytes), the entries, and the {@link Placed} list. That list has a count, and then each index and request id as a delta from the previous one. */
+  /**
+   * Layout: term, commit index, send time, transfer id, election timeout, the previous entry's
+   * position and chain hash (8 bytes), the entries, and the {@link Placed} list. That list has a
+   * count, and then each index and request id as a delta from the previous one.
+   */
   static final class OfAppendEntries extends MessageSerializer<AppendEntries> {
     @Override
     void write(Output output, AppendEntries append) {

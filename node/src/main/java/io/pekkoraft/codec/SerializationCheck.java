@@ -25,12 +25,14 @@ public final class SerializationCheck {
   private SerializationCheck() {}
 
   /**
-   * @throws IllegalStateException if a type is bound to the wrong serializer. The message names the type and the remedy
+   * @throws IllegalStateException if a type is bound to the wrong serializer. The message names the
+   *     type and the remedy
    */
   public static void check(ClassicActorSystemProvider system) {
     Serialization serialization = SerializationExtension.get(system);
     List<String> problems = new ArrayList<>();
-    expected().forEach((type, serializer) -> checkBinding(serialization, type, serializer, problems));
+    expected()
+        .forEach((type, serializer) -> checkBinding(serialization, type, serializer, problems));
     if (!problems.isEmpty()) {
       throw new IllegalStateException(
           "pekko-raft cannot run with this serialization: "

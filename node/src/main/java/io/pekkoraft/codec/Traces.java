@@ -9,7 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** Serializes the trace contexts at the end of a message. There is one context per request, up to the last traced request. Nothing is written if no request is traced. */
+/**
+ * Serializes the trace contexts at the end of a message. There is one context per request, up to
+ * the last traced request. Nothing is written if no request is traced.
+ */
 final class Traces {
   private static final String WHAT = "trace";
 

@@ -11,7 +11,11 @@ import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage;
 import java.nio.ByteBuffer;
 
-/** A pooled Kryo instance with its buffers, used by one thread at a time. A message is a {@link Frame} with the magic byte {@code 'R'}. Its body is a type id from {@link WireTypes}, followed by the fields of that type. */
+/**
+ * A pooled Kryo instance with its buffers, used by one thread at a time. A message is a {@link
+ * Frame} with the magic byte {@code 'R'}. Its body is a type id from {@link WireTypes}, followed by
+ * the fields of that type.
+ */
 final class WireCodec {
   static final byte MAGIC = 'R';
 

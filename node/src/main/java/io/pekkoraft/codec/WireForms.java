@@ -7,7 +7,8 @@ import io.pekkoraft.message.Resignation;
 
 /**
  * Translates between the roles' messages and the types that they have on the wire. The two differ
- * only for a {@link Resignation}. It is sent as a {@link ReadIndexReply} with round 0. No read uses that round, so a member of 0.3.0 ignores the message.
+ * only for a {@link Resignation}. It is sent as a {@link ReadIndexReply} with round 0. No read uses
+ * that round, so a member of 0.3.0 ignores the message.
  *
  * <p>Flight records and the test kit show the wire form too, because tools and programs that were
  * written for a release expect it.

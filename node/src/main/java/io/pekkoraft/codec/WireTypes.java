@@ -16,7 +16,10 @@ import io.pekkoraft.message.SnapshotWanted;
 import io.pekkoraft.message.WakeUp;
 import org.jspecify.annotations.Nullable;
 
-/** The fixed list of types that can be sent, with their ids and serializers. The ids are part of the wire format and must never be reused. Unknown ids and types given by name are rejected. */
+/**
+ * The fixed list of types that can be sent, with their ids and serializers. The ids are part of the
+ * wire format and must never be reused. Unknown ids and types given by name are rejected.
+ */
 final class WireTypes {
 
   private WireTypes() {}

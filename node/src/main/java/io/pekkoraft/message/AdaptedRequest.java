@@ -7,7 +7,10 @@ import io.pekkoraft.api.ReadOutcome;
 import io.pekkoraft.layout.WantedMembers;
 import io.pekkoraft.log.LogEntry;
 
-/** Adapts a plain {@link ClientRequest}, such as one from the test kit, to a {@link ReadRequest} or a {@link MembershipRequest}. Production requests implement those interfaces directly. */
+/**
+ * Adapts a plain {@link ClientRequest}, such as one from the test kit, to a {@link ReadRequest} or
+ * a {@link MembershipRequest}. Production requests implement those interfaces directly.
+ */
 abstract class AdaptedRequest implements ClientRequest {
   final ClientRequest plain;
 

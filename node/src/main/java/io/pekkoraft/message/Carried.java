@@ -11,7 +11,10 @@ import org.apache.pekko.annotation.InternalApi;
 @InternalApi
 public interface Carried extends DeadLetterSuppression {
 
-  /** Returns whether the message carries commands, results or snapshot data. Heartbeats must not wait behind such a message. */
+  /**
+   * Returns whether the message carries commands, results or snapshot data. Heartbeats must not
+   * wait behind such a message.
+   */
   default boolean isBulk() {
     return false;
   }

@@ -114,7 +114,8 @@ public sealed interface ClientMessage extends Carried {
    * @param commitIndex the member's commit index
    * @param leader the Artery address of the leader, or empty if none is known
    * @param reason why there is no leader or the member is inactive; otherwise empty
-   * @param members the Artery addresses of all members except witnesses; may be stale if the term is 0
+   * @param members the Artery addresses of all members except witnesses; may be stale if the term
+   *     is 0
    * @param unknown the ids from the {@link Look} that are not pending at this member
    * @param epoch the group's epoch, or 0 if there is no member or its release reports no epochs
    */

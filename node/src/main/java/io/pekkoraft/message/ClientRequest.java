@@ -79,8 +79,8 @@ public interface ClientRequest {
   }
 
   /**
-   * Returns this request as a read, or null if it is not one. This runs for every request, and on JDK
-   * 17 a call is cheaper than {@code instanceof} with several interfaces (JDK-8180450).
+   * Returns this request as a read, or null if it is not one. This runs for every request, and on
+   * JDK 17 a call is cheaper than {@code instanceof} with several interfaces (JDK-8180450).
    */
   @InternalApi
   default @Nullable ReadRequest asRead() {

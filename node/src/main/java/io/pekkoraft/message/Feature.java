@@ -8,7 +8,8 @@ import org.apache.pekko.annotation.InternalApi;
 
 /**
  * A part of the protocol that not every version understands, or that can be switched off. A member
- * lists its features in the header of each message, and its peers use only those with it. Two upgraded members can therefore use a feature before all others support it.
+ * lists its features in the header of each message, and its peers use only those with it. Two
+ * upgraded members can therefore use a feature before all others support it.
  */
 @InternalApi
 public enum Feature {
@@ -57,7 +58,10 @@ public enum Feature {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /** Returns the bits of all features except the named ones. Unknown names are ignored, because they may belong to another release. */
+  /**
+   * Returns the bits of all features except the named ones. Unknown names are ignored, because they
+   * may belong to another release.
+   */
   public static long allBut(Collection<String> names) {
     Set<Feature> left = EnumSet.allOf(Feature.class);
     left.removeIf(feature -> names.contains(feature.toString()));

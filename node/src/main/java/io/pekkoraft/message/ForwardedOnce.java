@@ -8,9 +8,9 @@ import org.apache.pekko.annotation.InternalApi;
  * may have another role the second time. The duplicate must neither take effect again nor be
  * refused as not done.
  *
- * <p>Messages are reordered only over short distances, so a sliding window of request numbers for each boot id
- * of a sender is enough. A request below the window is dropped like a duplicate, and its caller
- * learns at the deadline that the outcome is unknown.
+ * <p>Messages are reordered only over short distances, so a sliding window of request numbers for
+ * each boot id of a sender is enough. A request below the window is dropped like a duplicate, and
+ * its caller learns at the deadline that the outcome is unknown.
  */
 @InternalApi
 public final class ForwardedOnce {

@@ -277,7 +277,8 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
    * @param version the version of the state machine that is active at {@code index}
    * @param results a hash of the result of each of the latest entries. It is empty after the state
    *     was replaced by another
-   * @param heldIndex the last index in a durable store that is ahead of {@code index}, and otherwise 0. That index is committed, even if this member's commit index is lower
+   * @param heldIndex the last index in a durable store that is ahead of {@code index}, and
+   *     otherwise 0. That index is committed, even if this member's commit index is lower
    * @param heldHash the chain hash of the entry at {@code heldIndex}
    * @param epoch the latest epoch that is recorded in the log, or 0 if there is none
    * @param needsEpoch whether the state needs the current epoch to be recorded in the log
@@ -448,9 +449,11 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
    * Requests a snapshot that also includes a given entry.
    *
    * @param leastIndex the index of that entry, which may not be applied yet
-   * @param releasesOlder whether to release the older snapshots that are kept for finished backups and transfers. If so, the reply waits for any older snapshot that is still being written
+   * @param releasesOlder whether to release the older snapshots that are kept for finished backups
+   *     and transfers. If so, the reply waits for any older snapshot that is still being written
    * @param unwantedIndex entries up to this one are no longer kept for slow followers; 0 for none
-   * @param begun receives the snapshot's last index as soon as that index is fixed. It may be called more than once, and must not block
+   * @param begun receives the snapshot's last index as soon as that index is fixed. It may be
+   *     called more than once, and must not block
    */
   @InternalApi
   record TakeSnapshotThrough(
@@ -499,9 +502,9 @@ public sealed interface NodeCommand extends DeadLetterSuppression {
   }
 
   /**
-   * Asks how long each follower has been ready to take over the leadership, in nanoseconds. The answer is empty
-   * unless this member leads and could hand over without interrupting anything. The member replies
-   * at once, and does not wake if it sleeps.
+   * Asks how long each follower has been ready to take over the leadership, in nanoseconds. The
+   * answer is empty unless this member leads and could hand over without interrupting anything. The
+   * member replies at once, and does not wake if it sleeps.
    *
    * @param replyTo called in the member's actor. It must not block
    */

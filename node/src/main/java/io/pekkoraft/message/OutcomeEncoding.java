@@ -9,9 +9,13 @@ import io.pekkoraft.log.NodeId;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Encodes the results of reads and membership changes as an {@link Outcome}, for the released types that accept nothing else: {@link PeerMessage.Answered}, {@link ClientRequest#complete} and the observers.
+ * Encodes the results of reads and membership changes as an {@link Outcome}, for the released types
+ * that accept nothing else: {@link PeerMessage.Answered}, {@link ClientRequest#complete} and the
+ * observers.
  *
- * <p>The wire format has no field for the kind of a membership refusal, so the kind is the first word of the reason. Only this class parses that word. Members of earlier releases use the same encoding, so it must not change.
+ * <p>The wire format has no field for the kind of a membership refusal, so the kind is the first
+ * word of the reason. Only this class parses that word. Members of earlier releases use the same
+ * encoding, so it must not change.
  */
 @InternalApi
 public final class OutcomeEncoding {
@@ -48,8 +52,8 @@ public final class OutcomeEncoding {
   }
 
   /**
-   * Decodes the result of a membership change. A refusal that any request can
-   * get, such as {@code NoLeader}, becomes {@link Refusal#NOT_ASKED}.
+   * Decodes the result of a membership change. A refusal that any request can get, such as {@code
+   * NoLeader}, becomes {@link Refusal#NOT_ASKED}.
    */
   public static MembershipOutcome decodeMembership(Outcome outcome) {
     if (outcome instanceof Outcome.Committed done) {

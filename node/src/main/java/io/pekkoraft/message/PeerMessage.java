@@ -175,7 +175,8 @@ public sealed interface PeerMessage extends Carried {
    * @param transferId the leadership transfer that is in progress, or {@link #NO_TRANSFER}
    * @param electionTimeoutNanos the leader's election timeout. No lease that depends on this leader
    *     lasts longer
-   * @param placed the entries in the slice that come from requests which the receiver forwarded under its current boot id
+   * @param placed the entries in the slice that come from requests which the receiver forwarded
+   *     under its current boot id
    */
   record AppendEntries(
       long term,
@@ -281,7 +282,9 @@ public sealed interface PeerMessage extends Carried {
    * @param provenNanos a time on the receiver's clock, such that the log up to {@code commitIndex}
    *     contains every write that was confirmed until then; or {@link #NOTHING_PROVEN}
    * @param resultsThrough the last entry that {@code results} covers, or 0 if it is empty
-   * @param results a hash of the leader's result for each entry. It is sent to a follower whose results differ. With {@link Feature#SINGLE_RESULTS}, it is also sent shortly after either member has restored a snapshot, when their overall hashes cannot be compared
+   * @param results a hash of the leader's result for each entry. It is sent to a follower whose
+   *     results differ. With {@link Feature#SINGLE_RESULTS}, it is also sent shortly after either
+   *     member has restored a snapshot, when their overall hashes cannot be compared
    * @param durableIndex the end of the log on the leader's disk, by which an older copy of that
    *     disk can be recognized
    * @param sharedIndex the index up to which all members have the committed log; 0 if that is
@@ -917,7 +920,8 @@ public sealed interface PeerMessage extends Carried {
    */
   sealed interface AboutNamesakes extends PeerMessage {
     /**
-     * The maximum number of boot ids in a message. No member restarts that often within a few seconds.
+     * The maximum number of boot ids in a message. No member restarts that often within a few
+     * seconds.
      */
     int MAX_LIVES = 8;
 
@@ -940,8 +944,8 @@ public sealed interface PeerMessage extends Carried {
    * @param term the sender's term, for information only
    * @param lives at most {@link #MAX_LIVES} boot ids
    * @param doubted whether it is proven that two of them run at the same time
-   * @param ending the boot id of the duplicate process that has to stop permanently,
-   *     or {@link Header#UNKNOWN_LIFE} if that is not decided
+   * @param ending the boot id of the duplicate process that has to stop permanently, or {@link
+   *     Header#UNKNOWN_LIFE} if that is not decided
    */
   record LivesHeard(long term, NodeId member, List<Long> lives, boolean doubted, long ending)
       implements AboutNamesakes {
@@ -957,7 +961,9 @@ public sealed interface PeerMessage extends Carried {
   }
 
   /**
-   * Confirms that the sender is still running after it has learned of other boot ids with its node id. If two processes each confirm this about the other, they have run at the same time, however long the two messages were delayed.
+   * Confirms that the sender is still running after it has learned of other boot ids with its node
+   * id. If two processes each confirm this about the other, they have run at the same time, however
+   * long the two messages were delayed.
    *
    * @param term the sender's term, for information only
    * @param others the boot ids that had started when this message was sent; at most {@link

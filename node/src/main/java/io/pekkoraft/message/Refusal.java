@@ -5,9 +5,13 @@ import java.time.Duration;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * The cause of a failed request. Code that reacts to a failure gets the cause from {@link #of}, and never by sending another request.
+ * The cause of a failed request. Code that reacts to a failure gets the cause from {@link #of}, and
+ * never by sending another request.
  *
- * <p>The wire format and the public {@code RaftClient} carry only an {@link Outcome}, whose released cases cannot change. Where two causes share a case, a fixed phrase in the reason distinguishes them. Only this class writes and parses the phrases. Members of earlier releases send them too, so they must never change.
+ * <p>The wire format and the public {@code RaftClient} carry only an {@link Outcome}, whose
+ * released cases cannot change. Where two causes share a case, a fixed phrase in the reason
+ * distinguishes them. Only this class writes and parses the phrases. Members of earlier releases
+ * send them too, so they must never change.
  */
 @InternalApi
 public enum Refusal {

@@ -4,7 +4,10 @@ import io.pekkoraft.api.Outcome;
 import io.pekkoraft.log.NodeId;
 import org.apache.pekko.annotation.InternalApi;
 
-/** Receives the tracing events of one request as they happen. The methods may be called from any thread, and must neither block nor throw. */
+/**
+ * Receives the tracing events of one request as they happen. The methods may be called from any
+ * thread, and must neither block nor throw.
+ */
 @InternalApi
 public interface RequestTrace {
   /** The no-op trace of a request that is not traced. */

@@ -3,7 +3,10 @@ package io.pekkoraft.message;
 import java.util.function.Function;
 import org.apache.pekko.annotation.InternalApi;
 
-/** Connects the members and clients of one group to the application's tracing. The methods may be called from any thread, and must neither block nor throw. */
+/**
+ * Connects the members and clients of one group to the application's tracing. The methods may be
+ * called from any thread, and must neither block nor throw.
+ */
 @InternalApi
 public interface RequestTracer {
   /** Nothing is traced. */

@@ -4,7 +4,9 @@ import org.apache.pekko.annotation.InternalApi;
 
 /**
  * Ends a leadership without a transfer. From the leader, it says that the sender has resigned. To
- * the leader, it asks the receiver to resign. Both directions have the same bytes on the wire. The type is a case of {@code AboutSleep} only because the released cases of {@link PeerMessage} cannot grow.
+ * the leader, it asks the receiver to resign. Both directions have the same bytes on the wire. The
+ * type is a case of {@code AboutSleep} only because the released cases of {@link PeerMessage}
+ * cannot grow.
  *
  * @param term the term of that leadership
  */

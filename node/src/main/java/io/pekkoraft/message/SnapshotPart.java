@@ -9,8 +9,10 @@ import org.jspecify.annotations.Nullable;
  * The answer to {@link SnapshotWanted}: a part of a snapshot. Its term is at least that of the
  * leader that committed the snapshot's entries.
  *
- * @param snapshot the snapshot, or null if the sender has none that is recent enough. A descriptor without state means that the snapshot is still being written
- * @param bytes the part, which is shared and not copied. No bytes for a non-empty snapshot mean that the sender cannot read it
+ * @param snapshot the snapshot, or null if the sender has none that is recent enough. A descriptor
+ *     without state means that the snapshot is still being written
+ * @param bytes the part, which is shared and not copied. No bytes for a non-empty snapshot mean
+ *     that the sender cannot read it
  * @param checksum CRC-32C of {@code bytes}
  */
 @InternalApi

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param index the index that the snapshot must cover
  * @param snapshot the snapshot as its owner describes it, or null for any suitable snapshot
  * @param offset the offset of the requested part
- * @param maxBytes the maximum size of the part, or 0 if the sender fetches the snapshot elsewhere and asks only for the log to be kept
+ * @param maxBytes the maximum size of the part, or 0 if the sender fetches the snapshot elsewhere
+ *     and asks only for the log to be kept
  */
 @InternalApi
 public record SnapshotWanted(

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
-/** Descriptions of a member's recent decisions, used to explain its state. A repeated decision is stored once with a count, so that it does not evict all others. Thread-safe. */
+/**
+ * Descriptions of a member's recent decisions, used to explain its state. A repeated decision is
+ * stored once with a count, so that it does not evict all others. Thread-safe.
+ */
 public final class DecisionHistory {
   private static final int MAX_ENTRIES = 100;
 

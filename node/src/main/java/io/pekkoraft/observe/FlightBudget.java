@@ -3,7 +3,8 @@ package io.pekkoraft.observe;
 /**
  * The heap that the flight recorders of a process share. Up to four members keep full records,
  * which take about 3 MiB together. Each doubling of that number halves the records, down to a
- * minimum. Each member has its own share, because a busy group would evict the others from a common buffer. Thread-safe.
+ * minimum. Each member has its own share, because a busy group would evict the others from a common
+ * buffer. Thread-safe.
  */
 public final class FlightBudget {
   private static final int FULL_RECORDS = 4;

@@ -16,7 +16,11 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 
-/** Records the headers of a member's latest messages, and its recent decisions. The recorder is always on, so it allocates nothing per message. Rare messages, such as votes, have their own buffer, so that a busy group's traffic does not evict them. Thread-safe. */
+/**
+ * Records the headers of a member's latest messages, and its recent decisions. The recorder is
+ * always on, so it allocates nothing per message. Rare messages, such as votes, have their own
+ * buffer, so that a busy group's traffic does not evict them. Thread-safe.
+ */
 public final class FlightRecorder {
   private static final int OFTEN = 8192;
   private static final int SELDOM = 2048;

@@ -24,10 +24,10 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Keeps the log output readable when the same thing happens to many groups at once. In each period, the
- * first few groups log as usual. The lines of the others are lowered to DEBUG, and one line counts
- * them at the end of the period. Each level has its own limit, so routine lines never hide an
- * error. A line with a stack trace is never lowered. Safe to use from any thread.
+ * Keeps the log output readable when the same thing happens to many groups at once. In each period,
+ * the first few groups log as usual. The lines of the others are lowered to DEBUG, and one line
+ * counts them at the end of the period. Each level has its own limit, so routine lines never hide
+ * an error. A line with a stack trace is never lowered. Safe to use from any thread.
  */
 public final class GroupLogs implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger("io.pekkoraft.node");

@@ -22,7 +22,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** Writes a member's decisions to the logger, its {@link DecisionHistory} and its {@link FlightRecorder}. Role changes and alarms are logged at INFO or above, and individual votes and dropped messages at DEBUG. */
+/**
+ * Writes a member's decisions to the logger, its {@link DecisionHistory} and its {@link
+ * FlightRecorder}. Role changes and alarms are logged at INFO or above, and individual votes and
+ * dropped messages at DEBUG.
+ */
 public final class LoggingObserver implements NodeObserver {
   private static final Logger LOG = LoggerFactory.getLogger("io.pekkoraft.node");
 

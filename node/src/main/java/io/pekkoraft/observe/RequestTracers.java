@@ -25,7 +25,8 @@ public final class RequestTracers implements Extension {
   /**
    * Enables tracing for the members and clients that are started in {@code system} from now on.
    *
-   * @param tracers creates a tracer from the group's name and the local member's id, which is empty for a remote client
+   * @param tracers creates a tracer from the group's name and the local member's id, which is empty
+   *     for a remote client
    */
   public static void set(ActorSystem<?> system, BiFunction<String, String, RequestTracer> tracers) {
     ID.apply(system).tracers = tracers;

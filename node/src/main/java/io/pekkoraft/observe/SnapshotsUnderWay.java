@@ -11,7 +11,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
-/** Measures the duration of snapshot transfers by watching {@code InstallSnapshot} messages and their replies. Used only by the member's actor. */
+/**
+ * Measures the duration of snapshot transfers by watching {@code InstallSnapshot} messages and
+ * their replies. Used only by the member's actor.
+ */
 public final class SnapshotsUnderWay {
 
   private static final class Transfer {

@@ -1,6 +1,9 @@
 package io.pekkoraft.replicated;
 
-/** Serializes commands, and checks that they can be read back, because an unreadable command would stop the members. */
+/**
+ * Serializes commands, and checks that they can be read back, because an unreadable command would
+ * stop the members.
+ */
 record CommandWriter(Handlers<?> handlers, SerializedValues values) {
 
   /**

@@ -28,7 +28,9 @@ import scala.Product;
 
 /**
  * Walks through a state and the copy that its serializer has read back, and describes each
- * difference that a deterministic handler could notice. This includes some that {@code equals} ignores, such as a lost iteration order. It excludes some that change the bytes, such as the order of a {@code HashSet}.
+ * difference that a deterministic handler could notice. This includes some that {@code equals}
+ * ignores, such as a lost iteration order. It excludes some that change the bytes, such as the
+ * order of a {@code HashSet}.
  *
  * <p>The descriptions name fields and classes. They never contain keys or values of the state.
  */
@@ -48,7 +50,8 @@ final class CopyComparison {
   /**
    * A place in the state.
    *
-   * @param isEqual whether an enclosing object has a custom {@code equals} and equals its copy. Values that differ are then assumed to be caches
+   * @param isEqual whether an enclosing object has a custom {@code equals} and equals its copy.
+   *     Values that differ are then assumed to be caches
    * @param isInRecord whether this is a field of an immutable object other than the state itself
    */
   private record Place(@Nullable Place parent, String step, boolean isEqual, boolean isInRecord) {
@@ -255,7 +258,10 @@ final class CopyComparison {
     return keys;
   }
 
-  /** Matches each key with its copy, and passes both of their values to the consumer. If exactly one key on each side has no match, those two are compared, to find the field in which they differ. */
+  /**
+   * Matches each key with its copy, and passes both of their values to the consumer. If exactly one
+   * key on each side has no match, those two are compared, to find the field in which they differ.
+   */
   private void pair(
       Map<?, ?> value,
       Map<?, ?> copy,

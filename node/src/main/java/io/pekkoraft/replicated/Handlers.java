@@ -123,8 +123,9 @@ public final class Handlers<S> {
   }
 
   /**
-   * Returns the first version with a handler for the command's most specific type, or 0 if it has no handler.
-   * Members of earlier versions may lack its class, even if they have a handler for its interface.
+   * Returns the first version with a handler for the command's most specific type, or 0 if it has
+   * no handler. Members of earlier versions may lack its class, even if they have a handler for its
+   * interface.
    */
   int versionNeededBy(Object command) {
     Entry<S, ?> found = null;

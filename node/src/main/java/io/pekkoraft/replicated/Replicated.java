@@ -75,8 +75,8 @@ public abstract class Replicated<S> {
   }
 
   /**
-   * Returns the state before the first command. It must be the same on all members and in all versions of
-   * the application, because a member without a snapshot applies the whole log to it.
+   * Returns the state before the first command. It must be the same on all members and in all
+   * versions of the application, because a member without a snapshot applies the whole log to it.
    */
   protected abstract S emptyState();
 

@@ -37,9 +37,10 @@ import org.apache.pekko.annotation.DoNotInherit;
  * handle}. An error is always a {@link RaftRequestException}. Give the ask a longer timeout,
  * because a timeout of the ask does not tell whether the command may be done.
  *
- * <p>The actor serves only its own process, because a remote message could be lost, whereas a remote client retries safely. In a process without a member, spawn one with the handle
- * from {@code PekkoRaft.connect}. When the member stops or the handle is closed, the actor keeps
- * running and answers with errors. Stopping the actor does not close the handle.
+ * <p>The actor serves only its own process, because a remote message could be lost, whereas a
+ * remote client retries safely. In a process without a member, spawn one with the handle from
+ * {@code PekkoRaft.connect}. When the member stops or the handle is closed, the actor keeps running
+ * and answers with errors. Stopping the actor does not close the handle.
  */
 @StableApi
 @DoNotInherit
@@ -54,7 +55,8 @@ public final class ReplicatedActor {
    *
    * <p>Up to {@code pekko-raft.max-requests} requests wait for their turn, and further ones are
    * {@code Overloaded}. A request that has waited for more than half of its timeout is {@code
-   * TimedOut}, and those that wait when the actor stops are {@code Rejected}. None of these takes effect.
+   * TimedOut}, and those that wait when the actor stops are {@code Rejected}. None of these takes
+   * effect.
    */
   public static <S> Behavior<ReplicatedRequest<S>> create(ReplicatedRef<S> ref) {
     Objects.requireNonNull(ref, "ref");
@@ -82,8 +84,8 @@ public final class ReplicatedActor {
   private record Waiting<S>(ReplicatedRequest<S> request, long sinceNanos) {}
 
   /**
-   * Sends one request at a time. Waiting requests need no timer: all have the same timeout, so each one ends before the deadlines of
-   * those that wait behind it.
+   * Sends one request at a time. Waiting requests need no timer: all have the same timeout, so each
+   * one ends before the deadlines of those that wait behind it.
    */
   private static final class InOrder<S> extends AbstractBehavior<Object> {
     private static final Outcome OVERLOADED = new Outcome.Overloaded(Duration.ofMillis(100));

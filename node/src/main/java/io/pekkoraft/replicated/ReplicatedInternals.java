@@ -46,7 +46,11 @@ public final class ReplicatedInternals {
     return (ReplicatedValueRef<C, S>) ref;
   }
 
-  /** Creates a state machine for tests. It serializes the state before each command, to detect a handler that changes the state in place and then throws. It also throws if the state after a command does not survive a serialization round trip. */
+  /**
+   * Creates a state machine for tests. It serializes the state before each command, to detect a
+   * handler that changes the state in place and then throws. It also throws if the state after a
+   * command does not survive a serialization round trip.
+   */
   public static StateMachine checkedStateMachine(Replicated<?> definition, ActorSystem<?> system) {
     return new ReplicatedMachine<>(definition, system).checkingRefusals().throwingAtFindings();
   }

@@ -29,7 +29,10 @@ import org.slf4j.LoggerFactory;
  * <p>The state never leaves this class: replies and snapshots are serialized before the next
  * command is applied. So the state may be mutable.
  *
- * <p>A deterministic failure ends only that command. A failure that may be specific to this process is rethrown, so that this member stops applying instead of diverging. Unlike in {@link io.pekkoraft.api.TypedStateMachine}, an unreadable command stops the member too: the sender could deserialize it, so this member must have different code.
+ * <p>A deterministic failure ends only that command. A failure that may be specific to this process
+ * is rethrown, so that this member stops applying instead of diverging. Unlike in {@link
+ * io.pekkoraft.api.TypedStateMachine}, an unreadable command stops the member too: the sender could
+ * deserialize it, so this member must have different code.
  */
 final class ReplicatedMachine<S>
     implements StateMachine, VaryingResults, SessionUsage, CheckedState {
@@ -259,7 +262,10 @@ final class ReplicatedMachine<S>
     }
   }
 
-  /** Returns whether the exception is a deliberate refusal. Any other may follow a change in place, and undoing that would need a copy of the state for each command. */
+  /**
+   * Returns whether the exception is a deliberate refusal. Any other may follow a change in place,
+   * and undoing that would need a copy of the state for each command.
+   */
   private static boolean isRefusal(Exception thrown) {
     return thrown instanceof IllegalArgumentException || thrown instanceof IllegalStateException;
   }

@@ -46,9 +46,11 @@ public interface ReplicatedRef<S> extends AutoCloseable {
    * again. Each call gets the first reply. That includes a refusal by the handler. A call that
    * fails says nothing about earlier calls, so repeat it with the same key.
    *
-   * <p>A call with a known key but different serialized bytes is not applied, and fails with an unknown outcome. So keep the sets and maps of the command sorted: {@code Set.of} and {@code Map.of}
-   * have a different order in each JVM. A repeated call also fails in that way if the member had no
-   * room for the first reply. A member keeps up to {@code pekko-raft.idempotency-table-bytes} of replies.
+   * <p>A call with a known key but different serialized bytes is not applied, and fails with an
+   * unknown outcome. So keep the sets and maps of the command sorted: {@code Set.of} and {@code
+   * Map.of} have a different order in each JVM. A repeated call also fails in that way if the
+   * member had no room for the first reply. A member keeps up to {@code
+   * pekko-raft.idempotency-table-bytes} of replies.
    *
    * @param key 1 to 255 bytes of UTF-8, such as an order number
    * @param remembered how long the group remembers the key
@@ -101,7 +103,8 @@ public interface ReplicatedRef<S> extends AutoCloseable {
   RaftClient client();
 
   /**
-   * Returns the local member of the group, which offers status, events, backups and membership changes.
+   * Returns the local member of the group, which offers status, events, backups and membership
+   * changes.
    *
    * @throws IllegalStateException if this handle is a remote client
    */

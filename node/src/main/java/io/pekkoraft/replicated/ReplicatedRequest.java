@@ -72,7 +72,8 @@ public final class ReplicatedRequest<S> implements NoSerializationVerificationNe
    * Like {@link #command}, for a state that {@link Replicated#of} has defined. The reply is the new
    * state, or an error if the command is not of the definition's command type.
    *
-   * @throws IllegalArgumentException if the command is a {@link Command}, which declares its own reply type
+   * @throws IllegalArgumentException if the command is a {@link Command}, which declares its own
+   *     reply type
    */
   public static <S> ReplicatedRequest<S> valueCommand(
       Object command, ActorRef<StatusReply<S>> replyTo) {

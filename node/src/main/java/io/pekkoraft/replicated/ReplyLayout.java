@@ -68,9 +68,9 @@ final class ReplyLayout {
   }
 
   /**
-   * Returns the hash by which members compare replies. It ignores the order of the bytes, because serializers write
-   * equal sets and maps in different orders. It also ignores the text of a failure, which comes
-   * from an exception, and a value that may be compressed on some member.
+   * Returns the hash by which members compare replies. It ignores the order of the bytes, because
+   * serializers write equal sets and maps in different orders. It also ignores the text of a
+   * failure, which comes from an exception, and a value that may be compressed on some member.
    */
   static long digest(byte[] reply) {
     if (is(NOT_KEPT, reply)) {

@@ -6,7 +6,11 @@ import scala.collection.Set;
 import scala.collection.SortedOps;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** Adapts Scala's collections for {@link CopyComparison}. Their own {@code equals} is too lenient: it treats a {@code Long} and an {@code Integer} as equal, although a handler that unboxes the wrong one fails. */
+/**
+ * Adapts Scala's collections for {@link CopyComparison}. Their own {@code equals} is too lenient:
+ * it treats a {@code Long} and an {@code Integer} as equal, although a handler that unboxes the
+ * wrong one fails.
+ */
 final class ScalaValues {
 
   private ScalaValues() {}

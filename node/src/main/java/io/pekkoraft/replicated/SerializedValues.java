@@ -91,7 +91,8 @@ final class SerializedValues {
   }
 
   /**
-   * Returns whether a value is compressed, or so large that Pekko's Jackson serializers would compress it by default. Equal values may then have quite different bytes on different members.
+   * Returns whether a value is compressed, or so large that Pekko's Jackson serializers would
+   * compress it by default. Equal values may then have quite different bytes on different members.
    *
    * @param offset the start of the bytes that {@link #write} returned
    */

@@ -18,7 +18,11 @@ import org.jspecify.annotations.Nullable;
  * @param fields the instance fields, or an empty list if the class is opaque
  */
 record ValueClass(
-    boolean isOpaque, boolean isMutable, boolean hasEquals, boolean hasToString, List<Field> fields) {
+    boolean isOpaque,
+    boolean isMutable,
+    boolean hasEquals,
+    boolean hasToString,
+    List<Field> fields) {
 
   private static final Pattern OF_LIBRARY =
       Pattern.compile(

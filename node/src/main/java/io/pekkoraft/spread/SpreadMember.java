@@ -43,14 +43,17 @@ final class SpreadMember implements NodeObserver {
     return self.equals(leader);
   }
 
-  /** Returns the input for {@link SpreadRule}; empty if this member knows no leader or cannot lead. */
+  /**
+   * Returns the input for {@link SpreadRule}; empty if this member knows no leader or cannot lead.
+   */
   Optional<SpreadRule.GroupView> view(Predicate<NodeId> mayReceive) {
     NodeId known = leader;
     List<NodeId> all = candidates;
     return known == null || !all.contains(self)
         ? Optional.empty()
         : Optional.of(
-            new SpreadRule.GroupView(group, all, known, successors.stream().filter(mayReceive).toList()));
+            new SpreadRule.GroupView(
+                group, all, known, successors.stream().filter(mayReceive).toList()));
   }
 
   /** Asks the member which followers could take over. This does not wake a sleeping member. */

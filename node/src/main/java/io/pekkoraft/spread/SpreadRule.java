@@ -13,12 +13,17 @@ import java.util.Set;
 
 /**
  * Decides which leadership a process hands to which other process. A process knows only the groups
- * that it hosts, so it cannot compare its total load with that of another. In return, the rule needs no coordinator and no messages. There are two kinds of
- * move:
+ * that it hosts, so it cannot compare its total load with that of another. In return, the rule
+ * needs no coordinator and no messages. There are two kinds of move:
  *
  * <ol>
- *   <li>Groups with the same candidates form a <i>set</i>. Every candidate knows the leaders of all groups in the set. A process hands a group to a candidate that leads at least two fewer groups of the set. Each such move improves the balance, so these moves terminate.
- *   <li>A process can still lead one extra group in each of many sets. If it leads more than its share, it hands a group to a candidate that leads one fewer in that set. This is a <i>guess</i>, since the candidate may then have to pass a group on. A guess does not change the set's balance, and is made only once per set and candidate, so guesses terminate too.
+ *   <li>Groups with the same candidates form a <i>set</i>. Every candidate knows the leaders of all
+ *       groups in the set. A process hands a group to a candidate that leads at least two fewer
+ *       groups of the set. Each such move improves the balance, so these moves terminate.
+ *   <li>A process can still lead one extra group in each of many sets. If it leads more than its
+ *       share, it hands a group to a candidate that leads one fewer in that set. This is a
+ *       <i>guess</i>, since the candidate may then have to pass a group on. A guess does not change
+ *       the set's balance, and is made only once per set and candidate, so guesses terminate too.
  * </ol>
  */
 final class SpreadRule {
@@ -74,9 +79,14 @@ final class SpreadRule {
                 .thenComparingDouble(move -> -surplus.getOrDefault(move.target().node(), 0.0)));
   }
 
-  /** Returns a move within the set to the target, if it leads fewer groups. The gap counts only groups that the target could take. The target may not run the others, in which case it would see the opposite gap and hand the leadership back. */
+  /**
+   * Returns a move within the set to the target, if it leads fewer groups. The gap counts only
+   * groups that the target could take. The target may not run the others, in which case it would
+   * see the opposite gap and hand the leadership back.
+   */
   private static Optional<Move> move(List<GroupView> set, NodeId to) {
-    List<GroupView> movable = set.stream().filter(group -> group.successors().contains(to)).toList();
+    List<GroupView> movable =
+        set.stream().filter(group -> group.successors().contains(to)).toList();
     long gap = movable.size() - ledBy(to, set);
     return movable.stream()
         .min(Comparator.comparingInt(group -> group.successors().size()))

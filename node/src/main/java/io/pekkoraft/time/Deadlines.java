@@ -9,11 +9,14 @@ import org.apache.pekko.actor.Scheduler;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
-/** Timeouts for futures. They use the actor system's scheduler, so a simulation controls them. When the scheduler shuts down, all pending timeouts fire at once. */
+/**
+ * Timeouts for futures. They use the actor system's scheduler, so a simulation controls them. When
+ * the scheduler shuts down, all pending timeouts fire at once.
+ */
 public final class Deadlines {
   /**
-   * The dispatcher that renews leases and expires requests on time, even while the members' thread or the application's
-   * threads are blocked.
+   * The dispatcher that renews leases and expires requests on time, even while the members' thread
+   * or the application's threads are blocked.
    */
   public static final String DISPATCHER = "pekko-raft.dispatcher";
 

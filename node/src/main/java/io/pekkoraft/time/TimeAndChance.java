@@ -8,13 +8,16 @@ import org.apache.pekko.actor.setup.Setup;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * The clocks and the random generator that pekko-raft uses in an actor system. The default is the real ones. A simulation supplies its own when it creates the system:
+ * The clocks and the random generator that pekko-raft uses in an actor system. The default is the
+ * real ones. A simulation supplies its own when it creates the system:
  *
  * <pre>{@code
  * ActorSystem.create(guardian, name, BootstrapSetup.create(config).and(new TimeAndChance(clock, random)));
  * }</pre>
  *
- * <p>Timers use Pekko's scheduler, so a test that replaces the clock must also set a matching {@code pekko.scheduler.implementation}. An instance is thread-safe if its clocks and generator are.
+ * <p>Timers use Pekko's scheduler, so a test that replaces the clock must also set a matching
+ * {@code pekko.scheduler.implementation}. An instance is thread-safe if its clocks and generator
+ * are.
  */
 public final class TimeAndChance extends Setup {
   private static final TimeAndChance OF_THE_PROCESS =
@@ -64,7 +67,9 @@ public final class TimeAndChance extends Setup {
     return monotonicNanos.getAsLong();
   }
 
-  /** Returns the wall clock in microseconds since 1970. It may jump, so never use it for timeouts. */
+  /**
+   * Returns the wall clock in microseconds since 1970. It may jump, so never use it for timeouts.
+   */
   public long timeOfDayMicros() {
     return timeOfDayMicros.getAsLong();
   }

@@ -17,7 +17,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Searches all states that a client can reach with four epochs: an original one, two successors, and one of an unrelated formation. It covers each route and every order of answers. {@link EpochWorld} checks that no command is confirmed by an epoch that the client knows to be replaced, and that the journal's client never changes its formation. */
+/**
+ * Searches all states that a client can reach with four epochs: an original one, two successors,
+ * and one of an unrelated formation. It covers each route and every order of answers. {@link
+ * EpochWorld} checks that no command is confirmed by an epoch that the client knows to be replaced,
+ * and that the journal's client never changes its formation.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class EpochSearchTest {

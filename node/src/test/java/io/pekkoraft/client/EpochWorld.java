@@ -22,7 +22,11 @@ import java.util.stream.Stream;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
-/** The model for {@link EpochSearchTest}: one client, built from the real classes without their actor, and four epochs of a group with one member each. Each confirmed command is checked against the client's invariants. */
+/**
+ * The model for {@link EpochSearchTest}: one client, built from the real classes without their
+ * actor, and four epochs of a group with one member each. Each confirmed command is checked against
+ * the client's invariants.
+ */
 final class EpochWorld {
   private static final Duration TIMEOUT = Duration.ofHours(1);
   private static final byte[] NOTHING = {};
@@ -150,7 +154,8 @@ final class EpochWorld {
   }
 
   /**
-   * Returns a key that is equal for worlds with the same future behaviour. This world cannot be used afterwards.
+   * Returns a key that is equal for worlds with the same future behaviour. This world cannot be
+   * used afterwards.
    *
    * @param hasChecks false if {@link #checkMember} is never called
    */

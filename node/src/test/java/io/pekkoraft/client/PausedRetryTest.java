@@ -43,8 +43,7 @@ class PausedRetryTest {
   }
 
   @Test
-  void a_request_that_ends_just_before_its_retry_is_sent_is_indeterminate()
-      throws Exception {
+  void a_request_that_ends_just_before_its_retry_is_sent_is_indeterminate() throws Exception {
     ActorSystem<Void> system =
         ActorSystem.create(
             Behaviors.empty(),

@@ -29,7 +29,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A fatal error, such as an {@code OutOfMemoryError}, must end the process and its leadership. Pekko normally calls {@code System.exit}. This test configures it to terminate only the actor system. */
+/**
+ * A fatal error, such as an {@code OutOfMemoryError}, must end the process and its leadership.
+ * Pekko normally calls {@code System.exit}. This test configures it to terminate only the actor
+ * system.
+ */
 class FatalErrorTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 

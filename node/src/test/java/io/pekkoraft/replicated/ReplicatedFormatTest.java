@@ -93,7 +93,8 @@ class ReplicatedFormatTest {
   }
 
   @Test
-  void with_many_idempotency_keys_the_state_is_captured_in_the_snapshot_format() throws IOException {
+  void with_many_idempotency_keys_the_state_is_captured_in_the_snapshot_format()
+      throws IOException {
     ReplicatedMachine<Long> machine = new ReplicatedMachine<>(COUNTER, PEKKO.system());
     assertThat(machine.capture()).isNull();
     machine.sessionsUse(64 << 20, 64 << 20, key -> false);
