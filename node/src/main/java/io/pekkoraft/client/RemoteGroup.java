@@ -185,8 +185,7 @@ final class RemoteGroup {
     } else {
       contact.trouble = epochs.whyNotUsed(contact.epoch);
       forgetIfLeader(contact);
-      // This member may be removed or cut off, but one of its peers may know the new epoch's
-      // leader.
+      // This member may be removed or cut off, but a peer may know the new epoch's leader.
       view.members().forEach(this::add);
     }
   }
