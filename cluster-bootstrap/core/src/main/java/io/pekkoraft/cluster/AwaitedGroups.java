@@ -51,7 +51,7 @@ public final class AwaitedGroups {
     return optional.contains(group) && !required.contains(group);
   }
 
-  /** The data directory does not hold this group any more. */
+  /** Records that the data directory no longer holds this group. */
   public void forget(String group) {
     held.remove(group);
     if (!required.contains(group)) {
@@ -64,11 +64,7 @@ public final class AwaitedGroups {
     return List.copyOf(held);
   }
 
-  /**
-   * Whether a new version adds this member's group, so that the process is ready without it. The
-   * group can be formed only at the end of that version's rollout, which waits for readiness. Only
-   * another group that cannot have formed by itself shows that the disk was not lost instead.
-   */
+  /** Whether this member's group is being added by a new version of the application, so that the process is ready without it. The group can be formed only at the end of the rollout, and the rollout waits for readiness. To rule out a lost disk, the data directory must already hold another group that runs on all processes. */
   public boolean isBeingAdded(LocalMember member, LocalGroups groups) {
     if (!member.waitsForInit() || held.contains(member.identity().group())) {
       return false;
@@ -82,7 +78,7 @@ public final class AwaitedGroups {
     return awaited.stream().filter(name -> !started.contains(name)).toList();
   }
 
-  /** Returns the health of the process, apart from that of the members that it has started. */
+  /** Returns the health of the process, ignoring the health of the members that it has started. */
   RaftHealth health(Set<String> started) {
     List<String> missing = missing(started);
     List<String> missingRequired = missing.stream().filter(required::contains).toList();

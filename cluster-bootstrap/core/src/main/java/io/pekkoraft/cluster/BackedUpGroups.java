@@ -69,7 +69,7 @@ public final class BackedUpGroups {
   /**
    * Reads only the backups of some groups.
    *
-   * @param wanted their names; empty for all
+   * @param wanted the names of the groups; empty for all groups
    */
   @InternalApi
   public static BackedUpGroups of(List<Path> paths, Set<String> wanted, Consumer<String> unusable)
@@ -77,7 +77,7 @@ public final class BackedUpGroups {
     return new BackedUpGroups(ChosenBackups.of(paths, wanted, unusable));
   }
 
-  /** Returns one line for each group that describes its backup, and lines for what is amiss. */
+  /** Returns one line for each group that describes its backup, and one for each problem. */
   public List<String> describe() throws IOException {
     return backups.describe();
   }
@@ -135,7 +135,7 @@ public final class BackedUpGroups {
       directory.replace(fresh -> write(node, cluster, fresh, List.of(), random, time));
       return;
     }
-    if (DirectoryRewrite.isEmpty(path)) { // it may be a volume
+    if (DirectoryRewrite.isEmpty(path)) { // written in place, because it may be a mount point
       write(node, cluster, path, List.of(), random, time);
       return;
     }
@@ -160,7 +160,7 @@ public final class BackedUpGroups {
     }
   }
 
-  /** The node's other groups keep their data. */
+  /** Replaces only the selected groups. The node's other groups keep their data. */
   private void replaceSome(NodeId node, String cluster, Path path, Instant time)
       throws IOException {
     DirectoryRewrite directory = new DirectoryRewrite(path);

@@ -19,7 +19,7 @@ record ClientConfiguration(NodeConfiguration checked) implements Extension {
       };
 
   /**
-   * @throws OperatorException naming the key that is wrong
+   * @throws OperatorException if the configuration is invalid; the message names the setting
    */
   static NodeConfiguration of(ActorSystem<?> system) {
     return ID.apply(system).checked();

@@ -58,7 +58,7 @@ final class CoordinationGroup implements SystemGroup {
     session();
   }
 
-  /** As {@link PekkoRaft#session}. */
+  /** Implements {@link PekkoRaft#session}. */
   synchronized Session session() {
     Session present = session;
     if (present == null) {

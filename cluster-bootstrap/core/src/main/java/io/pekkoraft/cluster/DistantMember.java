@@ -116,13 +116,13 @@ public final class DistantMember {
    */
   public CompletionStage<MembershipOutcome> changeMembers(
       String group, Configuration expected, Configuration wanted, Duration timeout) {
-    return ask(new RemoteQuestion.Change(group, expected, wanted, sooner(timeout)), timeout)
+    return ask(new RemoteQuestion.Change(group, expected, wanted, remoteTimeout(timeout)), timeout)
         .handle(
             (answer, failure) -> {
               if (failure == null && answer instanceof RemoteAnswer.Changed changed) {
                 return changed.outcome();
               }
-              return new MembershipOutcome.Unknown(late(group, answer, failure));
+              return new MembershipOutcome.Unknown(timeoutMessage(group, answer, failure));
             });
   }
 
@@ -134,13 +134,13 @@ public final class DistantMember {
    */
   public CompletionStage<TransferOutcome> transferLeadership(
       String group, @Nullable NodeId to, Duration timeout) {
-    return ask(new RemoteQuestion.Transfer(group, to, sooner(timeout)), timeout)
+    return ask(new RemoteQuestion.Transfer(group, to, remoteTimeout(timeout)), timeout)
         .handle(
             (answer, failure) -> {
               if (failure == null && answer instanceof RemoteAnswer.Transferred transferred) {
                 return transferred.outcome();
               }
-              return new TransferOutcome.Aborted(late(group, answer, failure));
+              return new TransferOutcome.Aborted(timeoutMessage(group, answer, failure));
             });
   }
 
@@ -148,17 +148,17 @@ public final class DistantMember {
     return completions.handOver(questions.ask(process, question, timeout));
   }
 
-  /** So that its answer, which may say why it took so long, is here in time. */
-  private static Duration sooner(Duration timeout) {
+  /** Shortens the timeout for the remote side, so that its reason for a timeout arrives in time. */
+  private static Duration remoteTimeout(Duration timeout) {
     return timeout.minus(timeout.dividedBy(10));
   }
 
   /**
-   * What is said if there was no answer in time.
+   * Returns the message of a request that has timed out.
    *
-   * @throws CompletionException if there is another reason
+   * @throws CompletionException if the request failed for another reason
    */
-  private String late(String group, @Nullable RemoteAnswer answer, @Nullable Throwable failure) {
+  private String timeoutMessage(String group, @Nullable RemoteAnswer answer, @Nullable Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     if (cause instanceof TimeoutException) {
       return String.valueOf(cause.getMessage());

@@ -15,17 +15,17 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What the founders have answered about their groups, and what follows from that.
+ * The founders' answers about their groups, which decide whether those groups can be formed.
  *
- * @param answers by founder; complete unless there is a silence
- * @param silences one sentence for each founder that has given no usable answer
+ * @param answers the answer of each founder that gave a usable one
+ * @param silences an error message for each of the other founders
  */
 record FounderSurvey(
     Map<NodeId, RemoteAnswer.Founding> answers,
     Map<NodeId, String> addresses,
     List<String> silences) {
 
-  /** The groups that some founder has started, and that none runs. */
+  /** Returns the groups that some founder has started, but that are not formed on any founder. */
   List<String> unformed() {
     return answers.values().stream()
         .flatMap(answer -> answer.groups().keySet().stream())

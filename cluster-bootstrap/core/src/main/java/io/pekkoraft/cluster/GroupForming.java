@@ -85,7 +85,7 @@ final class GroupForming implements RemoteAdmin.Forming {
     return question.groups().isEmpty() ? request.plan() : request.form(question.groups());
   }
 
-  /** As {@link PekkoRaft#form(Duration)}. */
+  /** Implements {@link PekkoRaft#form(Duration)}. */
   CompletionStage<List<String>> formAll(Duration timeout) {
     Request request = new Request(here.list().ids(), timeout);
     return orFail(
@@ -98,7 +98,7 @@ final class GroupForming implements RemoteAdmin.Forming {
                         : CompletableFuture.completedFuture(plan)));
   }
 
-  /** As {@link PekkoRaft#form(String, Collection, Duration)}. */
+  /** Implements {@link PekkoRaft#form(String, Collection, Duration)}. */
   CompletionStage<Done> form(String group, List<NodeId> founders, Duration timeout) {
     return orFail(new Request(founders, timeout).form(List.of(group)))
         .thenApply(formed -> Done.done());
@@ -115,7 +115,7 @@ final class GroupForming implements RemoteAdmin.Forming {
                             "not formed in time: " + String.join("; ", last.obstacles())))));
   }
 
-  /** One request, whose steps follow each other. */
+  /** The state of one request. Its steps never run concurrently. */
   private final class Request {
     private final List<NodeId> founders;
     private final long deadline;
@@ -130,7 +130,7 @@ final class GroupForming implements RemoteAdmin.Forming {
       return Duration.ofNanos(Math.max(0, deadline - scheduler.monotonicNanos()));
     }
 
-    /** Repeats a step while it has obstacles, and there is time for a pause and for answers. */
+    /** Repeats a step until it reports no obstacles, or too little time is left for another attempt. */
     CompletionStage<RemoteAnswer.Init> repeat(Supplier<CompletionStage<RemoteAnswer.Init>> step) {
       CompletableFuture<RemoteAnswer.Init> result = new CompletableFuture<>();
       scheduler.completeAfter(
@@ -158,7 +158,7 @@ final class GroupForming implements RemoteAdmin.Forming {
                   });
     }
 
-    /** Says which groups could be formed. It permits nothing. */
+    /** Finds out which groups could be formed, without permitting any. */
     CompletionStage<RemoteAnswer.Init> plan() {
       return survey(List.of())
           .thenApply(
@@ -177,7 +177,7 @@ final class GroupForming implements RemoteAdmin.Forming {
       return repeat(() -> survey(wanted).thenApply(survey -> permit(wanted, survey)));
     }
 
-    /** The next survey carries the permissions. */
+    /** Records a permission for each group that can be formed. The next survey sends them. */
     private RemoteAnswer.Init permit(List<String> wanted, FounderSurvey survey) {
       List<String> open = wanted.stream().filter(group -> !survey.exists(group)).toList();
       permitted.keySet().retainAll(new HashSet<>(open));
@@ -215,8 +215,8 @@ final class GroupForming implements RemoteAdmin.Forming {
 
     private CompletionStage<FounderSurvey> survey(List<String> names) {
       RemoteQuestion question = new RemoteQuestion.Founding(names, new TreeMap<>(permitted));
-      // The answers end before the request does, so that it can say who was silent.
-      Duration patience = Collections.min(List.of(left().dividedBy(2), ANSWERS_WITHIN));
+      // Time out before the request does, so that its result can name the silent founders.
+      Duration askTimeout = Collections.min(List.of(left().dividedBy(2), ANSWERS_WITHIN));
       Map<NodeId, RemoteAnswer.Founding> answers = new ConcurrentSkipListMap<>();
       Map<NodeId, String> silences = new ConcurrentSkipListMap<>();
       Map<NodeId, String> addresses = new TreeMap<>();
@@ -231,7 +231,7 @@ final class GroupForming implements RemoteAdmin.Forming {
         addresses.put(id, address);
         asked.add(
             RemoteAdmin.of(here.system())
-                .ask(address, question, patience)
+                .ask(address, question, askTimeout)
                 .handle(
                     (answer, failure) -> {
                       if (answer instanceof RemoteAnswer.Founding founder && isOf(id, founder)) {

@@ -31,7 +31,7 @@ record GroupListing(ProcessContext here, LocalGroups groups, Predicate<String> i
     return ofApplication(Stream.concat(held.stream(), groups.byName().keySet().stream()));
   }
 
-  /** As {@link PekkoRaft#groupNamesByProcess}. */
+  /** Implements {@link PekkoRaft#groupNamesByProcess}. */
   CompletionStage<Map<String, List<String>>> byProcess(Duration timeout) {
     Duration bounded = Collections.min(List.of(RequestQueue.bounded(timeout), LONGEST_TIMER));
     Map<String, List<String>> found = new ConcurrentSkipListMap<>();

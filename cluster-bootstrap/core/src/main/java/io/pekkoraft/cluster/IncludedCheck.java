@@ -10,9 +10,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * A health check that the included files register with Pekko Management. Unlike {@link
- * ReadinessCheck} and {@link LivenessCheck}, it passes without starting the extension if the
- * application has turned off what those files turn on.
+ * The health check that {@code pekko-raft-journal.conf} and {@code pekko-raft-cluster.conf} register with Pekko Management. Unlike {@link ReadinessCheck} and {@link LivenessCheck}, it passes without starting the extension if the application has disabled the features of those files.
  */
 @InternalApi
 public abstract class IncludedCheck implements Supplier<CompletionStage<Boolean>> {

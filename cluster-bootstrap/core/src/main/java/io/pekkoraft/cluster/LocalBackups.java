@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Tells a {@link BackupSource} of the groups of this process. */
+/** Gives a {@link BackupSource} access to the groups of this process. */
 record LocalBackups(
     DataDirectory data, LocalGroups groups, AwaitedGroups awaited, List<SystemGroup> systemGroups)
     implements BackupSource.Groups {

@@ -43,7 +43,7 @@ public final class LocalGroups {
   private final Map<String, LocalMember> members = new ConcurrentHashMap<>();
   private final Set<String> beingDeleted = new HashSet<>();
 
-  /** Says which other process has this node's id; null if none is known. */
+  /** The error message about another process with this node's id, or null if none is known. */
   private @Nullable String duplicateProcess;
 
   LocalGroups(ProcessContext here, @Nullable DataDirectory data) {
@@ -69,12 +69,12 @@ public final class LocalGroups {
     return diskSpace;
   }
 
-  /** A view that follows later changes. */
+  /** Returns a live view of the members, by group name. */
   public Map<String, LocalMember> byName() {
     return Collections.unmodifiableMap(members);
   }
 
-  /** Includes a member whose start is under way. */
+  /** Returns all members. Synchronized so as to include a member that is being started. */
   synchronized List<LocalMember> all() {
     return List.copyOf(members.values());
   }
@@ -107,9 +107,9 @@ public final class LocalGroups {
   }
 
   /**
-   * Starts a group that does not form by itself beside a backup of an earlier history.
+   * Starts a group, but keeps it from forming automatically if a backup of earlier data exists.
    *
-   * @param earlierBackup names that backup; empty if there is none
+   * @param earlierBackup a description of that backup; empty if there is none
    */
   public LocalMember start(RaftGroupSetup setup, String earlierBackup) {
     return start(setup.beside(earlierBackup));
@@ -124,7 +124,7 @@ public final class LocalGroups {
     }
   }
 
-  /** Returns where a remote client should look for a group, unless that runs here. */
+  /** Returns the addresses at which a remote client should look for a group; none if it runs here. */
   List<String> otherPlacesFor(String group) {
     LocalMember member = members.get(group);
     return member != null && !member.isStopped()
@@ -132,7 +132,7 @@ public final class LocalGroups {
         : List.copyOf(here.book().addresses().values());
   }
 
-  /** The log is replayed into the state machine. Only a durable one knows what it has applied. */
+  /** Rejects a reused state machine, because the log would be applied to it again. A durable state machine is exempt, because it knows which entries it has applied. */
   private void requireFresh(String group, StateMachine stateMachine) {
     LocalMember before = members.get(group);
     if (before != null && before.uses(stateMachine) && !(stateMachine instanceof DurableState)) {
@@ -145,7 +145,7 @@ public final class LocalGroups {
   }
 
   /**
-   * As {@link PekkoRaft#delete}, without a timeout.
+   * Implements {@link PekkoRaft#delete}, without a timeout.
    *
    * @param marked run as soon as the group counts as deleted
    */
@@ -173,7 +173,7 @@ public final class LocalGroups {
     return deletions != null && deletions.hasDeletedWithin(group, time);
   }
 
-  /** Finishes the deletions that the last process on this data directory did not. */
+  /** Finishes the deletions that were interrupted when the previous process ended. */
   void resumeDeletions() {
     if (deletions != null) {
       deletions.resume();
@@ -226,10 +226,7 @@ public final class LocalGroups {
             + " group instead.");
   }
 
-  /**
-   * No group is formed, joined or started with two processes of one id. Members that run detect
-   * duplicate processes among their peers themselves, and count neither.
-   */
+  /** Keeps this process from forming, joining or starting groups, because another process has the same node id. Members that are already running detect duplicate processes themselves. */
   synchronized void refuseAsDuplicate(String reason) {
     duplicateProcess = reason;
     members.values().forEach(member -> member.takeNoPart(reason));

@@ -69,7 +69,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** {@link PekkoRaft} of a running actor system. */
+/** The implementation of {@link PekkoRaft}. */
 final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
   private static final Logger LOG = LoggerFactory.getLogger(LocalPekkoRaft.class);
 
@@ -124,7 +124,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
       addresses.set(
           AddressActor.start(
               system,
-              whomToAsk(system, configuration, address.text(), book),
+              discoverySettings(system, configuration, address.text(), book),
               new AddressListener(data)));
     }
   }
@@ -134,7 +134,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
   }
 
   /**
-   * @throws OperatorException if it cannot run as it is configured
+   * @throws OperatorException if the configuration is invalid
    */
   static LocalPekkoRaft create(ActorSystem<?> system) {
     Config config = system.settings().config();
@@ -156,7 +156,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
     CoordinatorLeaseCheck.warn(config);
     DataDirectory data = open(system, configuration);
     if (data != null) {
-      releaseAtTheEnd(system, data);
+      releaseOnTermination(system, data);
       FetchedBackups.of(system).open(data.files(), expectsFetches);
     }
     openTransport(system, data);
@@ -164,7 +164,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
     List<String> withheld =
         raft.systemGroups.stream().filter(SystemGroup::isWithheld).map(SystemGroup::name).toList();
     withheld.forEach(Clients.of(system)::withhold);
-    if (data != null) { // first, because a process with groups but no source counts as an older one
+    if (data != null) { // first, because groups without a backup source indicate an older version
       var local =
           new LocalBackups(
               data, raft.groups, Objects.requireNonNull(raft.awaited), raft.systemGroups);
@@ -188,7 +188,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
     return raft;
   }
 
-  // --- where this process is
+  // --- data directory and transport
 
   private static @Nullable DataDirectory open(
       ActorSystem<?> system, NodeConfiguration configuration) {
@@ -224,8 +224,8 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
     }
   }
 
-  /** After the log in it, and before anybody hears that the system has terminated. */
-  private static void releaseAtTheEnd(ActorSystem<?> system, DataDirectory data) {
+  /** Unlocks the data directory at shutdown: after its write-ahead log is closed, and before the actor system reports that it has terminated. */
+  private static void releaseOnTermination(ActorSystem<?> system, DataDirectory data) {
     try {
       WalStores logs = WalStores.get(system.classicSystem());
       system
@@ -249,9 +249,9 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
     }
   }
 
-  // --- where the others are
+  // --- address discovery
 
-  private AddressActor.Settings whomToAsk(
+  private AddressActor.Settings discoverySettings(
       ActorSystem<?> system, NodeConfiguration configuration, String own, AddressBook book) {
     DataDirectory directory = data;
     LocalNode owner = directory == null ? null : directory.owner();
@@ -327,7 +327,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
 
   @Override
   @Deprecated
-  @SuppressWarnings("InlineMeSuggester") // nobody calls it by this type
+  @SuppressWarnings("InlineMeSuggester") // callers only see the supertype
   public RaftMember start(
       String group, StateMachine stateMachine, Consumer<OperatorException> onFailure) {
     return start(RaftGroupSetup.of(group, stateMachine).onFailure(onFailure));
@@ -382,7 +382,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
   }
 
   /**
-   * @param refusal what the application is told about a system group
+   * @param refusal the end of the error message, if the name is that of a system group
    */
   private void requireApplicationGroup(String group, String refusal) {
     try {
@@ -473,7 +473,7 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
     return new ProcessMembership(here, groups, awaited == null ? List.of() : awaited.held());
   }
 
-  // --- the end
+  // --- shutdown
 
   @Override
   public CompletionStage<Done> leave(Duration timeout) {

@@ -32,11 +32,9 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recovers the groups of a process after they have lost their majority: from the newest log that is
- * left of each, with this process as the only member, as groups of another identity. So earlier
- * members are no members any more, and can never be counted again.
+ * Recovers the groups of a process after they have lost their majority. Each group is rebuilt from its newest surviving log, with this process as its only member. It gets a new identity, so that the earlier members can never count towards its majority.
  *
- * <p>The new data directory is written apart from the old one, whose files do not change.
+ * <p>The new data directory is written separately, and the files of the old one do not change.
  */
 @InternalApi
 public final class LostMajority implements AutoCloseable {
@@ -70,22 +68,21 @@ public final class LostMajority implements AutoCloseable {
   }
 
   /**
-   * Reads and verifies all that is left. Blocks.
+   * Reads and verifies the surviving data. Blocks.
    *
-   * @param directories data directories of stopped processes, or copies: first that of the process
-   *     with which the groups are recovered
-   * @param err is told of what cannot be used
-   * @throws OperatorException if the groups cannot or need not be recovered; it says why
+   * @param directories the data directories of stopped processes, or copies of them. The first belongs to the process that will be the only member
+   * @param err receives a line about any data that cannot be used
+   * @throws OperatorException if the groups cannot or need not be recovered
    */
   public static LostMajority of(List<Path> directories, PrintStream err) throws IOException {
     return of(directories, Set.of(), false, err);
   }
 
   /**
-   * The same for some groups, while the others keep their data and their members.
+   * Prepares the recovery of selected groups. The others keep their data and their members.
    *
-   * @param groups their names; empty for all
-   * @param empties whether the named groups begin again without any data
+   * @param groups the names of the groups; empty for all groups
+   * @param empties whether the named groups start again without any data
    */
   public static LostMajority of(
       List<Path> directories, Set<String> groups, boolean empties, PrintStream err)
@@ -93,7 +90,7 @@ public final class LostMajority implements AutoCloseable {
     List<Survivor> survivors = new ArrayList<>();
     try {
       for (Path directory : directories) {
-        requireAnother(directory, survivors);
+        requireDistinct(directory, survivors);
         survivors.add(Survivor.open(directory, err));
       }
       return new LostMajority(survivors, groups, empties, err);
@@ -103,8 +100,8 @@ public final class LostMajority implements AutoCloseable {
     }
   }
 
-  /** Its lock would blame a process. */
-  private static void requireAnother(Path directory, List<Survivor> survivors) throws IOException {
+  /** Rejects a repeated directory, which would otherwise seem to be locked by a running process. */
+  private static void requireDistinct(Path directory, List<Survivor> survivors) throws IOException {
     for (Survivor survivor : survivors) {
       if (Files.exists(directory) && Files.isSameFile(directory, survivor.path())) {
         throw OperatorException.refused(directory + " is named twice");
@@ -112,7 +109,7 @@ public final class LostMajority implements AutoCloseable {
     }
   }
 
-  /** Returns what the survivors have, by the name of the group. */
+  /** Returns the surviving data, by group name. */
   private static Map<String, List<Part>> parts(List<Survivor> survivors, PrintStream err)
       throws IOException {
     LocalNode first = survivors.get(0).owner();
@@ -143,7 +140,7 @@ public final class LostMajority implements AutoCloseable {
     return parts;
   }
 
-  /** A wrong name must not empty a group that only needs a start. */
+  /** Rejects a group that still has a majority, so that a mistaken name cannot destroy its data. */
   private static void requireLost(
       String name, Map<String, List<Part>> parts, List<Survivor> survivors) {
     boolean canElect;
@@ -163,7 +160,7 @@ public final class LostMajority implements AutoCloseable {
   }
 
   /**
-   * @param areNamed whether the operator has chosen the groups, so that each has to be lost
+   * @param areNamed whether the operator selected the groups. If so, each must have lost its majority
    */
   private static List<LostGroup> groups(
       Map<String, List<Part>> parts, List<Survivor> survivors, boolean areNamed) {
@@ -186,7 +183,7 @@ public final class LostMajority implements AutoCloseable {
     return groups;
   }
 
-  /** What is left of each group, and what may be lost, line by line. */
+  /** Returns a report of the surviving data of each group, and of the data that may be lost. */
   public List<String> describe() {
     List<String> lines = new ArrayList<>();
     groups.forEach(group -> lines.addAll(group.describe()));
@@ -217,7 +214,7 @@ public final class LostMajority implements AutoCloseable {
     return lines;
   }
 
-  /** An application's groups can have such names too, but have no store or placement group. */
+  /** Returns the journal partitions that no survivor has. Application groups may be named like partitions, but have neither a store nor a placement group. */
   private List<String> missingPartitions(List<String> names) {
     Set<String> journals =
         names.stream()
@@ -234,25 +231,25 @@ public final class LostMajority implements AutoCloseable {
         .toList();
   }
 
-  /** The process with which the groups are recovered. */
+  /** Returns the id of the node that will be the only member. */
   public String node() {
     return survivors.get(0).owner().id().value();
   }
 
-  /** Its present data directory. */
+  /** Returns the current data directory of {@link #node}. */
   public Path directory() {
     return survivors.get(0).path();
   }
 
-  /** Where its present data directory is kept, if the new one takes its place. */
+  /** Returns the path to which a recovery in place moves the current data directory. */
   public Path kept() throws IOException {
     return inPlace().kept();
   }
 
   /**
-   * May be called before {@link #recoverInto}.
+   * Checks the target of {@link #recoverInto} in advance.
    *
-   * @throws OperatorException if the new data directory cannot be there
+   * @throws OperatorException if the new data directory cannot be written there
    */
   public static void requireEmpty(Path into) throws IOException {
     DirectoryRewrite.requireEmpty(LocalDirectory.requireUnambiguous(into));
@@ -262,12 +259,12 @@ public final class LostMajority implements AutoCloseable {
     return new DirectoryRewrite(directory());
   }
 
-  /** Puts a new data directory in the place of the present one, which is kept. Blocks. */
+  /** Replaces the data directory with a new one, and moves the old one aside. Blocks. */
   public void recoverInPlace(LongSupplier random) throws IOException {
     recoverInPlace(random, RecoveredGroup.now());
   }
 
-  /** The same at a given time of day: of two new beginnings of a group, the later one wins. */
+  /** Recovers with an explicit time of day. If a group is recovered twice, the later time wins. */
   public void recoverInPlace(LongSupplier random, Instant time) throws IOException {
     inPlace().replace(into -> recoverInto(into, random, time));
   }
@@ -275,13 +272,13 @@ public final class LostMajority implements AutoCloseable {
   /**
    * Writes the new data directory. Blocks.
    *
-   * @param into does not exist yet, or is empty
+   * @param into a directory that is empty or does not exist yet
    */
   public void recoverInto(Path into, LongSupplier random) throws IOException {
     recoverInto(into, random, RecoveredGroup.now());
   }
 
-  /** The same at a given time of day: of two new beginnings of a group, the later one wins. */
+  /** Recovers with an explicit time of day. If a group is recovered twice, the later time wins. */
   public void recoverInto(Path into, LongSupplier random, Instant time) throws IOException {
     List<NodeId> invited = kept == null ? List.of() : kept.otherNodes();
     DirectoryRewrite.Content recovered =
@@ -306,12 +303,12 @@ public final class LostMajority implements AutoCloseable {
         random,
         (data, log) -> {
           recovered.write(data, log);
-          keepOthers(data.path(), log);
+          copyApplicationData(data.path(), log);
         });
   }
 
-  /** An application may have persistent actors of its own in the stores of its process. */
-  private void keepOthers(Path into, OfflineLog log) throws IOException {
+  /** Copies the data of any persistent actors of the application that use this node's storage. */
+  private void copyApplicationData(Path into, OfflineLog log) throws IOException {
     Path journal = directory().resolve(StoreDirectories.JOURNAL);
     if (Files.exists(journal)) {
       try {

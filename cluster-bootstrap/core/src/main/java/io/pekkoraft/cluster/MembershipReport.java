@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import org.apache.pekko.annotation.DoNotInherit;
 
 /**
- * What happened in each group of a process when a member was added, promoted or removed. Each group
+ * The result of adding, promoting or removing a member in all groups of a process. Each group
  * decides by itself, so the change can succeed in some and fail in others. Repeating the call is
  * always safe. {@link #toString} has one line for each group.
  *
@@ -19,7 +19,7 @@ import org.apache.pekko.annotation.DoNotInherit;
 @DoNotInherit
 public final class MembershipReport {
 
-  /** What became of the change in one group. */
+  /** The outcome of the change in one group. */
   public enum Status {
     /** The change is committed. */
     CHANGED,
@@ -51,7 +51,7 @@ public final class MembershipReport {
       return status == Status.CHANGED || status == Status.UNCHANGED;
     }
 
-    /** Why the change is not done, for people to read. Empty if it is done. */
+    /** Returns a human-readable reason why the change is not done, or an empty string if it is. */
     public String reason() {
       return reason;
     }

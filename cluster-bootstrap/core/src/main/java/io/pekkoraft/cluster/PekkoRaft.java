@@ -147,7 +147,7 @@ public abstract class PekkoRaft implements Extension {
    * <p>Call it once, in any process, when a person has decided that the groups are new. <b>Never
    * call it whenever a process starts</b>, because it would then form empty groups after a loss of
    * disks. A group that one of the listed processes runs is left as it is. A journal is formed even
-   * beside the backups of an earlier one, and this process then logs a warning that names them.
+   * if backups of an earlier one exist, and this process then logs a warning that names them.
    *
    * @param timeout how long to wait until all listed processes have started the same groups, and
    *     those are formed
@@ -171,8 +171,7 @@ public abstract class PekkoRaft implements Extension {
    *
    * @param founders the {@code pekko-raft.node.id} of each process. This process must know their
    *     addresses, from its settings or as members of its groups
-   * @return a stage that completes when one of the founders runs the group, also if it has existed
-   *     before. It fails like that of {@link #form(Duration)}
+   * @return a stage that completes when one of the founders runs the group, even if the group already existed. It fails like that of {@link #form(Duration)}
    * @throws IllegalArgumentException if there is no id, or if one is not valid or is given twice
    * @throws OperatorException if the name is not valid, or is that of one of the library's groups
    */
@@ -224,8 +223,7 @@ public abstract class PekkoRaft implements Extension {
   }
 
   /**
-   * Asks each member process whose address this process knows which of the application's groups it
-   * has started and not deleted.
+   * Asks all member processes with a known address for the application's groups that they have started and not deleted.
    *
    * @return a stage with the sorted names of the groups by {@code pekko-raft.node.id}. A process
    *     that has not answered within the timeout has no entry
@@ -275,7 +273,7 @@ public abstract class PekkoRaft implements Extension {
    * or not, is left as it is. So is a group that was started with {@link RaftGroupSetup#formedOn}
    * or {@link RaftGroupSetup#joining}.
    *
-   * @return as for {@link #promoteMember(String)}
+   * @return the result in each group; see {@link #promoteMember(String)}
    */
   public final CompletionStage<MembershipReport> addLearner(String id) {
     return addLearner(id, requestTimeout());
@@ -300,8 +298,7 @@ public abstract class PekkoRaft implements Extension {
    * }</pre>
    *
    * @param id the member's {@code pekko-raft.node.id}
-   * @return what happened in each group, within {@code pekko-raft.request-timeout} and never as an
-   *     exception. If the change is not done in all groups, the call can safely be repeated
+   * @return a stage with the result in each group. It completes within {@code pekko-raft.request-timeout}, and never fails. If the change is not done in all groups, the call can safely be repeated
    * @throws IllegalArgumentException if no member can have this id
    */
   public final CompletionStage<MembershipReport> promoteMember(String id) {
@@ -320,7 +317,7 @@ public abstract class PekkoRaft implements Extension {
    * <p>If the journal's partitions are placed, retire the node first. While it stores a partition
    * that this process does not have, nothing is changed, and the report names that partition.
    *
-   * @return as for {@link #promoteMember(String)}
+   * @return the result in each group; see {@link #promoteMember(String)}
    */
   public final CompletionStage<MembershipReport> removeMember(String id) {
     return removeMember(id, requestTimeout());
@@ -331,7 +328,7 @@ public abstract class PekkoRaft implements Extension {
     throw new UnsupportedOperationException(getClass().getName() + " changes no members");
   }
 
-  /** A stand-in has no actor system, so it gets the default of the setting. */
+  /** Returns the default request timeout, because a test stand-in has no actor system. */
   Duration requestTimeout() {
     return RequestTimeout.of(ConfigFactory.defaultReference());
   }
@@ -381,7 +378,7 @@ public abstract class PekkoRaft implements Extension {
    * Returns a handle of a replicated state whose members run in other processes. It finds them as
    * {@link DistantGroup#find} does. Close the handle when it is no longer needed.
    *
-   * @param definition the same as the members have
+   * @param definition the same definition that the members use
    * @throws OperatorException if the configuration does not say where the members are
    */
   public <S> ReplicatedRef<S> connect(Replicated<S> definition) {

@@ -5,7 +5,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.ExtensionSetup;
 import org.apache.pekko.annotation.InternalApi;
 
-/** Put into an actor system's setup, it replaces {@link PekkoRaft} there: for tests. */
+/** An actor system setup that replaces the {@link PekkoRaft} extension in tests. */
 @InternalApi
 public final class PekkoRaftSetup extends ExtensionSetup<PekkoRaft> {
 

@@ -12,11 +12,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 
-/** The health of a process that hosts groups: that of its members, and whether all have started. */
+/** Checks that this process has started all awaited groups, and that its members are healthy. */
 final class ProcessHealth {
   private static final int REASONS_SHOWN = 3;
 
-  private record OfGroup(String name, RaftHealth health) {}
+  private record GroupHealth(String name, RaftHealth health) {}
 
   private final AwaitedGroups awaited;
   private final LocalGroups groups;
@@ -28,10 +28,10 @@ final class ProcessHealth {
     this.systemGroups = systemGroups;
   }
 
-  /** As {@link PekkoRaft#health}. */
+  /** Implements {@link PekkoRaft#health}. */
   CompletionStage<RaftHealth> check() {
-    RaftHealth start = ofStart();
-    List<OfGroup> answers = new ArrayList<>();
+    RaftHealth start = startupHealth();
+    List<GroupHealth> answers = new ArrayList<>();
     CompletionStage<?> all = CompletableFuture.completedFuture(Done.done());
     List<String> exempt =
         systemGroups.stream()
@@ -47,14 +47,14 @@ final class ProcessHealth {
           member.isStopped()
               ? CompletableFuture.completedFuture(ofStopped(name))
               : member.status().thenApply(status -> ofMember(name, status));
-      all = all.thenAcceptBoth(own, (others, health) -> answers.add(new OfGroup(name, health)));
+      all = all.thenAcceptBoth(own, (others, health) -> answers.add(new GroupHealth(name, health)));
     }
     return all.thenApply(done -> start.and(combined(answers)));
   }
 
-  /** If many groups are not ready, they are counted, and those that have failed come first. */
-  private static RaftHealth combined(List<OfGroup> all) {
-    List<OfGroup> unready = new ArrayList<>(all);
+  /** Combines the results. If many groups are not ready, only a few are shown, failed ones first. */
+  private static RaftHealth combined(List<GroupHealth> all) {
+    List<GroupHealth> unready = new ArrayList<>(all);
     unready.removeIf(group -> group.health().ready());
     if (unready.isEmpty()) {
       return joined(
@@ -67,10 +67,10 @@ final class ProcessHealth {
       return joined(unready);
     }
     unready.sort(
-        Comparator.comparing((OfGroup group) -> group.health().alive())
-            .thenComparing(OfGroup::name));
+        Comparator.comparing((GroupHealth group) -> group.health().alive())
+            .thenComparing(GroupHealth::name));
     RaftHealth worst = joined(unready.subList(0, REASONS_SHOWN));
-    String names = GroupNames.brief(unready.stream().map(OfGroup::name).toList());
+    String names = GroupNames.brief(unready.stream().map(GroupHealth::name).toList());
     return new RaftHealth(
         worst.alive(),
         false,
@@ -78,15 +78,14 @@ final class ProcessHealth {
             .formatted(unready.size(), all.size(), names, worst.reason()));
   }
 
-  private static RaftHealth joined(List<OfGroup> groups) {
-    return groups.stream().map(OfGroup::health).reduce(RaftHealth.GOOD, RaftHealth::and);
+  private static RaftHealth joined(List<GroupHealth> groups) {
+    return groups.stream().map(GroupHealth::health).reduce(RaftHealth.GOOD, RaftHealth::and);
   }
 
   /**
-   * The application may use a system group only once it is ready, so system groups are started here
-   * when no other group is missing. By then the application has bound its metrics.
+   * Checks that all awaited groups have started. The application may not use a system group until the process is ready, so this method starts the system groups once no other group is missing. By then the application has bound its metrics.
    */
-  private RaftHealth ofStart() {
+  private RaftHealth startupHealth() {
     Set<String> started = groups.byName().keySet();
     List<String> missing = awaited.missing(started);
     List<SystemGroup> due =
@@ -101,7 +100,7 @@ final class ProcessHealth {
     return awaited.health(started);
   }
 
-  /** A stop is no failure, so the process stays alive. */
+  /** A stopped member has not failed, so the process still counts as alive. */
   private RaftHealth ofStopped(String group) {
     return awaited.isOptional(group)
         ? RaftHealth.GOOD

@@ -31,11 +31,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 
-/** Makes one change of the members in all groups of this process at the same time. */
+/** Applies one membership change to all groups of this process concurrently. */
 final class ProcessMembership {
   private static final Duration PAUSE = Duration.ofMillis(200);
 
-  /** After this time an attempt is repeated with the members as they are by then. */
+  /** Timeout of the first attempt. Each retry starts from the group's current configuration. */
   private static final Duration FIRST_ATTEMPT = Duration.ofSeconds(5);
 
   private static final String NOT_JOINED =
@@ -52,8 +52,7 @@ final class ProcessMembership {
   private final TimeAndChance time;
 
   /**
-   * A leader stops waiting at its first heartbeat in the last tenth of an attempt. In an attempt of
-   * this length, that tenth has two heartbeats, so the refusal arrives in time.
+   * Minimum timeout for an attempt that may wait for lagging members. The leader rejects such a change at its first heartbeat in the last tenth of the timeout. With two heartbeats in that tenth, the rejection arrives in time.
    */
   private final Duration shortestWaitForMembers;
 
@@ -107,7 +106,7 @@ final class ProcessMembership {
         .forEach(
             (name, member) -> {
               UnaryOperator<Configuration> ofGroup = present -> edit.apply(member, present);
-              results.put(name, new InGroup(member, ofGroup, removesSelf).change(timeout));
+              results.put(name, new GroupChange(member, ofGroup, removesSelf).change(timeout));
             });
     CompletionStage<MembershipReport> report =
         CompletableFuture.allOf(results.values().toArray(CompletableFuture<?>[]::new))
@@ -120,19 +119,19 @@ final class ProcessMembership {
     return Completions.of(here.system()).handOver(report);
   }
 
-  /** Repeats the change in one group until it is done, refused for good, or out of time. */
-  private final class InGroup {
+  /** Retries the change in one group until it succeeds, is rejected permanently, or times out. */
+  private final class GroupChange {
     private final RaftGroup member;
     private final UnaryOperator<Configuration> edit;
     private final boolean removesSelf;
 
-    /** An attempt has asked for other members than those that it found. */
+    /** Whether any attempt has requested a configuration that differed from the current one. */
     private boolean hasAskedForChange;
 
     /** Why the latest attempt has failed. */
     private String detail = "";
 
-    InGroup(RaftGroup member, UnaryOperator<Configuration> edit, boolean removesSelf) {
+    GroupChange(RaftGroup member, UnaryOperator<Configuration> edit, boolean removesSelf) {
       this.member = member;
       this.edit = edit;
       this.removesSelf = removesSelf;
@@ -151,7 +150,7 @@ final class ProcessMembership {
           : Deadlines.complete(here.system(), new CompletableFuture<>(), pause, () -> true);
     }
 
-    /** An attempt with too little time would only replace the reason by an unknown outcome. */
+    /** Returns the minimum time for a retry. A shorter retry would time out, and so replace a known reason for the failure with an unknown outcome. */
     private Duration neededAfter(Outcome failure) {
       return Refusal.TIMED_OUT.isCauseOf(failure) ? shortestWaitForMembers : PAUSE;
     }
@@ -199,7 +198,7 @@ final class ProcessMembership {
       }
       return switch (cause) {
         case INDETERMINATE -> new Outcome.Indeterminate(detail);
-        // The leader has waited for members that may still come.
+        // The leader timed out waiting for members, which may still catch up.
         case NOT_CAUGHT_UP, NO_LIVE_MAJORITY -> new Outcome.TimedOut(timeout);
         default ->
             cause.isTemporary() ? new Outcome.Overloaded(PAUSE) : new Outcome.Rejected(detail);

@@ -103,7 +103,7 @@ public final class RaftGroupSetup {
     return with(new Participation.Joins(true));
   }
 
-  /** Returns a copy that does not form the group by itself, unless the text is empty. */
+  /** Returns a copy that does not form the group automatically if an earlier backup is named. */
   RaftGroupSetup beside(String earlierBackup) {
     return participation instanceof Participation.Configured
         ? with(new Participation.Configured(earlierBackup))

@@ -19,17 +19,20 @@ import scala.PartialFunction;
 import scala.runtime.BoxedUnit;
 
 /**
- * Pekko's logger for SLF4J, for systems that host members. Warnings of remoting that ask for
- * nothing there become information. That a member looks for this system at another address is said
- * once, where Pekko says it four times a second, as is that a certificate is not trusted; and who
- * looks for this system without its name is told it. A message without a serializer is named with
- * what to do about it. Made by Pekko, from {@code pekko.loggers}.
+ * Pekko's SLF4J logger, adapted for actor systems that host members. Pekko creates it from {@code pekko.loggers}.
+ *
+ * <ul>
+ * <li>Remoting warnings that need no action are logged at INFO level.
+ * <li>A handshake for a wrong address, or an untrusted certificate, causes only one warning.
+ * <li>A tool that connects without knowing the name of this actor system is sent that name.
+ * <li>An error about a missing serializer gets advice on how to fix it.
+ * </ul>
  */
 @InternalApi
 public final class RemotingLogger extends Slf4jLogger {
   private static final Logger LOG = logger();
 
-  /** A member that is not there yet, or not any more, is the group's matter. */
+  /** Warnings that need no action. The group itself deals with unreachable members. */
   private static final Pattern NORMAL =
       Pattern.compile(
           "Pekko Cluster not in use"
@@ -53,16 +56,15 @@ public final class RemotingLogger extends Slf4jLogger {
           + " pekko.actor.serialization-bindings binds to one, such as jackson-cbor"
           + " (docs/singleton.md).";
 
-  /** More than a group has members; other processes that connect cannot fill the memory. */
-  private static final int MAX_TOLD = 100;
+  /** Bounds the memory for reported peers. The limit is well above the size of a group. */
+  private static final int MAX_REPORTED = 100;
 
-  private final Set<String> told = new HashSet<>();
+  private final Set<String> reported = new HashSet<>();
 
   /**
-   * SLF4J warns of what is logged while it is set up, which the system's first actor may be doing
-   * now, under this lock. An application that has no logger of its own would see it.
+   * Gets the logger under SLF4J's initialization lock. Another actor may be initializing SLF4J right now, and SLF4J prints a warning if a logger is used during that time.
    */
-  @SuppressWarnings("LockOnNonEnclosingClassLiteral") // it is SLF4J's own lock that is meant
+  @SuppressWarnings("LockOnNonEnclosingClassLiteral") // deliberately takes SLF4J's lock
   private static Logger logger() {
     synchronized (LoggerFactory.class) {
       return LoggerFactory.getLogger(RemotingLogger.class);
@@ -75,11 +77,11 @@ public final class RemotingLogger extends Slf4jLogger {
     return new JavaPartialFunction<>() {
       @Override
       public BoxedUnit apply(Object event, boolean isCheck) {
-        Object left =
+        Object filtered =
             event instanceof Logging.Warning warning
-                ? leftOf(warning)
+                ? filter(warning)
                 : event instanceof Logging.Error error ? withRemedy(error) : event;
-        return left == null ? BoxedUnit.UNIT : slf4j.apply(left);
+        return filtered == null ? BoxedUnit.UNIT : slf4j.apply(filtered);
       }
     };
   }
@@ -95,11 +97,11 @@ public final class RemotingLogger extends Slf4jLogger {
         : error;
   }
 
-  /** What Pekko's own logger is to say of it; null if nothing. */
-  private Logging.@Nullable LogEvent leftOf(Logging.Warning warning) {
+  /** Returns the event to pass on to Pekko's logger, or null to drop the warning. */
+  private Logging.@Nullable LogEvent filter(Logging.Warning warning) {
     String message = String.valueOf(warning.message());
     Matcher noTrust = NO_TRUST.matcher(message);
-    if (noTrust.matches() && told.size() < MAX_TOLD && told.add(noTrust.group("to"))) {
+    if (noTrust.matches() && reported.size() < MAX_REPORTED && reported.add(noTrust.group("to"))) {
       LOG.warn(
           "no TLS connection to {}: {}. Each process has to trust the authority that has signed the"
               + " other's certificate, which must not have expired (docs/operations/secure.md).",
@@ -117,7 +119,7 @@ public final class RemotingLogger extends Slf4jLogger {
       RemoteAdmin.present(Adapter.toTyped(context().system()), wrong.group("from"));
       return null;
     }
-    if (told.size() < MAX_TOLD && told.add(wrong.group("from") + wrong.group("to"))) {
+    if (reported.size() < MAX_REPORTED && reported.add(wrong.group("from") + wrong.group("to"))) {
       LOG.warn(
           "{} cannot reach this actor system: it looks for {}, and this is {}. The actor systems of"
               + " all members have one name, and pekko-raft.node.members has the host and port of"

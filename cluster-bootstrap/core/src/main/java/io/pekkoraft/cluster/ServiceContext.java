@@ -13,7 +13,7 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the extension gives a {@link SystemService}.
+ * The parts of the extension that a {@link SystemService} can use.
  *
  * @param awaited null in a process without a member
  */
@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
 public record ServiceContext(
     ProcessContext here, LocalGroups groups, @Nullable AwaitedGroups awaited) {
 
-  /** As {@link DistantGroup#find}, with a choice of the epochs and of who answers weak reads. */
+  /** Like {@link DistantGroup#find}, but the caller chooses the accepted epochs and the routing of weak reads. */
   public RemoteClient findMembers(String group, WeakReads weakReads, KnownEpochs epochs) {
     ActorSystem<?> system = here.system();
     return DistantGroup.connect(
         system, group, DistantGroup.configured(system, group), weakReads, epochs);
   }
 
-  /** Returns the report of a change of members that was not made, for these reasons by group. */
+  /** Returns the report of a rejected membership change, given the reason for each group. */
   public static MembershipReport notDone(Map<String, String> reasons) {
     Map<String, GroupResult> results = new TreeMap<>();
     reasons.forEach(

@@ -16,19 +16,17 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * What Pekko's coordinated shutdown does with the members of a process, so that nobody waits for an
- * election: before the Cluster is left, what this process leads is handed over; before the actor
- * system ends, the members are stopped. The log is closed last, when the system has ended.
+ * Registers the tasks for Pekko's coordinated shutdown. Before the node leaves the Cluster, its leaders transfer their leadership, so that no group has to wait for an election. Before the actor system terminates, the members are stopped. The write-ahead log is closed last, after termination.
  */
 final class ShutdownOrder {
   private static final Logger LOG = LoggerFactory.getLogger(ShutdownOrder.class);
 
   private ShutdownOrder() {}
 
-  /** What is ended, by the parts of the process that it concerns. */
+  /** The process that is being shut down. */
   interface Ending {
 
-    /** No group is started any more; hands over what is not a leadership. Never fails. */
+    /** Rejects further starts of groups, and releases everything except leaderships. Never fails. */
     CompletionStage<Done> leave(Duration timeout);
 
     /** The members that run here. */
@@ -54,7 +52,7 @@ final class ShutdownOrder {
         last, "pekko-raft-stop", () -> stopAll(GroupLogs.of(system), ending.groups(), stop));
   }
 
-  /** A little less than the phase has: what is given up here is told, not cut off. */
+  /** Returns 90% of the phase's timeout, so that a task can log its own timeout within the phase. */
   private static Duration timeout(CoordinatedShutdown shutdown, String phase) {
     Duration whole = Duration.ofMillis(shutdown.timeout(phase).toMillis());
     return whole.minus(whole.dividedBy(10));

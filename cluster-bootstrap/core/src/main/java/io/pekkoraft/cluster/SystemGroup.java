@@ -8,51 +8,49 @@ import org.apache.pekko.annotation.InternalApi;
 
 /**
  * A group that the library runs for its own purposes, in a process that needs it. The application
- * cannot start or delete a group of its name. Implementations are safe to use from any thread.
+ * cannot start or delete a group with the same name. Implementations are thread-safe.
  */
 @InternalApi
 public interface SystemGroup {
 
   String name();
 
-  /** For messages: what the group is for, and which setting names it. */
+  /** Returns the group's purpose and the setting that names it, for use in error messages. */
   String description();
 
   /**
-   * Whether clients in other processes cannot send it commands, and lists of the application's
-   * groups leave it out. The list that one process gives another has room for one such group.
+   * Whether the group is hidden: remote clients cannot send it commands, and lists of the application's groups omit it. The wire format of those lists supports only one hidden group.
    */
   boolean isWithheld();
 
-  /** Whether it starts with the extension, and not on first use. */
+  /** Whether the group starts with the extension, rather than on first use. */
   boolean startsAtOnce();
 
-  /** Whether the process is ready only while its member of this group is. */
+  /** Whether the readiness of the process depends on its member of this group. */
   default boolean decidesReadiness() {
     return true;
   }
 
-  /** Whether it is one of the groups that are backed up in the state of one moment. */
+  /** Whether the group is a journal partition. All partitions are backed up at one point in time. */
   default boolean isPartition() {
     return false;
   }
 
   /**
-   * Says why the state of this process's member is unfit for a backup, or gives an empty string. It
-   * fails if the member cannot tell.
+   * Returns the reason why the local member cannot be backed up now, or an empty string if it can. The stage fails if that is unknown.
    */
   default CompletionStage<String> obstacleToBackup() {
     return CompletableFuture.completedFuture("");
   }
 
   /**
-   * Starts this process's part of it, unless that has started.
+   * Starts this process's member or client of the group, unless it is already running.
    *
    * @throws OperatorException if it cannot be started here; the message names the key
    * @throws IllegalStateException if the actor system is ending
    */
   void start();
 
-  /** Gives up what this process holds in the group, before the members stop. Never fails. */
+  /** Releases anything that this process holds in the group, before the members stop. Never fails. */
   CompletionStage<Done> leave(Duration timeout);
 }

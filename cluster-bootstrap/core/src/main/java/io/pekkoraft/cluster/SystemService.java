@@ -30,8 +30,7 @@ public interface SystemService {
     boolean isEnabled(Config config);
 
     /**
-     * Checks the settings before the data directory is touched, and returns what creates the
-     * service once that is open.
+     * Validates the settings before the data directory is opened. Returns a factory for the service, which is called once the directory is open.
      *
      * @throws OperatorException naming the key that is wrong, or the library that is missing
      */
@@ -39,7 +38,7 @@ public interface SystemService {
         Config config, NodeConfiguration node, ClassLoader loader);
   }
 
-  /** Takes the meters of a service, which therefore needs no metrics library. */
+  /** Registers the meters of a service, so that the service needs no metrics library. */
   interface Meters {
     void bytes(String name, String description, Map<String, String> tags, DoubleSupplier value);
 
@@ -50,21 +49,21 @@ public interface SystemService {
 
   List<SystemGroup> systemGroups();
 
-  /** Called once, after the groups that start at once have started. */
+  /** Called once, after the groups that start with the extension have started. */
   void start();
 
   /**
-   * @throws OperatorException if the service could need this name with other settings
+   * @throws OperatorException if the service reserves this group name, even if the current settings do not use it
    */
   void requireUnreserved(String group);
 
-  /** Returns what the service adds to the health of this process's members. */
+  /** Returns the health of the service itself, apart from that of its members. */
   CompletionStage<RaftHealth> health();
 
   /**
    * Runs the removal of a node from this process's groups, unless the service still needs the node.
    *
-   * @param removal is given the time that is left
+   * @param removal removes the node, given the remaining timeout
    */
   CompletionStage<MembershipReport> guardRemoval(
       NodeId id, Duration timeout, Function<Duration, CompletionStage<MembershipReport>> removal);
@@ -72,9 +71,9 @@ public interface SystemService {
   /** Returns the groups that this process depends on, whether or not it has members of them. */
   List<String> usedGroups();
 
-  /** Returns how to ask the members of a used group, unless this process has a member of it. */
+  /** Returns a function that fetches the explanation of a used group from its remote members. The result is empty if this process has a member of the group. */
   Optional<Supplier<CompletionStage<Explanation>>> remoteExplanation(String group);
 
-  /** Adds the meters that the service has besides those of every group. */
+  /** Registers the meters that are specific to this service. */
   void addMeters(Meters meters);
 }

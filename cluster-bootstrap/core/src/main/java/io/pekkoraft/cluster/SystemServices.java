@@ -14,12 +14,12 @@ public final class SystemServices {
 
   private SystemServices() {}
 
-  /** Returns the enabled services, and starts the extension unless it runs. */
+  /** Returns the enabled services, and starts the extension if necessary. */
   public static List<SystemService> of(ActorSystem<?> system) {
     return PekkoRaft.get(system) instanceof LocalPekkoRaft local ? local.services() : List.of();
   }
 
-  /** Reads only the configuration. */
+  /** Whether the configuration enables any service. Does not start the extension. */
   public static boolean isAnyEnabled(ActorSystem<?> system) {
     return !enabledProviders(system).isEmpty();
   }
@@ -38,8 +38,7 @@ public final class SystemServices {
   }
 
   /**
-   * Typesafe Config ignores an include that it cannot find. So {@code pekko-raft-journal.conf} is
-   * in this jar, and an application that includes it without the journal's jar is told here.
+   * Rejects an enabled journal when its jar is missing. Typesafe Config ignores an include that it cannot find, so {@code pekko-raft-journal.conf} is shipped in this jar to make the mistake detectable.
    */
   private static void refuseJournal(Config config) {
     if (config.hasPath(JOURNAL_ENABLED) && config.getBoolean(JOURNAL_ENABLED)) {

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
-/** Gauges that count the groups of a process. Their number does not grow with the groups. */
+/** A fixed set of gauges that count the groups of a process. */
 final class GroupCounts {
 
   private record Seen(GroupsSummary.Condition condition, boolean leads, boolean asleep) {}
@@ -25,7 +25,7 @@ final class GroupCounts {
     this.registry = registry;
   }
 
-  /** Counts a group from now on. The first one registers the gauges. */
+  /** Starts counting a group. The first call registers the gauges. */
   synchronized void add(String cluster, String group, NodeId self) {
     if (!isRegistered) {
       isRegistered = true;

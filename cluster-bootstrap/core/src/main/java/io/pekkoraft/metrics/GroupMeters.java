@@ -36,27 +36,27 @@ import org.jspecify.annotations.Nullable;
 final class GroupMeters implements NodeObserver {
   private static final String PREFIX = "pekko.raft.";
 
-  /** The bounds of the buckets of times, in milliseconds. */
+  /** The bucket boundaries of the latency histograms. */
   private static final Duration[] BUCKETS =
       Stream.of(1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000)
           .map(Duration::ofMillis)
           .toArray(Duration[]::new);
 
-  /** Why a member stands for election. */
+  /** The reason why a member starts an election. */
   private enum Election {
-    /** It has known no leader since it started. */
+    /** The member has had no leader since it started. */
     START,
-    /** Its leader is not heard any more. */
+    /** The leader's heartbeats have stopped. */
     LEADER_SILENT,
-    /** It has led, and stepped down. */
+    /** The member was the leader, and stepped down. */
     STEPPED_DOWN,
-    /** Its last election has brought no leader. */
+    /** The previous election produced no leader. */
     UNDECIDED,
-    /** The leader hands over to it. */
+    /** The leader is transferring its leadership to this member. */
     TRANSFER
   }
 
-  /** Replaced by one that records nothing when the meters are removed. */
+  /** Replaced by a no-op registry when the meters are removed. */
   private volatile MeterRegistry registry;
 
   private boolean isRemoved;
@@ -74,7 +74,7 @@ final class GroupMeters implements NodeObserver {
   private volatile @Nullable RaftStatus status;
   private volatile boolean asleep;
 
-  /** Why it would stand, unless it is asked to. */
+  /** The reason to record for the next election, unless that is a leadership transfer. */
   private volatile Election next = Election.START;
 
   GroupMeters(MeterRegistry registry, String cluster, String group, String node) {
@@ -106,7 +106,7 @@ final class GroupMeters implements NodeObserver {
             .description("How much may be in use; requests beyond it are refused")
             .tags(tags)
             .register(registry);
-    // Before the first: so that a rate sees that one too.
+    // Register the counters at zero, so that rate queries also see the first event.
     for (SnapshotWay way : SnapshotWay.values()) {
       snapshots(way);
       snapshotSizes(way);
@@ -128,7 +128,7 @@ final class GroupMeters implements NodeObserver {
     alarms();
   }
 
-  /** Once there is a status: before, each value would be wrong. */
+  /** Called when the first status arrives, because the gauges have no valid values before that. */
   private void registerGauges() {
     gauge("leads", "1 if the member leads", s -> s.role() == RaftStatus.Role.LEADER ? 1 : 0);
     gauge("has.leader", "1 if the member knows a leader", s -> s.leader() == null ? 0 : 1);
@@ -163,7 +163,7 @@ final class GroupMeters implements NodeObserver {
     return value.applyAsDouble(Objects.requireNonNull(status));
   }
 
-  /** Two updates at once would both register the same gauges. */
+  /** Synchronized, because concurrent updates would register the same gauges twice. */
   synchronized void update(Explanation explanation) {
     if (isRemoved) {
       return;
@@ -295,7 +295,7 @@ final class GroupMeters implements NodeObserver {
   public void roleChanged(RaftStatus.Role from, RaftStatus.Role to, long term, String reason) {
     roleChanges(from, to).increment();
     if (to == RaftStatus.Role.CANDIDATE) {
-      // Only a transfer spares the pre-vote.
+      // Only a leadership transfer skips the pre-vote.
       elections(from == RaftStatus.Role.FOLLOWER ? Election.TRANSFER : next).increment();
       next = Election.UNDECIDED;
     } else if (from == RaftStatus.Role.LEADER) {

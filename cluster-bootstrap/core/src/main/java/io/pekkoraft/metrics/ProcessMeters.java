@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
 
-/** The version of a process, its free disk space, and how long its certificates remain valid. */
+/** Registers the process-wide meters: version, disk space, backups, downing and certificate expiry. */
 @InternalApi
 public final class ProcessMeters {
   private ProcessMeters() {}
@@ -117,7 +117,7 @@ public final class ProcessMeters {
     }
   }
 
-  /** Registers the remaining lifetime of the certificate for one use. */
+  /** Registers the remaining lifetime of a certificate, tagged with its purpose. */
   public static void certificate(MeterRegistry registry, String use, Supplier<Number> secondsLeft) {
     Gauge.builder("pekko.raft.certificate.expiry", secondsLeft)
         .description("Time until the certificate that this process shows expires")

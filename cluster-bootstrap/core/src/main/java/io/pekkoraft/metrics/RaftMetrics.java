@@ -51,13 +51,13 @@ import org.jspecify.annotations.Nullable;
 public final class RaftMetrics {
   static final String CLUSTER = "cluster";
 
-  private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-  /** The tag of the meters that all groups without their own share. No group can have this name. */
+  /** The shared tag of all groups that have no meters of their own. It is not a valid group name. */
   private static final String OTHER_GROUPS = "(other)";
 
-  /** Those groups are asked for their status only at every fifth look. */
-  private static final int LOOKS_FOR_OTHERS = 5;
+  /** Groups without their own meters are asked for their status only at every fifth poll. */
+  private static final int POLLS_FOR_OTHERS = 5;
 
   private static final String JOURNAL = "pekko-raft.persistence.journal";
   private static final WalCounters NOTHING = new WalCounters(0, 0, 0, 0, 0, 0);
@@ -67,7 +67,7 @@ public final class RaftMetrics {
   private final String cluster;
   private final List<String> metered;
   private final GroupCounts counts;
-  private long looks;
+  private long polls;
   private boolean hasDiskMeters;
 
   /** Guarded by this object, as is {@link #hosted}. */
@@ -75,7 +75,7 @@ public final class RaftMetrics {
 
   /**
    * The groups that {@link PekkoRaft} has listed since their member last started. A member may
-   * start just before it is listed, and must not be taken for a deleted one then.
+   * start just before it is listed, and its group must not be mistaken for a deleted one.
    */
   private final Set<String> hosted = new HashSet<>();
 
@@ -106,12 +106,11 @@ public final class RaftMetrics {
     var unused =
         system
             .scheduler()
-            .scheduleAtFixedRate(LOOK_EVERY, LOOK_EVERY, metrics::look, system.executionContext());
+            .scheduleAtFixedRate(POLL_INTERVAL, POLL_INTERVAL, metrics::poll, system.executionContext());
   }
 
   /**
-   * A member that returns as a new one, such as after the loss of its disk, goes on with the same
-   * meters.
+   * Returns the observer for a member. A member that rejoins, for example after a disk loss, keeps the same meters.
    */
   private synchronized NodeObserver observe(GroupIdentity group, NodeId self) {
     String name = group.group();
@@ -127,12 +126,12 @@ public final class RaftMetrics {
   }
 
   /** Updates the gauges, and removes the meters of deleted groups. */
-  private synchronized void look() {
-    new HashMap<>(groups).forEach(this::lookAt);
-    looks++;
+  private synchronized void poll() {
+    new HashMap<>(groups).forEach(this::pollGroup);
+    polls++;
   }
 
-  private void lookAt(String name, GroupMeters meters) {
+  private void pollGroup(String name, GroupMeters meters) {
     Optional<RaftMember> member = PekkoRaft.get(system).group(name);
     boolean hasOwnMeters = GroupNames.matches(metered, name);
     if (member.isPresent()) {
@@ -152,7 +151,7 @@ public final class RaftMetrics {
                       meters.update(why);
                       counts.update(why.status(), meters.isAsleep());
                     });
-      } else if (looks % LOOKS_FOR_OTHERS == 0) {
+      } else if (polls % POLLS_FOR_OTHERS == 0) {
         var unused =
             member.get().status().thenAccept(status -> counts.update(status, meters.isAsleep()));
       }
@@ -165,7 +164,7 @@ public final class RaftMetrics {
     }
   }
 
-  // --- the log, which all groups share
+  // --- the write-ahead log, which all groups share
 
   private void countFlushes() {
     FunctionTimer.builder(
@@ -217,7 +216,7 @@ public final class RaftMetrics {
         .register(registry);
   }
 
-  /** Nothing, where there is no log of ours, or not yet. */
+  /** Returns the counters of the write-ahead log, or zeros if it is not open. */
   private WalCounters log() {
     String directory = system.settings().config().getString("pekko-raft.node.data-dir");
     try {

@@ -89,7 +89,7 @@ public interface Session {
   /** Reports that the instance of a name has stopped and will not act again. */
   void released(String name, long token);
 
-  // --- where a name acts
+  // --- locating instances
 
   /** The location of an instance: its token and its actor path, including the address. */
   record Location(long token, String actorPath) {}
@@ -139,7 +139,7 @@ public interface Session {
    */
   CompletionStage<Boolean> release(String name, String owner, Duration timeout);
 
-  // --- the end
+  // --- shutdown
 
   /**
    * Hands over all assigned names and accepts no new ones. Leases are kept until they are released.

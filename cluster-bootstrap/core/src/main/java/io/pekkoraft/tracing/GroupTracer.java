@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Begins the spans of one group in this process. */
+/** Starts the spans for one group's requests in this process. */
 final class GroupTracer implements RequestTracer {
   private static final AttributeKey<String> GROUP = AttributeKey.stringKey("pekko.raft.group");
   private static final AttributeKey<String> NODE = AttributeKey.stringKey("pekko.raft.node");
@@ -24,7 +24,7 @@ final class GroupTracer implements RequestTracer {
   private final Map<Part, String> names = new EnumMap<>(Part.class);
 
   /**
-   * @param member that runs here; empty if none does
+   * @param member the id of the local member; empty in a remote client
    */
   GroupTracer(Tracer tracer, String group, String member) {
     this.tracer = tracer;
@@ -47,7 +47,7 @@ final class GroupTracer implements RequestTracer {
         : begin(part, SpanKind.SERVER, TraceContext.read(context));
   }
 
-  /** A caller that does not record its own span gets none recorded here either. */
+  /** Starts a span only if the parent span is sampled. */
   private RequestTrace begin(Part part, SpanKind kind, Context parent) {
     if (!Span.fromContext(parent).getSpanContext().isSampled()) {
       return RequestTrace.NONE;

@@ -10,7 +10,7 @@ import io.pekkoraft.message.RequestTrace;
 import io.pekkoraft.message.RequestTracer.Part;
 import java.util.Locale;
 
-/** One request as a span. */
+/** Records the progress of one request in a span. */
 final class SpanTrace implements RequestTrace {
   private static final AttributeKey<Long> TERM = AttributeKey.longKey("pekko.raft.term");
   private static final AttributeKey<Long> INDEX = AttributeKey.longKey("pekko.raft.index");
@@ -72,7 +72,7 @@ final class SpanTrace implements RequestTrace {
     span.end();
   }
 
-  /** {@code not_leader} for {@code NotLeader}. */
+  /** Returns the outcome's class name in snake case, such as {@code not_leader}. */
   private static String name(Outcome outcome) {
     return outcome
         .getClass()

@@ -42,7 +42,7 @@ final class TraceContext {
     return state.isEmpty() || state.length() > MAX_STATE_LENGTH ? parent : parent + ' ' + state;
   }
 
-  /** Without a span if the text names none. */
+  /** Parses the text. If it is empty or invalid, the returned context has no span. */
   static Context read(String context) {
     int end = context.indexOf(' ');
     Map<String, String> fields =

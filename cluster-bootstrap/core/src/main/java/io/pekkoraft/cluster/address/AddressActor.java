@@ -22,18 +22,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks each possible member who it is, answers when it is asked, and keeps the book of addresses.
- * One in each process, at the same path everywhere.
+ * Keeps the address book up to date by exchanging {@link Introduction}s with the processes that may be members. Each process runs one such actor, at the same path.
  */
 public final class AddressActor extends AbstractBehavior<AddressActor.Command> {
   private static final Logger LOG = LoggerFactory.getLogger(AddressActor.class);
   private static final String NAME = "raft-addresses";
   private static final String DISPATCHER = "pekko-raft.state-machine-dispatcher";
 
-  /** Once all members are known, only each tenth round is held. */
-  private static final int SELDOM = 10;
+  /** Once all members are known, lookups run only at every tenth tick. */
+  private static final int TICKS_PER_REFRESH = 10;
 
-  /** What the actor is told. */
+  /** The messages of the actor. */
   public sealed interface Command
       permits Introduction, Tick, Looked, NotFound, Admitted, DisputeOver {}
 
@@ -50,13 +49,13 @@ public final class AddressActor extends AbstractBehavior<AddressActor.Command> {
   private record DisputeOver(NodeId node) implements Command {}
 
   /**
-   * What it needs to know.
+   * The settings of the actor.
    *
    * @param self this process
    * @param listed the configured members
    * @param joins true if this process is to join a group that exists
-   * @param book what is known already; it writes into it what it learns
-   * @param askInterval how often it asks
+   * @param book the known addresses, which the actor updates
+   * @param askInterval the time between two rounds of requests
    */
   public record Settings(
       Introduction self,
@@ -66,15 +65,14 @@ public final class AddressActor extends AbstractBehavior<AddressActor.Command> {
       Candidates candidates,
       Duration askInterval) {}
 
-  /** Hears what is learnt. Called by the actor, which may be blocked for the disk. */
+  /** Receives the actor's findings. It is called by the actor, and may block on disk I/O. */
   public interface Listener {
 
-    /** The book has changed. */
+    /** Called when the address book has changed. */
     void learnt(Map<NodeId, String> addresses);
 
     /**
-     * Another process is this node too. Called whenever it is heard: a member may be rejoining at
-     * any time.
+     * Called when another process has this node's id. It is called for every message from that process, because a local member may begin to rejoin at any time.
      *
      * @param isNews true once for each start of that process
      */
@@ -85,7 +83,7 @@ public final class AddressActor extends AbstractBehavior<AddressActor.Command> {
   private final Listener listener;
   private final TimerScheduler<Command> timers;
   private final KnownMembers known;
-  private final Set<Long> complainedOf = new HashSet<>();
+  private final Set<Long> reportedBootIds = new HashSet<>();
   private Set<String> found = Set.of();
   private long rounds;
   private String lastProblem = "";
@@ -106,7 +104,7 @@ public final class AddressActor extends AbstractBehavior<AddressActor.Command> {
   /**
    * Starts the actor under {@code /system}, where the other processes look for it.
    *
-   * @return tell it nothing; give it to {@link #admit}
+   * @return a reference that is only for use with {@link #admit}
    */
   public static ActorRef<Command> start(
       ActorSystem<?> system, Settings settings, Listener listener) {
@@ -124,7 +122,7 @@ public final class AddressActor extends AbstractBehavior<AddressActor.Command> {
             Introduction::address);
   }
 
-  /** A group has these members, each with the data directory of this incarnation. */
+  /** Tells the actor the members of a group, with the incarnations of their data directories. */
   public static void admit(ActorRef<Command> addresses, Map<NodeId, Long> incarnations) {
     addresses.tell(new Admitted(new TreeMap<>(incarnations)));
   }
@@ -146,10 +144,10 @@ public final class AddressActor extends AbstractBehavior<AddressActor.Command> {
         .build();
   }
 
-  // --- asking
+  // --- sending introductions
 
   private Behavior<Command> onTick() {
-    if (rounds++ % SELDOM == 0 || !known.complete()) {
+    if (rounds++ % TICKS_PER_REFRESH == 0 || !known.complete()) {
       Set<String> everywhere = new HashSet<>(settings.book().addresses().values());
       everywhere.addAll(found);
       everywhere.forEach(this::ask);
@@ -196,14 +194,14 @@ public final class AddressActor extends AbstractBehavior<AddressActor.Command> {
     }
   }
 
-  // --- hearing
+  // --- receiving introductions
 
   private Behavior<Command> onIntroduction(Introduction who) {
     if (who.question() && who.cluster().equals(settings.self().cluster())) {
       tell(who.address(), false);
     }
     Introduction refused = known.settle(who);
-    if (refused != null && complainedOf.add(refused.bootId())) {
+    if (refused != null && reportedBootIds.add(refused.bootId())) {
       LOG.error(
           "two processes say that they are '{}': at {}, which is believed, and at {}, which is not."
               + " Give each its own pekko-raft.node.id.",
@@ -211,11 +209,11 @@ public final class AddressActor extends AbstractBehavior<AddressActor.Command> {
           who.address(),
           refused.address());
     }
-    judge(known.hear(who));
+    handle(known.hear(who));
     return this;
   }
 
-  private void judge(Found result) {
+  private void handle(Found result) {
     if (result instanceof Found.Member member) {
       learn(member.who());
     } else if (result instanceof Found.Disputed disputed) {
@@ -225,9 +223,9 @@ public final class AddressActor extends AbstractBehavior<AddressActor.Command> {
         timers.startSingleTimer(node, new DisputeOver(node), settings.askInterval());
       }
     } else if (result instanceof Found.DuplicateProcess second) {
-      listener.duplicateProcess(second.other(), complainedOf.add(second.other().bootId()));
+      listener.duplicateProcess(second.other(), reportedBootIds.add(second.other().bootId()));
     } else if (result instanceof Found.Stranger stranger
-        && complainedOf.add(stranger.who().bootId())) {
+        && reportedBootIds.add(stranger.who().bootId())) {
       LOG.warn("the process at {} {}", stranger.who().address(), stranger.why());
     }
   }

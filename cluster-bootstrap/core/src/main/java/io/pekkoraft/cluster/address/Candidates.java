@@ -3,11 +3,11 @@ package io.pekkoraft.cluster.address;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** Where members might be; who is there is asked. */
+/** A source of addresses at which members may run. The caller verifies who is at each address. */
 public interface Candidates {
 
   /**
-   * Looks once.
+   * Performs one lookup.
    *
    * @return addresses of actor systems, as {@code pekko://system@host:port}; may fail
    */

@@ -9,15 +9,14 @@ import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.typed.Cluster;
 
 /**
- * The members of Pekko Cluster, in any state: also one that the Cluster cannot reach may be reached
- * by us.
+ * Supplies the addresses of all Pekko Cluster nodes, whatever their status. A node that the Cluster considers unreachable may still be reachable from this process.
  */
 public final class ClusterCandidates implements Candidates {
   private final ActorSystem<?> system;
   private final String role;
 
   /**
-   * @param role only members with it; empty: all
+   * @param role the Cluster role that a node must have; empty for all nodes
    */
   public ClusterCandidates(ActorSystem<?> system, String role) {
     this.system = system;

@@ -10,7 +10,7 @@ import org.apache.pekko.discovery.Discovery;
 import org.apache.pekko.discovery.Lookup;
 import org.apache.pekko.discovery.ServiceDiscovery;
 
-/** Instances of a service, as Pekko Discovery finds them. Needs the library pekko-discovery. */
+/** Supplies the addresses that Pekko Discovery finds for a service. Requires pekko-discovery. */
 public final class DiscoveryCandidates implements Candidates {
   private final ServiceDiscovery discovery;
   private final Lookup lookup;
@@ -19,11 +19,10 @@ public final class DiscoveryCandidates implements Candidates {
   private final int ownPort;
 
   /**
-   * @param method empty for the application's own
+   * @param method the discovery method; empty for the application's default
    * @param portName empty for none
    * @param protocol empty for none
-   * @param own address of this actor system: the others have its protocol and name, and its port
-   *     unless discovery says another
+   * @param own the address of this actor system. It supplies the scheme and system name of the results, and the port if discovery returns none
    */
   public DiscoveryCandidates(
       ActorSystem<?> system,
@@ -55,7 +54,7 @@ public final class DiscoveryCandidates implements Candidates {
                     .collect(Collectors.toSet()));
   }
 
-  /** Scala's Int is an Object to Java. */
+  /** The cast is needed because Java sees Scala's optional Int as an Object. */
   private int port(ServiceDiscovery.ResolvedTarget target) {
     return target.getPort().map(Integer.class::cast).orElse(ownPort);
   }

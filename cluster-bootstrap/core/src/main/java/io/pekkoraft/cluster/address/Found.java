@@ -1,23 +1,22 @@
 package io.pekkoraft.cluster.address;
 
-/** What an {@link Introduction} means to the process that hears it. */
+/** The result of checking a received {@link Introduction}. */
 public sealed interface Found {
 
-  /** Nothing new. */
+  /** The introduction contains no new information. */
   record Nothing() implements Found {}
 
-  /** A member is there from now on. */
+  /** The sender is accepted as a member at its address. */
   record Member(Introduction who) implements Found {}
 
   /**
-   * A member is said to be at two places: the one that was known is to be asked whether it is still
-   * there, and if it does not answer, {@link KnownMembers#replace} is to be called.
+   * Two processes claim the same node id. The caller must check that the known process still answers, and call {@link KnownMembers#replace} if it does not.
    */
   record Disputed(Introduction newcomer, Introduction present) implements Found {}
 
-  /** Another process is this node too. */
+  /** Another process has this node's id. */
   record DuplicateProcess(Introduction other) implements Found {}
 
-  /** The process there must not be taken for a member. */
+  /** The sender is not a member, for the given reason. */
   record Stranger(Introduction who, String why) implements Found {}
 }

@@ -1,21 +1,19 @@
 package io.pekkoraft.cluster.address;
 
 /**
- * The identity of what a member keeps. That of a data directory holds for all its groups; a group
- * to which the member came back as a new one has another, by which the directory is known all the
- * same.
+ * Operations on incarnations, the random numbers that identify a member's stored data. Members normally use the incarnation of their data directory. A member that replaces an earlier one in the same directory gets a new incarnation, whose lower 32 bits still identify the directory.
  */
 public final class Incarnation {
   private static final long OF_DIRECTORY = 0xFFFF_FFFFL;
 
   private Incarnation() {}
 
-  /** Another one of the same data directory. */
+  /** Returns a new incarnation for the same data directory. */
   public static long another(long ofDirectory, long random) {
     return (random & ~OF_DIRECTORY) | (ofDirectory & OF_DIRECTORY);
   }
 
-  /** Whether they are of one data directory. */
+  /** Whether two incarnations belong to the same data directory. */
   public static boolean isSameDirectory(long one, long other) {
     return ((one ^ other) & OF_DIRECTORY) == 0;
   }

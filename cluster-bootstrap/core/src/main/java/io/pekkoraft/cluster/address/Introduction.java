@@ -5,14 +5,14 @@ import org.apache.pekko.actor.DeadLetterSuppression;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A process says who it is.
+ * The message with which a process identifies itself to another.
  *
- * @param cluster name of its cluster
- * @param node which node it is; null if it is a client
- * @param incarnation identity of its data directory; 0 of a client
+ * @param cluster the sender's cluster name
+ * @param node the sender's node id; null for a client
+ * @param incarnation the identity of the sender's data directory; 0 for a client
  * @param bootId the random number of this start of the process
- * @param address of its actor system, as {@code pekko://system@host:port}
- * @param question true if it wants to know who the receiver is
+ * @param address the sender's address, as {@code pekko://system@host:port}
+ * @param question true if the receiver should reply with its own introduction
  */
 public record Introduction(
     String cluster,
@@ -27,7 +27,7 @@ public record Introduction(
     return new Introduction(cluster, node, incarnation, bootId, address, asks);
   }
 
-  /** True if it is of the very same start of the same process. */
+  /** Whether both introductions come from the same process, without a restart in between. */
   boolean sameProcess(Introduction other) {
     return bootId == other.bootId && incarnation == other.incarnation;
   }

@@ -8,7 +8,7 @@ import io.pekkoraft.layout.Frame;
 import io.pekkoraft.layout.Limits;
 import io.pekkoraft.log.NodeId;
 
-/** Bytes of an {@link Introduction}, version 1: a {@link Frame} with the magic {@code 'I'}. */
+/** Serializes an {@link Introduction} as a {@link Frame} with magic {@code 'I'} and version 1. */
 public final class IntroductionSerializer extends FrameSerializer {
 
   public IntroductionSerializer() {

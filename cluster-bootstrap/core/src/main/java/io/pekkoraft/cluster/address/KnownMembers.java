@@ -8,9 +8,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules by which a process believes where members are. Nothing is believed that was not said by
- * the member itself since the process started; and where two claim to be one member, the one that
- * is known stays until it is silent. Not safe for use by several threads.
+ * Decides which address to trust for each member. An address counts as confirmed only if the member itself has announced it since this process started. If two processes claim the same node id, the one that was known first is kept until it stops answering. Not thread-safe.
  */
 public final class KnownMembers {
   private final Introduction self;
@@ -23,8 +21,7 @@ public final class KnownMembers {
   /**
    * @param self this process
    * @param listed the configured members
-   * @param joins true if this process is to join a group that exists: until it knows one, anybody
-   *     may be a member
+   * @param joins true if this process joins existing groups. Until it knows the members of one, it also accepts unlisted nodes
    */
   public KnownMembers(Introduction self, Set<NodeId> listed, boolean joins) {
     this.self = self;
@@ -32,7 +29,7 @@ public final class KnownMembers {
     this.joins = joins;
   }
 
-  /** A group has this member with this data directory: no other one is it. */
+  /** Records a member's incarnation. From now on, its id is rejected with any other data directory. */
   public void admit(NodeId member, long incarnation) {
     admitted.put(member, incarnation);
     Introduction known = confirmed.get(member);
@@ -41,7 +38,7 @@ public final class KnownMembers {
     }
   }
 
-  /** What somebody says of itself. */
+  /** Checks and records a received introduction. */
   public Found hear(Introduction who) {
     NodeId node = who.node();
     if (!who.cluster().equals(self.cluster())) {
@@ -88,10 +85,7 @@ public final class KnownMembers {
     return new Found.Disputed(who, present);
   }
 
-  /**
-   * The process that was known as a member answered: the process that disputed that is not the
-   * member.
-   */
+  /** Ends a dispute in favour of the known process, if the answer comes from that process. Returns the rejected process, or null if no dispute was ended. */
   public @Nullable Introduction settle(Introduction answered) {
     NodeId node = answered.node();
     Introduction present = node == null ? null : confirmed.get(node);
@@ -99,9 +93,9 @@ public final class KnownMembers {
   }
 
   /**
-   * The process that was known as a member did not answer.
+   * Ends a dispute in favour of the newcomer, because the known process has not answered.
    *
-   * @return who is the member now; null if the dispute was settled
+   * @return the newcomer, or null if the dispute was already settled
    */
   public @Nullable Introduction replace(NodeId node) {
     Introduction newcomer = disputing.remove(node);
@@ -111,7 +105,7 @@ public final class KnownMembers {
     return newcomer;
   }
 
-  /** True once each other member has said where it is, since the process started. */
+  /** Whether all other listed members have confirmed their addresses since this process started. */
   public boolean complete() {
     if (joins && confirmed.isEmpty()) {
       return false;

@@ -1,7 +1,5 @@
 /**
- * Where the members are: candidates come from Pekko Discovery or Pekko Cluster, and who is there is
- * asked, never assumed. Start at {@link io.pekkoraft.cluster.address.KnownMembers}, which holds the
- * rules; {@link io.pekkoraft.cluster.address.AddressActor} carries them out.
+ * Finds the addresses of members. Pekko Discovery or Pekko Cluster supplies candidate addresses, and the process at each one is asked to identify itself. Start at {@link io.pekkoraft.cluster.address.KnownMembers}, which holds the rules; {@link io.pekkoraft.cluster.address.AddressActor} sends the messages.
  */
 @InternalApi
 @NullMarked

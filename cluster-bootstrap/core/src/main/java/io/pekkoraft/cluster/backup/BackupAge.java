@@ -12,8 +12,7 @@ import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 
 /**
- * How old the backups are for which this process's schedule is responsible. One in each actor
- * system. Safe to use from any thread.
+ * Tracks the age of the scheduled backups for which this process is responsible. Thread-safe.
  */
 public final class BackupAge implements Extension {
   private static final Id ID = new Id();
@@ -41,12 +40,12 @@ public final class BackupAge implements Extension {
     times.put(name, time);
   }
 
-  /** Without any backup, the age counts from when one was first due. */
+  /** Records that a backup is due. Until one exists, the age counts from the first such call. */
   void due(String name, Instant now) {
     times.putIfAbsent(name, now);
   }
 
-  /** Another process, or none, is responsible for all but these. */
+  /** Keeps only the matching names, because this process is no longer responsible for the others. */
   void retain(Predicate<String> names) {
     times.keySet().removeIf(names.negate());
   }

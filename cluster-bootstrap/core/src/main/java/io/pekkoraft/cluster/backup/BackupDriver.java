@@ -41,11 +41,11 @@ public final class BackupDriver {
   private static final int ATTEMPTS = 4;
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
-  /** What may stand in for a current backup: a member's own state, or an earlier backup. */
+  /** Determines which groups may fall back to a possibly stale or an earlier backup. */
   public enum Tolerance {
     /** Only groups that the application has stopped may lack a current backup. */
     NONE,
-    /** The journal has to be complete, and no other group can keep it from being backed up. */
+    /** The journal must be complete. Other groups may fall back, so that they cannot block its backup. */
     OTHER_GROUPS,
     /** The set may be incomplete. */
     ALL_GROUPS
@@ -57,7 +57,7 @@ public final class BackupDriver {
   public record Order(Path directory, boolean isManual, Tolerance tolerance, int keep) {}
 
   /**
-   * @param troubles what the operator has to attend to
+   * @param troubles problems that need the operator's attention
    */
   public record Written(BackupSet set, List<String> troubles) {}
 
@@ -71,7 +71,7 @@ public final class BackupDriver {
   private final Path directory;
   private final BackupRun run;
 
-  // One step at a time changes these.
+  // The steps run one after another, so these fields need no lock.
   private final Map<String, Entry> entries = new TreeMap<>();
   private final List<String> notes = new ArrayList<>();
   private final List<String> troubles = new ArrayList<>();
@@ -79,7 +79,7 @@ public final class BackupDriver {
   private Map<String, Begun> cut = Map.of();
   private boolean isComplete = true;
 
-  /** Blocks. */
+  /** Checks the survey, and creates the directory of the new set. Blocks. */
   private BackupDriver(
       ActorSystem<?> system,
       String contact,
@@ -120,7 +120,7 @@ public final class BackupDriver {
   }
 
   /**
-   * Writes a set. After a failure the directory has no new set, and has lost none.
+   * Writes a set. If that fails, no set is added to the directory or removed from it.
    *
    * @param contact the Artery address of any process with a member
    */
@@ -151,7 +151,7 @@ public final class BackupDriver {
               if (failure != null) {
                 BackupSets.delete(directory);
               }
-              // Not earlier, because their files can be linked.
+              // Unfinished sets are deleted last, because the new set can link to their files.
               sets.deleteUnfinished(directory, failure == null);
             },
             mayBlock)
@@ -172,7 +172,7 @@ public final class BackupDriver {
         : CompletableFuture.completedFuture(written);
   }
 
-  /** Takes a step until it succeeds, each time after asking the processes again. */
+  /** Runs a step up to {@link #ATTEMPTS} times, and refreshes the survey before each retry. */
   private <T> CompletionStage<T> attempt(int number, IntFunction<CompletionStage<T>> step) {
     return step.apply(number)
         .exceptionallyCompose(
@@ -222,8 +222,7 @@ public final class BackupDriver {
   }
 
   /**
-   * Members have different files, so the source of the last set has the least to send. It may lag,
-   * so later attempts take the leader.
+   * Chooses the member to fetch from. Members have different files, so the source of the last set has the fewest new ones to send. That member may lag, so later attempts use the leader.
    */
   private Holder source(Holder leader, int attempt) {
     Optional<NodeId> before =
@@ -247,7 +246,7 @@ public final class BackupDriver {
 
   // --- fetching
 
-  /** The journal comes last, so that the other groups are of nearly the same time. */
+  /** Fetches all groups. The journal's state is already fixed, so it is fetched last, which keeps the other backups close to it in time. */
   private CompletionStage<Done> fetchAll() {
     Set<String> names = survey.groups();
     lastSet().ifPresent(set -> names.addAll(set.groups().keySet()));
@@ -325,8 +324,7 @@ public final class BackupDriver {
   }
 
   /**
-   * A group of the last set that no process has may have lost its disks. It leaves the sets only if
-   * it is known to be deleted, or if the last set stays because it is of another history.
+   * Handles a group that is in the last set but on no process. Its disks may be lost, so its last backup is carried over. The group is dropped only if it is known to be deleted, or if the last set belongs to a replaced history and is therefore kept anyway.
    */
   private CompletionStage<Done> keepVanished(String group) {
     BackupSet last = lastSet().orElseThrow();
@@ -355,7 +353,7 @@ public final class BackupDriver {
             });
   }
 
-  /** Takes a member's own state if that is newer than the last backup, and otherwise that one. */
+  /** Falls back to the newer of a member's possibly stale state and the group's last backup. */
   private CompletionStage<Done> fetchSubstitute(String group, String why) {
     Holder fullest = survey.fullest(group).orElse(null);
     boolean isNewer =
@@ -378,7 +376,7 @@ public final class BackupDriver {
         });
   }
 
-  /** Without this, the last backup of a group would be deleted with its set. Says what was done. */
+  /** Copies a group's last backup into the new set, so that it is not deleted with the old set. Returns a description of the result. */
   private CompletionStage<String> carryOver(String group) {
     Entry entry = earlier(group).orElse(null);
     if (entry == null) {

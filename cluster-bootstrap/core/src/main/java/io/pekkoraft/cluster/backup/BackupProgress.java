@@ -1,6 +1,6 @@
 package io.pekkoraft.cluster.backup;
 
-/** How far a {@link BackupDriver} has come. Safe to use from any thread. */
+/** The progress of a {@link BackupDriver}. Thread-safe. */
 public final class BackupProgress {
   private String task = "asking the members";
   private String share = "";

@@ -28,7 +28,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** A driver's conversation with the {@link BackupSource}s about one set. */
+/** Sends a driver's requests for one backup set to the {@link BackupSource}s. */
 final class BackupRun {
   private static final Duration TIMEOUT = BackupSource.ANSWERS_WITHIN.plusSeconds(1);
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
@@ -42,14 +42,14 @@ final class BackupRun {
   private final long id;
   private final AtomicInteger attempts = new AtomicInteger();
   private final Set<String> sources = new ConcurrentSkipListSet<>();
-  private final Cancellable keeping;
+  private final Cancellable keepAlive;
 
   BackupRun(ActorSystem<?> system, Executor mayBlock) {
     this.admin = RemoteAdmin.of(system);
     this.mayBlock = mayBlock;
     this.id = TimeAndChance.of(system).newBootId();
     Duration every = BackupSource.PATIENCE.dividedBy(6);
-    this.keeping =
+    this.keepAlive =
         system
             .scheduler()
             .scheduleWithFixedDelay(
@@ -60,7 +60,7 @@ final class BackupRun {
     return attempts.incrementAndGet();
   }
 
-  /** Takes a step that needs no position, and returns the index in its answer. */
+  /** Requests a step that needs no position, and returns the index from the reply. */
   CompletionStage<Long> ask(Step step, Holder member, int attempt) {
     return ask(step, member, attempt, 0, 0, TIMEOUT).thenApply(RemoteAnswer.Backup::index);
   }
@@ -87,7 +87,7 @@ final class BackupRun {
    * Whether the application has deleted a group since its last backup. An earlier deletion may only
    * have taken the group off one process.
    *
-   * @param source has given that backup, so a deletion there counts whenever it was
+   * @param source the node that supplied the last backup. A deletion there counts regardless of its time
    * @param age the time since the last set began
    */
   CompletionStage<Boolean> wasDeleted(
@@ -117,7 +117,7 @@ final class BackupRun {
         .handle((done, silent) -> isDeleted.get());
   }
 
-  /** The index of the result is 0 if the member has not fixed the state yet. */
+  /** Begins a backup. The index of the result is 0 if the member has not begun its snapshot yet. */
   CompletionStage<Begun> begin(Holder source, int attempt, long leastIndex) {
     sources.add(source.process());
     return ask(Step.BEGIN, source, attempt, leastIndex, 0, TIMEOUT)
@@ -141,7 +141,7 @@ final class BackupRun {
   }
 
   /**
-   * Fetches a backup into a file, of which nothing is left after a failure.
+   * Fetches a backup into a file. A failure leaves no file behind.
    *
    * @param earlier see {@link IncomingBackup}
    */
@@ -188,14 +188,14 @@ final class BackupRun {
                     }));
   }
 
-  /** Tells the processes' {@link FetchedBackups} of a complete set. The stage never fails. */
+  /** Reports a complete set to each process's {@link FetchedBackups}. The stage never fails. */
   CompletionStage<Done> announce(Instant time, Collection<String> processes) {
     return tell(processes, Step.FETCHED, time.getEpochSecond());
   }
 
-  /** Lets the sources drop what they keep. The stage never fails. */
+  /** Tells the sources to close the backups of this run. The stage never fails. */
   CompletionStage<Done> end() {
-    keeping.cancel();
+    keepAlive.cancel();
     return tellSources(Step.END);
   }
 

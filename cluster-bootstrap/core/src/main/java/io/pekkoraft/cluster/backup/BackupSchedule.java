@@ -39,17 +39,15 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Backs up the groups that this process leads, as {@code pekko-raft.backup} says. When the last
- * backup was made is what the names in the directory say: so a leader goes on from there, no matter
- * who led before. Only backups of the same incarnation of a group are ever deleted.
+ * Periodically backs up the groups that this process leads, as configured in {@code pekko-raft.backup}. The time of the last backup is read from the file names, so a new leader continues the schedule. Backups of another incarnation of a group are never deleted, because they may hold the only copy of lost writes.
  *
  * <p>An application with the journal gets sets instead: see {@link SetSchedule}.
  */
 public final class BackupSchedule {
   private static final Logger LOG = LoggerFactory.getLogger(BackupSchedule.class);
   private static final String ROOT = "pekko-raft.backup.";
-  private static final Duration LEAST = Duration.ofSeconds(1);
-  private static final Duration MOST_BETWEEN_LOOKS = Duration.ofMinutes(1);
+  private static final Duration MIN_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration MAX_CHECK_INTERVAL = Duration.ofMinutes(1);
   static final String NO_DIRECTORY = "there is no such directory: create or mount it";
   private static final String ENDING = "-\\d{8}T\\d{6}Z" + Pattern.quote(StoredBackup.SUFFIX);
   private static final Pattern SCHEDULED = Pattern.compile(".+" + ENDING);
@@ -57,7 +55,7 @@ public final class BackupSchedule {
   private final GroupLogs logs;
   private final Settings settings;
   private final Executor mayBlock;
-  private final Map<String, String> told = new ConcurrentHashMap<>();
+  private final Map<String, String> reported = new ConcurrentHashMap<>();
   private final Supplier<? extends Map<String, ? extends RaftGroup>> groups;
   private final Listener listener;
   private final LongSupplier timeOfDayMicros;
@@ -67,20 +65,19 @@ public final class BackupSchedule {
 
   private record Pause(long sinceMicros, long micros) {}
 
-  /** Called by any thread, after each look at a group. */
+  /** Called on any thread, after each check of a group. */
   public interface Listener {
 
     /**
-     * @param reason why the backup that is due here was not written, or what is wrong with it;
-     *     empty if all is well
+     * @param reason why a due backup failed or is deficient; empty if there is no problem
      */
     void troubled(String group, String reason);
   }
 
   /**
-   * What is configured.
+   * The settings below {@code pekko-raft.backup}.
    *
-   * @param every zero: never
+   * @param every the interval between backups; zero disables them
    */
   public record Settings(Duration every, Path directory, int keep) {
 
@@ -92,7 +89,7 @@ public final class BackupSchedule {
         Duration every = OptionalSetting.or(Config::getDuration, config, ROOT + "every");
         String directory = config.getString(ROOT + "directory");
         int keep = config.getInt(ROOT + "keep");
-        if (every != null && every.compareTo(LEAST) < 0) {
+        if (every != null && every.compareTo(MIN_INTERVAL) < 0) {
           throw OperatorException.configuration(ROOT + "every must be a second or more, or off.");
         }
         if (every != null && directory.isBlank()) {
@@ -110,7 +107,7 @@ public final class BackupSchedule {
   }
 
   /**
-   * @param groups those that have a member here, by name
+   * @param groups the local members, by group name
    */
   BackupSchedule(
       GroupLogs logs,
@@ -147,7 +144,7 @@ public final class BackupSchedule {
   }
 
   /**
-   * Goes on until the actor system ends.
+   * Starts the schedule, which runs until the actor system terminates.
    *
    * @param self the Artery address of this process
    */
@@ -182,20 +179,20 @@ public final class BackupSchedule {
   /**
    * Begins the backups that are due.
    *
-   * @return completed when they are done, or have failed
+   * @return a stage that completes when all of them have finished or failed
    */
   CompletionStage<?> look() {
     return look(group -> true);
   }
 
-  /** Takes back what was reported, because others write the backups now. */
+  /** Clears the reported problems and ages, because this schedule no longer writes the backups. */
   void rest() {
-    told.keySet().forEach(group -> listener.troubled(group, ""));
-    told.clear();
+    reported.keySet().forEach(group -> listener.troubled(group, ""));
+    reported.clear();
     age.retain(String::isEmpty);
   }
 
-  /** The same for some of the groups. */
+  /** Begins the backups that are due for the selected groups. */
   CompletionStage<?> look(Predicate<String> wanted) {
     age.retain(
         name -> {
@@ -232,8 +229,8 @@ public final class BackupSchedule {
     return passed >= 0 && passed < pause.micros(); // the clock may have been set back
   }
 
-  /** Each try has the group write a snapshot: after a failure the next one waits, ever longer. */
-  private void tried(String group, boolean written) {
+  /** Backs off exponentially after failures, because each attempt makes the group write a snapshot. */
+  private void updateBackoff(String group, boolean written) {
     if (written) {
       pauses.remove(group);
       return;
@@ -250,7 +247,7 @@ public final class BackupSchedule {
 
   static Duration betweenLooks(Settings settings) {
     Duration tenth = settings.every().dividedBy(10);
-    return tenth.compareTo(MOST_BETWEEN_LOOKS) < 0 ? tenth : MOST_BETWEEN_LOOKS;
+    return tenth.compareTo(MAX_CHECK_INTERVAL) < 0 ? tenth : MAX_CHECK_INTERVAL;
   }
 
   private boolean ended(String group, @Nullable String warning, @Nullable Throwable failure) {
@@ -258,7 +255,7 @@ public final class BackupSchedule {
         failure == null
             ? warning
             : "no backup was written to " + settings.directory() + ": " + text(failure);
-    String before = reason == null ? told.remove(group) : told.put(group, reason);
+    String before = reason == null ? reported.remove(group) : reported.put(group, reason);
     if (reason != null && (failure != null || !reason.equals(before))) {
       logs.log(LOG, Level.WARN, group, group + ": " + reason);
     }
@@ -271,7 +268,7 @@ public final class BackupSchedule {
     return String.valueOf((cause == null ? failure : cause).getMessage());
   }
 
-  /** Completes with a warning about the directory, if there is one. */
+  /** Writes a backup if one is due. The stage completes with any warning about the directory. */
   private CompletionStage<Optional<String>> backUp(GroupIdentity identity, RaftGroup group) {
     String name = identity.group();
     try {
@@ -297,7 +294,7 @@ public final class BackupSchedule {
       BackupFile.deleteUnfinished(settings.directory(), names(name));
       return group
           .incrementalBackup(file, settings.every())
-          .whenComplete((index, failure) -> tried(name, failure == null))
+          .whenComplete((index, failure) -> updateBackoff(name, failure == null))
           .thenApplyAsync(
               index -> {
                 logs.log(
@@ -313,8 +310,7 @@ public final class BackupSchedule {
   }
 
   /**
-   * A group writes only beside its own backups and those of the groups that it has replaced. Beside
-   * any others its backups could be mistaken for theirs.
+   * Checks that all existing backups belong to this group or to a group that it has replaced. Otherwise a restore could confuse the backups of unrelated groups.
    *
    * @return a warning if there are backups of a replaced group
    * @throws IOException if there are backups of another group
@@ -343,19 +339,19 @@ public final class BackupSchedule {
     return Optional.ofNullable(warning);
   }
 
-  /** Their order is that of the times. */
+  /** Returns the path for a backup. The file names sort chronologically. */
   private Path file(String group, Instant time) {
     return settings
         .directory()
         .resolve(group + "-" + StoredBackup.TIME.format(time) + StoredBackup.SUFFIX);
   }
 
-  /** Of the files of a group, as a regular expression. */
+  /** Returns a regular expression for the file names of a group's scheduled backups. */
   private static String names(String group) {
     return Pattern.quote(group) + ENDING;
   }
 
-  /** Returns the backups of all groups of this name, those made by hand too, the fullest first. */
+  /** Returns the scheduled and manual backups with this group name, highest log position first. */
   private List<StoredBackup> backups(String group) throws IOException {
     Predicate<String> ofGroup = Pattern.compile(names(group)).asMatchPredicate();
     try {
@@ -371,7 +367,7 @@ public final class BackupSchedule {
     }
   }
 
-  /** Returns the files that a schedule has written of this very incarnation, in the same order. */
+  /** Selects the scheduled backups of this incarnation, and keeps their order. */
   private static List<Path> own(GroupIdentity identity, List<StoredBackup> backups) {
     return backups.stream()
         .filter(backup -> backup.group().equals(identity))

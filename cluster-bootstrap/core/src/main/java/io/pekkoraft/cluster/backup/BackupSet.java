@@ -23,9 +23,9 @@ import java.util.TreeMap;
  * A directory with one backup of each group, and its manifest ({@code docs/format.md}, "Sets of
  * backups"). The manifest is written last, so a directory without one is unfinished.
  *
- * @param isComplete whether it has all partitions of the journal, in the state of one moment
- * @param groups by name
- * @param notes say which groups have no current backup in it
+ * @param isComplete whether the set has all partitions of the journal, from one point in time
+ * @param groups the backups, by group name
+ * @param notes messages about the groups that have no current backup in the set
  */
 public record BackupSet(
     Path directory,
@@ -40,9 +40,9 @@ public record BackupSet(
   private static final int HEX = 16;
 
   /**
-   * What the manifest says of one backup.
+   * The manifest's record of one backup.
    *
-   * @param source the node that gave it
+   * @param source the node from which the backup was fetched
    */
   public record Entry(
       GroupIdentity group, long index, String contentHash, NodeId source, boolean isPartition) {
@@ -56,7 +56,7 @@ public record BackupSet(
     return set.resolve(group + StoredBackup.SUFFIX);
   }
 
-  /** Returns the names of the partitions that it has. */
+  /** Returns the names of the journal partitions in this set. */
   List<String> partitions() {
     return groups.keySet().stream()
         .filter(name -> Objects.requireNonNull(groups.get(name)).isPartition())
@@ -64,7 +64,7 @@ public record BackupSet(
   }
 
   /**
-   * Reads all of a group's backup. Blocks.
+   * Verifies a group's backup by reading it completely. Blocks.
    *
    * @throws IOException if it is missing, damaged, or not the one that the manifest names
    */
@@ -77,19 +77,19 @@ public record BackupSet(
     return new StoredBackup(file, header);
   }
 
-  /** Whether the manifest names this very backup. */
+  /** Whether the manifest lists exactly this backup. */
   public boolean lists(BackupHeader header) {
     Entry entry = groups.get(header.group().group());
     return entry != null && entry.equals(Entry.of(header, entry.source(), entry.isPartition()));
   }
 
-  /** Makes the directory a set. Blocks. */
+  /** Writes the manifest, which marks the set as finished. Blocks. */
   public void writeManifest() throws IOException {
     StringBuilder text = new StringBuilder(HEAD + FORMAT + "\n");
     text.append("time = %s\ncomplete = %b\n".formatted(time, isComplete));
     for (Entry entry : groups.values()) {
       GroupIdentity group = entry.group();
-      BackupFile.header(file(directory, group.group())); // another run may be deleting this one
+      BackupFile.header(file(directory, group.group())); // fails if another run has deleted it
       text.append(
           String.join(
               " ",

@@ -27,8 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The sets in a directory, as they were when it was read. Their names count upwards, so their order
- * depends on no clock. All methods block.
+ * A listing of the backup sets in a directory. Their names contain a sequence number, so their order does not depend on clocks. All methods block.
  */
 public final class BackupSets {
   private static final Logger LOG = LoggerFactory.getLogger(BackupSets.class);
@@ -69,7 +68,7 @@ public final class BackupSets {
     return sets;
   }
 
-  /** Returns -1 for a name that no set has. */
+  /** Returns the sequence number of a set, or -1 if the path is not named like a set. */
   static long number(Path set) {
     Matcher name = NAME.matcher(String.valueOf(set.getFileName()));
     return name.matches() ? Long.parseLong(name.group(1)) : -1;
@@ -84,7 +83,7 @@ public final class BackupSets {
     return finished;
   }
 
-  /** Says why the manifests of the other finished sets cannot be read, the newest first. */
+  /** Returns the error for each set with an unreadable manifest, the newest first. */
   public Map<Path, String> unreadable() {
     return unreadable;
   }
@@ -116,12 +115,10 @@ public final class BackupSets {
   }
 
   /**
-   * Refuses to write beside the backups of another cluster, of another journal, or of a later
-   * incarnation. The new set would be taken for the newest of those.
+   * Rejects a directory that holds backups of another cluster, of another journal, or of a later incarnation. A restore would mistake the new set for their successor.
    *
    * @param present the running groups, by name
-   * @param partitions none of these may have another history. Without a journal that applies to all
-   *     groups
+   * @param partitions the groups whose history must match; empty to check all groups
    */
   public void requireSameHistory(Map<String, GroupIdentity> present, Set<String> partitions)
       throws IOException {
@@ -150,19 +147,17 @@ public final class BackupSets {
     }
   }
 
-  /** Whether a group of this name runs that neither is this one nor has replaced it. */
+  /** Whether the running group of this name is neither the stored group nor its successor. */
   private static boolean isForeign(GroupIdentity stored, Map<String, GroupIdentity> present) {
     GroupIdentity own = present.get(stored.group());
     return own != null && !stored.equals(own) && !stored.isReplacedBy(own);
   }
 
   /**
-   * Deletes earlier sets that were made in the same way as a new one, by hand or by a schedule. It
-   * spares those of other incarnations of the journal, and the last one of each group that was
-   * formed again.
+   * Deletes old sets of the same kind as the new one, manual or scheduled. Sets of other incarnations of the journal are kept. So is the last set with the old data of a group that was formed again.
    *
-   * @param keep how many complete sets stay, and how many incomplete ones after them
-   * @return what the operator has to know
+   * @param keep the number of complete sets to keep, and also the limit for newer incomplete sets
+   * @return warnings for the operator
    */
   public List<String> deleteOld(BackupSet written, int keep) {
     Map<String, GroupIdentity> present = new TreeMap<>();
@@ -205,9 +200,9 @@ public final class BackupSets {
   }
 
   /**
-   * Deletes what earlier runs of the same kind as this one have left unfinished.
+   * Deletes the unfinished sets of earlier runs of the same kind, manual or scheduled.
    *
-   * @param isWritten if false, the newest stays, because its run may still succeed
+   * @param isWritten whether this run succeeded. If not, the newest unfinished set is kept, because its run may still succeed
    */
   public void deleteUnfinished(Path own, boolean isWritten) {
     unfinished.stream()
@@ -218,7 +213,7 @@ public final class BackupSets {
         .forEach(BackupSets::delete);
   }
 
-  /** The manifest goes first, so a crash leaves an unfinished set. A failure is only logged. */
+  /** Deletes a set, manifest first, so that a crash leaves it unfinished. A failure is only logged. */
   public static void delete(Path set) {
     try {
       if (Files.deleteIfExists(set.resolve(BackupSet.MANIFEST))) {

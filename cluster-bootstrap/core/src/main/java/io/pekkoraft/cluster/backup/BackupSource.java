@@ -34,24 +34,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the backups of this process's members to a {@link BackupDriver}, wherever that runs. A
- * driver may die at any time: holds end by themselves, and the backups of a silent run are closed.
+ * Serves the backups of this process's members to a local or remote {@link BackupDriver}. A driver may crash at any time, so paused writes resume after a timeout, and the backups of an idle run are closed.
  */
 public final class BackupSource implements RemoteAdmin.Source {
-  /** No driver can hold the writes for longer with one question. */
+  /** The longest time for which one request can pause a group's writes. */
   static final Duration LONGEST_HOLD = Duration.ofSeconds(1);
 
   /** Each step is answered within this time. */
   static final Duration ANSWERS_WITHIN = Duration.ofSeconds(2);
 
-  /** The backups of a run are kept for at least so long after its last question. */
+  /** The minimum time for which a run's backups stay open after its last request. */
   static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private static final Logger LOG = LoggerFactory.getLogger(BackupSource.class);
   private static final Duration LONGEST_SNAPSHOT = Duration.ofHours(1);
   private static final Bytes NOTHING = new Bytes(new byte[0]);
 
-  /** What the process knows of its groups. Called by any thread. */
+  /** Access to the groups of this process. Called on any thread. */
   public interface Groups {
     Map<String, LocalMember> members();
 
@@ -59,15 +58,15 @@ public final class BackupSource implements RemoteAdmin.Source {
     List<String> stored();
 
     /**
-     * Blocks.
+     * Whether the group was deleted in this process. Blocks.
      *
-     * @param within zero for any time
+     * @param within the maximum age of the deletion; zero for no limit
      */
     boolean wasDeleted(String group, Duration within);
 
     List<String> partitions();
 
-    /** Says why the member's state is unfit for a backup, or gives an empty string. */
+    /** Returns the reason why the member cannot be backed up now, or an empty string if it can. */
     CompletionStage<String> obstacle(String group);
   }
 
@@ -216,8 +215,7 @@ public final class BackupSource implements RemoteAdmin.Source {
   }
 
   /**
-   * Gives 0 if the member is busy, and the driver then waits for it. A follower that lacks the
-   * entry refuses instead, because it may never get that entry.
+   * Begins a backup and returns its index, or 0 if the member is busy and the driver has to wait. Fails on a follower that lacks the requested entry, because it may never receive that entry.
    */
   private CompletionStage<Long> whenBegun(RemoteQuestion.Backup asked) throws IOException {
     HostedMember member = member(asked);

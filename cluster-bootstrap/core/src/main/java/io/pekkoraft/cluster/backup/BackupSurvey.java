@@ -19,11 +19,11 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 
-/** What the processes of an application say that they have of each group. */
+/** An inventory of the groups and members in all processes of an application. */
 public final class BackupSurvey {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-  /** A running member, and where it is. */
+  /** A running member and the address of its process. */
   public record Holder(String process, NodeId node, Replica replica) {
     String group() {
       return replica.group().group();
@@ -44,12 +44,12 @@ public final class BackupSurvey {
     this.timeout = timeout;
   }
 
-  /** Asks a process, and all that it and the others know of. Fails if the first is silent. */
+  /** Asks one process and, transitively, all processes that it knows. Fails if the first does not answer. */
   static CompletionStage<BackupSurvey> from(RemoteAdmin admin, String process) {
     return from(admin, process, TIMEOUT);
   }
 
-  /** The same, with the time that each process has for its answer. */
+  /** Runs a survey with the given timeout for each process. */
   public static CompletionStage<BackupSurvey> from(
       RemoteAdmin admin, String process, Duration timeout) {
     BackupSurvey survey = new BackupSurvey(timeout);
@@ -67,7 +67,7 @@ public final class BackupSurvey {
                     other -> ask(admin, other).exceptionally(silent -> Done.done())));
   }
 
-  /** Returns the processes that have not been asked yet. */
+  /** Records an answer, and returns the processes in it that have not been asked yet. */
   private synchronized List<String> add(String process, RemoteAnswer answer) {
     answered.add(process);
     if (!(answer instanceof Inventory inventory)) {
@@ -79,7 +79,7 @@ public final class BackupSurvey {
     if (!inventory.replicas().isEmpty()) {
       String named = inventory.replicas().get(0).group().cluster();
       if (!cluster.isEmpty() && !cluster.equals(named)) {
-        return List.of(); // it has the address of a former member
+        return List.of(); // a process of another cluster now has a former member's address
       }
       cluster = named;
     }
@@ -99,7 +99,7 @@ public final class BackupSurvey {
     return asked.stream().filter(process -> !answered.contains(process)).toList();
   }
 
-  /** Returns the processes whose version cannot give backups to another one. */
+  /** Returns the processes whose version is too old to serve backups remotely. */
   public Set<String> older() {
     return older;
   }
@@ -120,7 +120,7 @@ public final class BackupSurvey {
     return nodes.containsKey(node);
   }
 
-  /** Returns the processes that have answered, by their nodes. */
+  /** Returns the addresses of the processes that have answered, by node id. */
   Map<NodeId, String> processes() {
     return nodes;
   }
@@ -132,7 +132,7 @@ public final class BackupSurvey {
         && set.groups().values().stream().noneMatch(entry -> running.containsValue(entry.group()));
   }
 
-  /** Whether a set is of this very journal, as far as the running partitions tell. */
+  /** Whether a set belongs to the running journal, judging by the partitions that have answered. */
   boolean isOfThisJournal(BackupSet set) {
     Map<String, GroupIdentity> running = identities();
     List<GroupIdentity> stored =
@@ -148,7 +148,7 @@ public final class BackupSurvey {
                         && running.getOrDefault(group.group(), group).equals(group));
   }
 
-  /** Leaves out the members of a group that a restore or a recovery has replaced. */
+  /** Returns a group's running members, except those that a restore or a recovery has replaced. */
   public List<Holder> holders(String group) {
     List<Holder> all = holders.getOrDefault(group, List.of());
     return all.stream()
@@ -167,7 +167,7 @@ public final class BackupSurvey {
         .max(Comparator.comparingLong(one -> one.replica().term()));
   }
 
-  /** Returns the member that has applied the most. */
+  /** Returns the member with the highest applied index. */
   Optional<Holder> fullest(String group) {
     return holders(group).stream()
         .filter(one -> one.replica().hasState())
@@ -185,7 +185,7 @@ public final class BackupSurvey {
     return all;
   }
 
-  /** Says why no backup of the journal may be made now. The leaders know best. */
+  /** Returns any reason why the journal cannot be backed up now, preferring the leaders' answers. */
   Optional<String> obstacle() {
     return partitions.stream()
         .flatMap(group -> leader(group).or(() -> fullest(group)).stream())
@@ -194,7 +194,7 @@ public final class BackupSurvey {
         .findFirst();
   }
 
-  /** Says which partitions have no leader. */
+  /** Returns an error message if any partition has no leader. */
   Optional<String> lackOfLeaders() {
     List<String> lacking = partitions.stream().filter(group -> leader(group).isEmpty()).toList();
     return lacking.isEmpty()

@@ -23,15 +23,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** The backups that a restore takes, one for each group, and whether they fit together. */
+/** Selects one backup of each group for a restore, and checks that they are consistent. */
 public final class ChosenBackups {
-  /** By name. */
   private final Map<String, StoredBackup> groups;
 
   /** The sets that the backups were taken from. */
   private final List<SetChoice.Chosen> sets;
 
-  /** Whether other groups were left out on purpose. */
   private final boolean isSelection;
 
   private ChosenBackups(
@@ -122,7 +120,7 @@ public final class ChosenBackups {
         > 1;
   }
 
-  /** Says why the partitions may not fit together. */
+  /** Returns a warning if the partitions may have been backed up at different points in time. */
   private Optional<String> mismatch() {
     List<StoredBackup> partitions = partitions();
     if (partitions.size() < 2 || areOfOneSet(partitions)) {
@@ -161,8 +159,7 @@ public final class ChosenBackups {
   }
 
   /**
-   * Only the manifest of a set says for certain that a group is one of several partitions. A single
-   * backup counts as one if it has such a name and is a list of files, as the journal's are.
+   * Whether a backup may belong to a journal with several partitions. Only a set's manifest records that. A backup outside a set qualifies if it is named like a partition and consists of a list of files.
    */
   private static boolean mayBePartition(StoredBackup backup) {
     String name = backup.group().group();
@@ -182,7 +179,7 @@ public final class ChosenBackups {
         .toList();
   }
 
-  /** Returns one line for each group that describes its backup, and lines for what is amiss. */
+  /** Returns one line for each group that describes its backup, and one for each problem. */
   public List<String> describe() throws IOException {
     List<String> lines = new ArrayList<>();
     for (StoredBackup backup : groups.values()) {
@@ -230,7 +227,7 @@ public final class ChosenBackups {
     return groups.values().iterator().next().group().cluster();
   }
 
-  /** Returns the bytes of all states. */
+  /** Returns the total size of the backed-up states, in bytes. */
   public long length() {
     return groups.values().stream().mapToLong(backup -> backup.header().length()).sum();
   }

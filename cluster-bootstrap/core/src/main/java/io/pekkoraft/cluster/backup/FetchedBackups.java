@@ -42,7 +42,7 @@ public final class FetchedBackups implements Extension {
         }
       };
 
-  /** The time of the last set or, before the first one, the time since which it is awaited. */
+  /** The time of the last set or, if there is none yet, the time at which waiting began. */
   private record Mark(boolean isFetched, Instant time) {}
 
   private final ActorSystem<?> system;
@@ -58,7 +58,7 @@ public final class FetchedBackups implements Extension {
   }
 
   /**
-   * Returns how often the operator means to fetch a set, if at all.
+   * Returns the configured interval at which sets are fetched. It is not derived from past backups, because a job that has never succeeded must raise an alert too.
    *
    * @throws OperatorException if the setting is wrong
    */
@@ -75,7 +75,7 @@ public final class FetchedBackups implements Extension {
   }
 
   /**
-   * Continues from what the data directory remembers. Blocks.
+   * Loads the stored time from the data directory. Blocks.
    *
    * @param areExpected whether there is an {@link #interval}
    */
@@ -95,8 +95,7 @@ public final class FetchedBackups implements Extension {
   }
 
   /**
-   * Clocks can be wrong. So this also replaces a later time, and it keeps no time in the future,
-   * which would hold back the alert. Blocks.
+   * Records the time of a fetched set. Clocks can be wrong, so the time always replaces the stored one, and is capped at the present: a future time would delay the alert. Blocks.
    */
   void fetched(Instant time) {
     Instant now = BackupDriver.now(system);
@@ -113,12 +112,12 @@ public final class FetchedBackups implements Extension {
     }
   }
 
-  /** Returns the time of the last set that this node has heard of. */
+  /** Returns the time of the last set that was reported to this node. */
   public Optional<Instant> last() {
     return mark.filter(Mark::isFetched).map(Mark::time);
   }
 
-  /** Returns the age of the last set, or NaN if this node has heard of none. */
+  /** Returns the age of the last set, or NaN if none was reported. */
   public double ageSeconds() {
     return last().map(this::secondsSince).orElse(Double.NaN);
   }

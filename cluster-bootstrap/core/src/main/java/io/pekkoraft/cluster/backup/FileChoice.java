@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Chooses the single files that a restore takes, and verifies them. All methods block. */
+/** Selects and verifies backup files for a restore without a set. All methods block. */
 final class FileChoice {
   private FileChoice() {}
 
@@ -30,7 +30,7 @@ final class FileChoice {
     }
   }
 
-  /** Returns the fullest whole backup of each group. */
+  /** Returns, for each group, the intact backup with the most entries. */
   static List<StoredBackup> newest(Path directory, Set<String> wanted, Consumer<String> unusable)
       throws IOException {
     Map<String, List<StoredBackup>> groups =
@@ -42,23 +42,23 @@ final class FileChoice {
     List<StoredBackup> newest = new ArrayList<>();
     for (List<StoredBackup> ofName : groups.values()) {
       List<StoredBackup> candidates = ofLatestIncarnation(directory, ofName, unusable);
-      Optional<StoredBackup> whole = firstWhole(candidates, unusable);
-      if (whole.isEmpty() && candidates.size() < ofName.size()) {
+      Optional<StoredBackup> intact = firstIntact(candidates, unusable);
+      if (intact.isEmpty() && candidates.size() < ofName.size()) {
         throw OperatorException.refused(
             "no backup of %s in %s is whole. To go back to an earlier epoch, name its file"
                 .formatted(candidates.get(0).group(), directory));
       }
-      if (whole.isEmpty() && FileList.isList(candidates.get(0).header().contentHash())) {
+      if (intact.isEmpty() && FileList.isList(candidates.get(0).header().contentHash())) {
         throw OperatorException.refused(
             "no backup of %s in %s is whole. Incremental backups need their *.files directories. To restore without this group, name the files of the others"
                 .formatted(candidates.get(0).group(), directory));
       }
-      whole.ifPresent(newest::add);
+      intact.ifPresent(newest::add);
     }
     return newest;
   }
 
-  private static Optional<StoredBackup> firstWhole(
+  private static Optional<StoredBackup> firstIntact(
       List<StoredBackup> backups, Consumer<String> unusable) {
     for (StoredBackup backup : backups) {
       try {
@@ -71,10 +71,9 @@ final class FileChoice {
   }
 
   /**
-   * Backups of several incarnations are accepted only if one of them replaced all the others, and
-   * none of those was backed up after it.
+   * Returns the backups of the latest incarnation. That incarnation must have replaced all others, and their backups must not be newer than its own.
    *
-   * @param ofName the backups of all groups of one name, the fullest first
+   * @param ofName all backups with one group name, highest log position first
    */
   private static List<StoredBackup> ofLatestIncarnation(
       Path directory, List<StoredBackup> ofName, Consumer<String> unusable) {

@@ -13,18 +13,11 @@ import java.util.function.UnaryOperator;
 import org.apache.pekko.Done;
 
 /**
- * Begins a backup of each partition, so that together they hold the state of one moment.
+ * Begins a backup of each partition, so that together they form a consistent cut: if the backups contain a write, they contain all writes that were confirmed before that one was proposed.
  *
- * <p><b>The promise.</b> If the backups contain a write, they contain all writes that were
- * confirmed before that one was proposed.
+ * <p>First each partition begins a backup of committed entries. When all have answered, each is asked for the index of a linearizable read. The cut is valid only if that index is the last one in the partition's backup. Between the two rounds, each backup then had exactly the committed entries of its partition.
  *
- * <p><b>Why it holds.</b> First each partition begins a backup of committed entries. When all have
- * answered, each is asked for the index of a linearizable read. The cut counts only if that is the
- * last index of its backup. So at the moment between the two rounds, each backup had exactly the
- * committed entries of its partition.
- *
- * <p>Under load that would never happen by chance, so the leaders hold their writes meanwhile. The
- * promise does not rest on the holds, on clocks, or on any process staying alive.
+ * <p>Under load this check would always fail, so the leaders pause ("hold") their writes meanwhile. Consistency does not depend on the holds, on clocks, or on any process staying alive.
  */
 final class JournalCut {
   private final BackupRun run;
@@ -35,7 +28,7 @@ final class JournalCut {
   private final Map<String, Begun> begun = new ConcurrentSkipListMap<>();
 
   /**
-   * @param sources chooses the member that gives the backup of a leader's partition
+   * @param sources given a partition's leader, chooses the member from which to fetch the backup
    */
   JournalCut(BackupRun run, List<Holder> leaders, UnaryOperator<Holder> sources) {
     this.run = run;
@@ -54,7 +47,7 @@ final class JournalCut {
             failure -> giveUp().thenCompose(done -> CompletableFuture.failedFuture(failure)));
   }
 
-  /** A single partition is always in the state of one moment, and needs no hold. */
+  /** A single partition is always consistent, so its writes need not be paused. */
   private boolean areSeveral() {
     return leaders.size() > 1;
   }
@@ -82,7 +75,7 @@ final class JournalCut {
                             + " went on writing before all partitions had begun their backups"));
   }
 
-  /** A member writes one snapshot at a time, so the next attempt has to wait for these. */
+  /** Resumes the writes and waits for the begun snapshots, because a member writes only one at a time. */
   private CompletionStage<Done> giveUp() {
     leaders.forEach(leader -> run.ask(Step.RELEASE, leader, attempt));
     return Steps.forAll(begun.values(), run::whenWritten).exceptionally(failure -> Done.done());

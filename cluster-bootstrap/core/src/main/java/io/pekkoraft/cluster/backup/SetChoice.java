@@ -14,26 +14,25 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Chooses the set that a restore takes from a directory, and verifies it. All methods block. */
+/** Selects and verifies the backup set to restore from a directory. All methods block. */
 public final class SetChoice {
   /**
-   * Backups that begin within this time can overtake each other, as when the schedule moves to
-   * another process. The one with the higher number still has all writes from before it began.
+   * Sets that begin within this time may be numbered out of order, for example when the schedule moves to another process. The set with the higher number still has all writes from before it began.
    */
   private static final Duration OVERLAP = Duration.ofMinutes(1);
 
   private SetChoice() {}
 
-  /** A set, those of its backups that were wanted, and what the operator should know of it. */
+  /** The selected set, the requested backups in it, and warnings for the operator. */
   public record Chosen(BackupSet set, List<StoredBackup> backups, List<String> warnings) {}
 
   /**
    * Returns the directory itself if it is a set, and otherwise the newest complete and intact set
-   * in it. The result is empty if the directory has nothing to do with sets.
+   * in it. The result is empty if the directory contains no finished set.
    *
    * @param groups the backups that are needed; empty for all
-   * @param passedOver is told why each newer set was not taken
-   * @throws OperatorException if there are sets, but it is not clear that one of them is meant
+   * @param passedOver receives the reason for each newer set that is skipped
+   * @throws OperatorException if no set is usable, or if the choice is ambiguous
    */
   public static Optional<Chosen> in(Path directory, Set<String> groups, Consumer<String> passedOver)
       throws IOException {
@@ -109,7 +108,7 @@ public final class SetChoice {
   /**
    * Returns the complete sets that have later writes, although their numbers are not higher.
    *
-   * @throws OperatorException if an {@link #OVERLAP} does not explain that
+   * @throws OperatorException if such a set has a lower number, and began more than {@link #OVERLAP} before or after the chosen one
    */
   private static List<BackupSet> fullerThan(BackupSet chosen, BackupSets sets) {
     long number = BackupSets.number(chosen.directory());
@@ -141,7 +140,7 @@ public final class SetChoice {
             });
   }
 
-  /** A restore must not return to an abandoned history, or overlook newer data, in silence. */
+  /** Keeps a restore from silently returning to an abandoned history, or ignoring newer data. */
   private static void requireLatestHistory(Path directory, BackupSet chosen, BackupSets sets)
       throws IOException {
     for (BackupSet other : sets.finished()) {

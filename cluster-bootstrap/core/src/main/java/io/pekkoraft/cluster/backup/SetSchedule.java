@@ -28,13 +28,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the scheduled sets of an application with the journal. The process drives that leads the
- * first partition which has a leader. When the last set was made is what the directory says.
+ * Writes the scheduled backup sets of an application that uses the journal. One process writes them: the leader of the first partition that has a leader. The time of the last set is read from the backup directory. Each check also surveys the processes, to verify that this set belongs to the running journal.
  */
 final class SetSchedule {
   private static final Logger LOG = LoggerFactory.getLogger(BackupSchedule.class);
 
-  /** Stands for the sets in {@link BackupAge}. No group has this name. */
+  /** The key of the sets in {@link BackupAge}. No group has this name. */
   private static final String SETS = "";
 
   private final ActorSystem<?> system;
@@ -47,13 +46,13 @@ final class SetSchedule {
   private final Executor mayBlock;
   private final AtomicBoolean isLooking = new AtomicBoolean();
 
-  // One look at a time uses these.
+  // Checks never overlap, so these fields need no lock.
   private @Nullable Path ownSet;
   private @Nullable Long failingSinceNanos;
   private long pausedUntilNanos;
   private Duration pause = Duration.ZERO;
   private String troubledGroup = "";
-  private String told = "";
+  private String reported = "";
 
   /**
    * @param self the Artery address of this process
@@ -101,7 +100,7 @@ final class SetSchedule {
     return BackupSurvey.from(RemoteAdmin.of(system), self).thenComposeAsync(this::act, mayBlock);
   }
 
-  /** The sets of another cluster or of a replaced journal protect nothing that is written now. */
+  /** Returns the scheduled sets of the running journal, but not those of other or replaced journals. */
   private List<BackupSet> readSets(BackupSurvey survey) {
     try {
       return BackupSets.in(settings.directory()).finished().stream()
@@ -112,7 +111,7 @@ final class SetSchedule {
     }
   }
 
-  /** The clock may have been set back. */
+  /** A set from the future does not count as recent, because the clock may have been set back. */
   private boolean isRecent(BackupSet set) {
     Duration passed = Duration.between(set.time(), BackupDriver.now(system));
     return !passed.isNegative() && passed.compareTo(settings.every()) < 0;
@@ -122,7 +121,7 @@ final class SetSchedule {
     age.retain(name -> !name.equals(SETS));
     failingSinceNanos = null;
     pause = Duration.ZERO;
-    tell("", "");
+    report("", "");
     return CompletableFuture.completedFuture(Done.done());
   }
 
@@ -162,12 +161,12 @@ final class SetSchedule {
     long since = Objects.requireNonNullElse(failingSinceNanos, now);
     failingSinceNanos = since;
     // An incomplete set is better than none, but not worth writing during an election.
-    boolean takesAny =
+    boolean acceptsIncomplete =
         sets.stream().noneMatch(this::isRecent)
             && survey.partitions().stream()
                 .anyMatch(group -> survey.fullest(group).isPresent() || newest != null)
             && Duration.ofNanos(now - since).compareTo(settings.every().dividedBy(2)) >= 0;
-    Optional<String> hindrance = takesAny ? obstacle : obstacle.or(survey::lackOfLeaders);
+    Optional<String> hindrance = acceptsIncomplete ? obstacle : obstacle.or(survey::lackOfLeaders);
     if (hindrance.isPresent()) {
       failed(driver, hindrance.get());
     }
@@ -178,7 +177,7 @@ final class SetSchedule {
         new BackupDriver.Order(
             settings.directory(),
             false,
-            takesAny ? Tolerance.ALL_GROUPS : Tolerance.OTHER_GROUPS,
+            acceptsIncomplete ? Tolerance.ALL_GROUPS : Tolerance.OTHER_GROUPS,
             settings.keep());
     return BackupDriver.write(system, self, order, new BackupProgress(), survey)
         .handle(
@@ -197,7 +196,7 @@ final class SetSchedule {
             });
   }
 
-  /** Each try holds the writes, and has the members write snapshots. */
+  /** Backs off exponentially, because each attempt pauses writes and makes members write snapshots. */
   private void pauseLonger() {
     Duration longer =
         pause.isZero() ? BackupSchedule.betweenLooks(settings) : pause.multipliedBy(2);
@@ -219,26 +218,26 @@ final class SetSchedule {
     }
     List<String> troubles = written.troubles();
     String more = troubles.size() > 1 ? ", and %d more remarks".formatted(troubles.size() - 1) : "";
-    tell(driver.group(), troubles.isEmpty() ? "" : "in the backups, " + troubles.get(0) + more);
+    report(driver.group(), troubles.isEmpty() ? "" : "in the backups, " + troubles.get(0) + more);
   }
 
   private void failed(Holder driver, String why) {
-    tell(
+    report(
         driver.group(),
         "no complete backup was written to %s: %s".formatted(settings.directory(), why));
   }
 
-  private void tell(String group, String reason) {
+  private void report(String group, String reason) {
     if (!troubledGroup.isEmpty() && !troubledGroup.equals(group)) {
       listener.troubled(troubledGroup, "");
     }
-    if (!reason.isEmpty() && !reason.equals(told)) {
+    if (!reason.isEmpty() && !reason.equals(reported)) {
       LOG.warn("{}", reason);
     }
     if (!group.isEmpty()) {
       listener.troubled(group, reason);
     }
     troubledGroup = group;
-    told = reason;
+    reported = reason;
   }
 }

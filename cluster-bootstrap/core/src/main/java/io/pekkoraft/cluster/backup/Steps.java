@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Joins the steps of a backup without blocking a thread between them. */
+/** Helpers for chaining the asynchronous steps of a backup. */
 final class Steps {
   private Steps() {}
 
@@ -34,7 +34,7 @@ final class Steps {
         mayBlock);
   }
 
-  /** Takes a step again for as long as it gives true. */
+  /** Repeats a step until it returns false. */
   static CompletionStage<Done> repeat(Executor executor, Supplier<CompletionStage<Boolean>> step) {
     CompletableFuture<Done> done = new CompletableFuture<>();
     repeat(executor, step, done);
@@ -58,7 +58,7 @@ final class Steps {
                 });
   }
 
-  /** Takes one step for each item at once. It ends when all have, and fails if one has. */
+  /** Runs a step for all items concurrently. The stage waits for all, and fails if any step fails. */
   static <T> CompletionStage<Done> forAll(
       Collection<T> items, Function<T, CompletionStage<?>> step) {
     return CompletableFuture.allOf(
@@ -82,7 +82,7 @@ final class Steps {
     return failure instanceof CompletionException && cause != null ? cause(cause) : failure;
   }
 
-  /** The message of a failed file operation may be a bare path. */
+  /** Describes a failure. File errors include their type, because their message may be only a path. */
   static String text(Throwable failure) {
     Throwable cause = cause(failure);
     String message = cause.getMessage();

@@ -15,17 +15,17 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** A backup file, and what its header says. */
+/** A backup file and its header. */
 public record StoredBackup(Path file, BackupHeader header) {
-  /** The ending of the files that are read from a directory. */
+  /** The file name extension of backups. */
   public static final String SUFFIX = ".backup";
 
-  /** The form of a time in the name of a backup or a set. */
+  /** The format of the timestamp in the name of a backup or a set. */
   static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
 
   /**
-   * Orders the backups of one incarnation by how much they hold. The time only breaks ties, since
+   * Orders the backups of one incarnation by their last entry. The time only breaks ties, since
    * clocks can be wrong and a member can be behind.
    */
   private static final Comparator<StoredBackup> FULLEST_FIRST =
@@ -38,8 +38,8 @@ public record StoredBackup(Path file, BackupHeader header) {
    * Reads the headers of the backups in a directory. Blocks.
    *
    * @param names selects the files to read
-   * @param unusable is told why a file was passed over
-   * @return the backups, the fullest first
+   * @param unusable receives the reason for each file that is skipped
+   * @return the backups, highest log position first
    */
   public static List<StoredBackup> in(
       Path directory, Predicate<String> names, Consumer<String> unusable) throws IOException {

@@ -3,28 +3,28 @@ package io.pekkoraft.cluster.config;
 import java.time.Duration;
 
 /**
- * How this process learns where the members are.
+ * The settings for finding the addresses of members.
  *
- * @param askInterval how often those are asked who have not said who they are
- * @param clusterRole only members of the Cluster with this role are asked; empty: all
+ * @param askInterval the interval between requests to processes that have not identified themselves
+ * @param clusterRole the role that a Cluster node must have to be asked; empty for all nodes
  */
 public record AddressSettings(
     From from, Duration askInterval, Discovery discovery, String clusterRole) {
 
-  /** Where addresses come from. */
+  /** The source of the addresses. */
   public enum From {
     /** Each entry of {@code pekko-raft.node.members} has its host and port. */
     CONFIGURATION,
-    /** Pekko Discovery is looked up. */
+    /** Addresses are looked up with Pekko Discovery. */
     DISCOVERY,
-    /** The members of Pekko Cluster are asked. */
+    /** The nodes of Pekko Cluster are asked. */
     CLUSTER
   }
 
   /**
-   * What to look up.
+   * The parameters of a Pekko Discovery lookup.
    *
-   * @param method empty for the application's own
+   * @param method the discovery method; empty for the application's default
    * @param portName empty for none
    * @param protocol empty for none
    */

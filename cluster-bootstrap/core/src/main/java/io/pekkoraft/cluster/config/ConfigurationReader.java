@@ -25,8 +25,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads {@link NodeConfiguration}. Each mistake ends in one {@link OperatorException} that names
- * the key.
+ * Reads and validates a {@link NodeConfiguration}. An invalid setting causes an {@link OperatorException} that names the key.
  */
 public final class ConfigurationReader {
   private static final String ROOT = "pekko-raft";
@@ -56,11 +55,11 @@ public final class ConfigurationReader {
     }
   }
 
-  /** Of the library's own class loader: the thread that comes first may have another one. */
+  /** The packaged defaults. They are read with the library's class loader, because the context class loader of the first caller may differ. */
   private static final class Packaged {
     private static final ClassLoader LOADER = ConfigurationReader.class.getClassLoader();
 
-    /** The file for tests turns the journal off, even if the journal's jar is absent. */
+    /** Includes the test configuration, which sets a journal key even without the journal's jar. */
     static final Config KNOWN_KEYS =
         ConfigFactory.defaultReference(LOADER)
             .withFallback(ConfigFactory.parseResources(LOADER, "pekko-raft-test.conf"));
@@ -102,14 +101,14 @@ public final class ConfigurationReader {
         config.getBoolean(LEARNER));
   }
 
-  /** A founder that has lost its disk must hear of its group within one election timeout. */
+  /** Caps the retry interval at the election timeout, because a founder that has lost its disk must learn of its existing group within that time. */
   private Duration askAgainAfter() {
     Duration wanted = config.getDuration("pekko-raft.formation.ask-again-after");
     Duration longest = config.getDuration("pekko-raft.election-timeout");
     return wanted.compareTo(longest) < 0 ? wanted : longest;
   }
 
-  /** A process with a data directory means to be a member: as a client it would wait in silence. */
+  /** An unlisted process with a data directory is probably a member with a misspelled id. As a client it would be ready, while its groups lacked a voter. */
   private static OperatorException notListed(String id, List<ListedMember> members) {
     return OperatorException.configuration(
         ID
@@ -204,7 +203,7 @@ public final class ConfigurationReader {
     };
   }
 
-  // --- where the members are
+  // --- addresses and members
 
   private AddressSettings addresses() {
     From from = valid(ADDRESSES + "from", ConfigurationReader::from);
@@ -308,7 +307,7 @@ public final class ConfigurationReader {
     if (entry.hasPath("http-port")) {
       port(entry, "http-port");
     }
-    // Where it is asked for, what is listed does not count, and must not be compared either.
+    // If addresses are discovered, the listed ones are dropped, so that founders do not compare them.
     boolean witness = entry.hasPath("witness") && entry.getBoolean("witness");
     return from == From.CONFIGURATION
         ? new ListedMember(id, host(entry), port(entry, "port"), witness)

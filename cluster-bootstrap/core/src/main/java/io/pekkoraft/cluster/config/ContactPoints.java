@@ -7,12 +7,12 @@ import io.pekkoraft.cluster.address.DiscoveryCandidates;
 import io.pekkoraft.cluster.config.AddressSettings.From;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Chooses, by the configuration, which processes are asked where the members are. */
+/** Creates the configured source of candidate addresses: Pekko Cluster or Pekko Discovery. */
 public final class ContactPoints {
   private ContactPoints() {}
 
   /**
-   * Whom to ask.
+   * Returns the source that the settings select.
    *
    * @param own this process's address
    * @throws OperatorException if the source cannot be used as it is configured

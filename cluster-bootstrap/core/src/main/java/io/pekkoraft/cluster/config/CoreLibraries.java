@@ -62,7 +62,7 @@ public final class CoreLibraries {
     warnOfMixedNetty(loader);
   }
 
-  /** Netty's modules call each other's internals. Many mixtures work, so none is refused. */
+  /** Warns of mixed versions, because Netty's modules call each other's internals. Many combinations work, so this is not an error. */
   private static void warnOfMixedNetty(ClassLoader loader) {
     Map<String, String> versions = new TreeMap<>();
     for (Map.Entry<String, String> module : NETTY_MODULES) {

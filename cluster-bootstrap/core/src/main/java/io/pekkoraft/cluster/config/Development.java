@@ -40,7 +40,7 @@ public final class Development {
     accept(directory);
   }
 
-  /** Lets the directory be used on any file system, with a warning on those of Windows. */
+  /** Allows a data directory on a file system without POSIX support, as on Windows, with a warning. */
   public static void accept(Path directory) {
     if (!PosixSupport.isPresent(directory)) {
       PosixSupport.waive(directory.getFileSystem());
@@ -51,7 +51,7 @@ public final class Development {
     }
   }
 
-  /** Seed nodes cannot name a port that is chosen at the start. */
+  /** Forms a one-node Cluster. Seed nodes cannot do that, because the port is chosen at startup. */
   public static void formCluster(ActorSystem<?> system) {
     if (system.classicSystem().settings().HasCluster()) {
       Cluster cluster = Cluster.get(system);

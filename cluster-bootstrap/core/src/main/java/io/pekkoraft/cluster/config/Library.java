@@ -7,11 +7,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * A library of which the application's build may have chosen too old a version. The check looks for
- * a class or method that is needed, because a shaded jar has no versions. It initializes no class,
- * and uses only what SLF4J 1.7 has. A library that is missing altogether passes.
+ * Checks that a library on the class path is new enough. The check looks for a required class or method, because a shaded jar has no version information. It initializes no class, and uses only the API of SLF4J 1.7. A library that is missing altogether passes.
  *
- * @param name what a build file calls it
+ * @param name the library's name in build files
  * @param lowestVersion the first version that has the needed class or method
  * @param anyClass a class that all versions have
  * @param neededMethod a public method of the needed class without parameters, or null
@@ -36,7 +34,7 @@ public record Library(
     }
   }
 
-  /** Logs the same as a warning, for a feature that the application may never use. */
+  /** Like {@link #require}, but only warns. For a feature that the application may never use. */
   public void recommend(String feature, ClassLoader loader) {
     problem(feature, loader).ifPresent(LoggerFactory.getLogger(Library.class)::warn);
   }
@@ -71,7 +69,7 @@ public record Library(
     }
   }
 
-  /** The file name, which usually has the version. That of a nested jar ends with "!/". */
+  /** Returns the jar's file name, which usually has the version. A nested jar's URL ends in "!/". */
   private static String jarOf(Class<?> type) {
     CodeSource source = type.getProtectionDomain().getCodeSource();
     if (source == null || source.getLocation() == null) {

@@ -10,19 +10,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a process is configured with below {@code pekko-raft}, checked. {@code reference.conf}
- * explains each key.
+ * The validated settings below {@code pekko-raft}. {@code reference.conf} explains each key.
  *
- * @param id this node; null if it is not configured
- * @param cluster name of the cluster
- * @param dataDirectory where a member keeps what it must not forget. A client stores nothing there,
- *     and null means that it has none
- * @param members whom groups are formed of
- * @param askAgainAfter pause between two rounds of asking those who have not answered yet
- * @param coordinationGroup name of the group behind singletons and leases
- * @param coordinationAtOnce true if it starts with the extension, not when it is used first
- * @param readmitsItself true if a member that lost what it had stored comes back as a new one
- * @param learner true if it is to learn only, in groups that it joins
+ * @param id this node's id; null if it is not configured
+ * @param cluster the name of the cluster
+ * @param dataDirectory the directory for durable state. A client stores nothing, and may have null
+ * @param members the nodes on which groups are formed
+ * @param askAgainAfter the interval at which unanswered formation requests are resent
+ * @param coordinationGroup the name of the group behind singletons and leases
+ * @param coordinationAtOnce true if that group starts with the extension, rather than on first use
+ * @param readmitsItself true if a member that has lost its data automatically rejoins as a new member
+ * @param learner true if this node remains a learner in the groups that it joins
  */
 public record NodeConfiguration(
     @Nullable NodeId id,
@@ -43,13 +41,13 @@ public record NodeConfiguration(
   /**
    * A configured member.
    *
-   * @param host empty if the configuration does not say where it is
-   * @param port 0 if the configuration does not say
-   * @param witness true if it is to keep neither commands nor a state
+   * @param host empty if the address is not configured
+   * @param port 0 if the address is not configured
+   * @param witness true if the member stores neither commands nor state
    */
   public record ListedMember(NodeId id, String host, int port, boolean witness) {
 
-    /** One that is to have all. */
+    /** Creates a member that is not a witness. */
     public ListedMember(NodeId id, String host, int port) {
       this(id, host, port, false);
     }
@@ -69,7 +67,7 @@ public record NodeConfiguration(
     return ConfigurationReader.read(all);
   }
 
-  /** The member that this process is, or null if it is a client. */
+  /** Returns this process's entry in the member list, or null if it is a client. */
   public @Nullable ListedMember self() {
     for (ListedMember member : members) {
       if (member.id().equals(id)) {

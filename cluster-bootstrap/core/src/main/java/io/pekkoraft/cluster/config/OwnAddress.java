@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where this process is, and where the configuration says that the others are.
+ * The Artery address of this process. The addresses of the listed members are built with the same system name.
  *
- * @param text as {@code pekko://system@host:port}
+ * @param text the address, as {@code pekko://system@host:port}
  */
 public record OwnAddress(String text) {
   private static final Logger LOG = LoggerFactory.getLogger(OwnAddress.class);
@@ -49,8 +49,7 @@ public record OwnAddress(String text) {
   }
 
   /**
-   * Why messages to a host would never leave, for people; null if they do. Pekko takes the host
-   * from an address as {@link URI} does, and finds none in {@code my_host}.
+   * Returns an error message if Pekko cannot send to this host, and null otherwise. Pekko parses addresses with {@link URI}, which does not accept a host such as {@code my_host}.
    */
   static @Nullable String whyUnfit(String host) {
     try {
@@ -58,7 +57,7 @@ public record OwnAddress(String text) {
         return null;
       }
     } catch (URISyntaxException malformed) {
-      // Said below.
+      // Reported below.
     }
     return "Pekko cannot send to '"
         + host
@@ -66,12 +65,12 @@ public record OwnAddress(String text) {
         + " part must begin with a letter. Give the host another name, or use its IP address";
   }
 
-  /** Of another process of this actor system's name. */
+  /** Returns a member's address, assuming that its actor system has the same name as this one. */
   private String addressOf(ListedMember member) {
     return text.substring(0, text.indexOf('@') + 1) + member.hostAndPort();
   }
 
-  /** What is known at the start: what is configured, or what was learnt before. */
+  /** Returns the addresses known at startup: the configured ones, or those discovered earlier. */
   public Map<NodeId, String> known(NodeConfiguration configuration, @Nullable DataDirectory data) {
     Map<NodeId, String> addresses = new HashMap<>();
     if (configuration.addresses().from() == From.CONFIGURATION) {
@@ -88,7 +87,7 @@ public record OwnAddress(String text) {
     return addresses;
   }
 
-  /** The members as they are listed, at addresses of this actor system's name. */
+  /** Returns the configured members with their full Artery addresses. */
   public MemberList list(NodeConfiguration configuration) {
     List<Entry> entries =
         configuration.members().stream()
@@ -103,14 +102,14 @@ public record OwnAddress(String text) {
   }
 
   /**
-   * Two processes with one id would be seen here first, if addresses are configured.
+   * Checks this process's address against the member list. If addresses are configured, this is the first check that detects two processes with one id.
    *
-   * @throws OperatorException if the configuration says that somebody else is here
+   * @throws OperatorException if the id and the address of this process do not match the list
    */
   public void requireConfigured(NodeConfiguration configuration) {
     ListedMember self = configuration.self();
     if (self == null) {
-      requireNobodys(configuration);
+      requireUnlistedAddress(configuration);
       return;
     }
     if (self.host().isEmpty()) {
@@ -130,8 +129,8 @@ public record OwnAddress(String text) {
     }
   }
 
-  /** A client is none of the members. */
-  private void requireNobodys(NodeConfiguration configuration) {
+  /** Checks that a client does not run at the address of a listed member. */
+  private void requireUnlistedAddress(NodeConfiguration configuration) {
     for (ListedMember member : configuration.members()) {
       if (!member.host().isEmpty() && addressOf(member).equals(text)) {
         throw OperatorException.configuration(

@@ -8,8 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Says which of Pekko's plugins are in force, and warns where an application includes one of our
- * files but still uses what that file replaces.
+ * Logs the active persistence plugins and downing provider. Warns if an application includes one of our configuration files, but overrides the plugins that the file selects.
  */
 public final class PluginReport {
   private static final Logger LOG = LoggerFactory.getLogger(PluginReport.class);

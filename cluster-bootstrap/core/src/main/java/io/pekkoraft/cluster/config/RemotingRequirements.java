@@ -10,7 +10,7 @@ public final class RemotingRequirements {
   private RemotingRequirements() {}
 
   /**
-   * Checks a process before it promises anything, and not only when a group is formed.
+   * Checks the settings at startup, before this process promises to form any group.
    *
    * @throws OperatorException naming the key
    */
@@ -29,7 +29,7 @@ public final class RemotingRequirements {
   }
 
   /**
-   * @param group null for what all groups need
+   * @param group the group to check, or null to check only the requirements common to all groups
    * @throws OperatorException if Artery's frames are too small
    */
   public static void checkFrames(

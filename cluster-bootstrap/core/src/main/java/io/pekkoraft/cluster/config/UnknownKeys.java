@@ -10,13 +10,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds keys below our root that nothing would read: a misspelt key would otherwise be ignored in
- * silence.
+ * Rejects unknown configuration keys, because a misspelled key would otherwise be silently ignored.
  */
 final class UnknownKeys {
   /**
-   * Sections that take settings of Pekko's beside ours: dispatchers and what every plug-in
-   * inherits.
+   * Sections that are not checked, because they also accept Pekko's settings for dispatchers or plugins.
    */
   private static final List<String> OPEN_SECTIONS =
       List.of(
@@ -36,8 +34,8 @@ final class UnknownKeys {
   private UnknownKeys() {}
 
   /**
-   * @param all everything, resolved
-   * @param packaged what is known, resolved
+   * @param all the application's resolved configuration
+   * @param packaged the resolved defaults, which define the known keys
    * @throws OperatorException naming the first unknown key
    */
   static void refuse(String root, Config all, Config packaged) {

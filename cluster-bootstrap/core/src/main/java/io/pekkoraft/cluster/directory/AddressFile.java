@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The ADDRESSES file of a data directory: where the members were when they were heard last.
+ * The ADDRESSES file of a data directory, which stores the last known address of each member.
  *
  * <pre>
  * pekko-raft addresses, format 1
@@ -37,7 +37,7 @@ public final class AddressFile {
     this.directory = directory;
   }
 
-  /** What was written last; empty if that cannot be read. */
+  /** Returns the stored addresses, or an empty map if the file cannot be read. */
   public Map<NodeId, String> read() {
     try {
       Map<NodeId, String> addresses = new HashMap<>();
@@ -51,7 +51,7 @@ public final class AddressFile {
     }
   }
 
-  /** Replaces it; durable when this returns. Blocks. */
+  /** Replaces the file durably. A failure is only logged. Blocks. */
   public void write(Map<NodeId, String> addresses) {
     List<Line> lines = new ArrayList<>();
     new TreeMap<>(addresses).forEach((node, address) -> lines.add(new Line(node.value(), address)));

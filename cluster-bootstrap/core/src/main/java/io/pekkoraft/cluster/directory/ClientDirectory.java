@@ -8,7 +8,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Checks the data directory of a client, which it has only because it shares its settings. */
+/** Checks the data directory of a client. A client may have one because it shares the members' settings. */
 public final class ClientDirectory {
   private ClientDirectory() {}
 

@@ -25,27 +25,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The directory that holds all that a node must not forget, in all its groups, and says whose it
- * is. One process has it at a time.
+ * The directory that holds a node's identity and the durable state of all its groups. Only one process can have it open at a time.
  *
- * <p>It has a number, the <em>incarnation</em>, drawn when the directory is created: a node that
- * comes back without its directory comes back as another one.
+ * <p>A new directory gets a random number, its <em>incarnation</em>. A node that loses its directory therefore restarts with a different identity.
  */
 public final class DataDirectory implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
 
   public static final String IDENTITY = "IDENTITY";
 
-  /** Before a group's name: a name alone could be that of another file, or "..". */
+  /** Prefix of a group's directory. A bare group name could clash with another file, or be "..". */
   public static final String GROUP = "group-";
 
-  /** Before a group's name, too; its incarnation follows. */
+  /** Prefix of a replaced member's directory. The group name and the incarnation follow. */
   static final String SET_ASIDE = "set-aside-";
 
-  /** So that a disk that loses everything again and again does not fill up. */
+  /** Limits the set-aside directories of a group, so that repeated data loss cannot fill the disk. */
   private static final int MOST_SET_ASIDE = 3;
 
-  /** Each deleted name keeps a line in INCARNATIONS, and that file must stay readable. */
+  /** Limits the size of the INCARNATIONS file, which keeps a line for each deleted group name. */
   private static final int MOST_DELETED_NAMES = 10_000;
 
   private final StorageProvider provider;
@@ -54,7 +52,7 @@ public final class DataDirectory implements AutoCloseable {
   private final LocalNode owner;
   private final LongSupplier random;
 
-  /** Of the groups in which this node's first member was replaced or deleted. */
+  /** The current incarnation in each group whose first local member was replaced or deleted. */
   private final Map<String, Long> incarnations;
 
   /** The groups whose new member must not run yet, because its incarnation is not on disk. */
@@ -62,10 +60,10 @@ public final class DataDirectory implements AutoCloseable {
 
   private final Map<String, DeletionFile> deletions;
 
-  /** By the name of a group: closes what is open in its directory while no member runs. */
+  /** By group name, a callback that closes the files which stay open after the member has stopped. */
   private final Map<String, Runnable> releases = new TreeMap<>();
 
-  /** The names of all set-aside directories, so that not each group lists them. Null if unknown. */
+  /** Caches the names of all set-aside directories. Null if they have to be listed again. */
   private @Nullable List<String> allSetAside;
 
   private boolean isClosed;
@@ -90,16 +88,16 @@ public final class DataDirectory implements AutoCloseable {
   /**
    * Opens the directory of a node, creating it if there is none. Blocks.
    *
-   * @param provider opens it, and the parts of the groups in it
-   * @param random draws the incarnation of a new directory, and of each new member of a group
-   * @throws OperatorException if it is not this node's, in use, or cannot be used
+   * @param provider opens the directory and its subdirectories
+   * @param random supplies the incarnation of a new directory, and of each new member of a group
+   * @throws OperatorException if the directory belongs to another node, is in use, or cannot be used
    */
   static DataDirectory open(
       StorageProvider provider, Path path, String cluster, NodeId node, LongSupplier random) {
     return open(provider, path, new Ownership.Claim(cluster, node, false, false), random);
   }
 
-  /** The same, for any kind of node. */
+  /** Opens or creates the directory for the node that the claim describes. Blocks. */
   public static DataDirectory open(
       StorageProvider provider, Path path, Ownership.Claim claim, LongSupplier random) {
     boolean local = provider instanceof DirectoryStorageProvider;
@@ -141,18 +139,18 @@ public final class DataDirectory implements AutoCloseable {
     return path;
   }
 
-  /** The files in it. */
+  /** Returns the storage for the directory's top-level files. */
   public Storage files() {
     return files;
   }
 
-  /** Whose it is. */
+  /** Returns the node to which the directory belongs. */
   public LocalNode owner() {
     return owner;
   }
 
   /**
-   * The part of a group, created if there is none. Blocks.
+   * Opens a group's subdirectory, creating it if necessary. Blocks.
    *
    * @param name a valid name, see {@link io.pekkoraft.log.NameRules}
    * @throws OperatorException if it cannot be used
@@ -184,7 +182,7 @@ public final class DataDirectory implements AutoCloseable {
     }
     GroupDirectory found = part(name);
     if (found.hasReturned() && !found.isLater()) {
-      // The first member must not run again. One that has no log finds that it has to come back.
+      // The first member must not run again. The new incarnation has no log, so it will rejoin.
       LOG.warn(
           "the data directory {} has lost what {} said of '{}'", path, IncarnationsFile.NAME, name);
       incarnations.put(name, anotherIncarnation());
@@ -194,7 +192,7 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Returns the names of the groups of which this directory has had a member. Blocks.
+   * Returns the names of the groups that have had a member in this directory. Blocks.
    *
    * @throws OperatorException if it cannot be used
    */
@@ -236,7 +234,7 @@ public final class DataDirectory implements AutoCloseable {
         && !setAside(name).isEmpty();
   }
 
-  /** Whether the member replaces one that lost its data. One that follows a deletion does not. */
+  /** Whether the member replaces one that lost its data, as opposed to one that was deleted. */
   private boolean isLater(String name) {
     Long own = incarnations.get(name);
     DeletionFile deletion = deletions.get(name);
@@ -247,18 +245,16 @@ public final class DataDirectory implements AutoCloseable {
     return Incarnation.another(owner.incarnation(), random.getAsLong());
   }
 
-  /** Who this node's member of a group is, or will be when it is started. */
+  /** Returns the identity of this node's member of a group, even if it has not started yet. */
   public synchronized Identity identity(String name) {
     return owner.in(name, incarnations.getOrDefault(name, owner.incarnation()));
   }
 
   /**
-   * This node is to come back to a group as a new member, with an empty part of this directory.
-   * What the old one had is set aside: {@link #setAside}. Blocks. If it is cut short, the next
-   * start finds that the old member is none any more, and replaces it again.
+   * Prepares this node to rejoin a group as a new member, with an empty subdirectory. The old member's files are {@linkplain #setAside(String) set aside}. After a crash during this call, the next start finds the old member unusable and replaces it again. Blocks.
    *
-   * @return the part of the new member
-   * @throws OperatorException if too much is set aside already
+   * @return the new member's subdirectory
+   * @throws OperatorException if the group already has too many set-aside directories
    * @throws IOException if the disk fails; the call can then be repeated
    */
   public synchronized GroupDirectory replaceMember(String name) throws IOException {
@@ -284,7 +280,7 @@ public final class DataDirectory implements AutoCloseable {
     return openGroup(name);
   }
 
-  /** Where the replicated journal keeps its state, if this is the name of its group. */
+  /** Returns the directory of the store for a group of the replicated journal. */
   public Path store(String group) {
     return path.resolve(GROUP + group).resolve(GroupDirectory.STORE);
   }
@@ -307,7 +303,7 @@ public final class DataDirectory implements AutoCloseable {
     return SET_ASIDE + group + String.format("-%016x", incarnation);
   }
 
-  /** The directories in this one that hold what was set aside of a group. Blocks. */
+  /** Returns the names of a group's set-aside directories. Blocks. */
   public List<String> setAside(String name) throws IOException {
     return setAside(provider, path, name);
   }
@@ -323,12 +319,9 @@ public final class DataDirectory implements AutoCloseable {
   // --- deleting a group
 
   /**
-   * Deletes a group of which nothing runs, in one durable step: from now on its name stands for a
-   * new member that has no data. {@link #removeDeletedFiles} and {@link #logsErased} follow.
-   * Blocks.
+   * Marks a stopped group as deleted, in one durable step. From now on, its name refers to a new member without data. The caller then calls {@link #removeDeletedFiles} and {@link #logsErased}. Blocks.
    *
-   * @throws OperatorException if too many names were deleted, or the name could be taken for that
-   *     of another group
+   * @throws OperatorException if too many names were deleted, or if the name differs only in case from that of another group
    */
   public synchronized void markDeleted(String name) throws IOException {
     requireOpen();
@@ -349,7 +342,7 @@ public final class DataDirectory implements AutoCloseable {
       members.add(Long.parseUnsignedLong(kept.substring(kept.lastIndexOf('-') + 1), 16));
     }
     DeletionFile deletion = new DeletionFile(anotherIncarnation(), true, List.copyOf(members));
-    // First in memory: a write that fails may be on disk all the same, and must then be finished.
+    // Update memory first: a failed write may still reach the disk, so the deletion must be finished.
     deletions.put(name, deletion);
     deletion.write(files, name);
   }
@@ -414,7 +407,7 @@ public final class DataDirectory implements AutoCloseable {
     return deletion != null && deletion.filesLeft();
   }
 
-  /** Removes what is left of a deleted group's files, if anything. Blocks. */
+  /** Removes any remaining files of a deleted group. Blocks. */
   public synchronized void removeDeletedFiles(String name) throws IOException {
     requireOpen();
     DeletionFile deletion = deletions.get(name);
@@ -423,7 +416,7 @@ public final class DataDirectory implements AutoCloseable {
     }
     // Written again, because markDeleted may have failed and left the mark only in memory.
     deletion.write(files, name);
-    // Before any file goes: the old member must not start with a part of its data.
+    // Change the incarnation first, so that the old member cannot start with partial data.
     incarnations.put(name, deletion.successor());
     IncarnationsFile.write(files, incarnations);
     List<String> directories = new ArrayList<>(setAside(name));
@@ -436,14 +429,14 @@ public final class DataDirectory implements AutoCloseable {
     store(name, new DeletionFile(deletion.successor(), false, deletion.logsLeft()));
   }
 
-  /** The deletions whose logs may still be in the journal, by the name of the group. */
+  /** Returns the deletions whose logs may not be erased yet, by group name. */
   public synchronized Map<String, DeletionFile> unfinishedDeletions() {
     Map<String, DeletionFile> unfinished = new TreeMap<>(deletions);
     unfinished.values().removeIf(deletion -> deletion.logsLeft().isEmpty());
     return unfinished;
   }
 
-  /** Ends a deletion whose files were removed before. Blocks. */
+  /** Records that a deletion is complete. The group's files must already be removed. Blocks. */
   public synchronized void logsErased(String name, DeletionFile deletion) throws IOException {
     requireOpen();
     store(name, new DeletionFile(deletion.successor(), false, List.of()));
@@ -454,14 +447,14 @@ public final class DataDirectory implements AutoCloseable {
     deletions.put(name, deletion);
   }
 
-  /** Lets another process have it. To be called when nothing writes into it any more. */
+  /** Unlocks the directory. Call this only after all writes to it have ended. */
   @Override
   public synchronized void close() throws IOException {
     isClosed = true;
     files.close();
   }
 
-  /** A deletion or a rejoin may outlive its actor system, and the next owner may be running. */
+  /** A deletion or a rejoin may outlive its actor system, and must not write after the lock is released. */
   private void requireOpen() throws IOException {
     if (isClosed) {
       throw new IOException("the data directory was closed, because the actor system has ended");

@@ -14,9 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file DELETED-NAME.txt of a data directory. A group is deleted from the moment at which it is
- * written. It says what is left to do, so that a deletion can be finished after a crash, and it
- * stays for good, because the persistence ids of the deleted members are never used again.
+ * The file DELETED-NAME.txt of a data directory. A group counts as deleted once this file is written. The file lists the remaining steps, so that a deletion can be finished after a crash. It is kept permanently, because the persistence ids of deleted members must never be reused.
  *
  * <pre>
  * pekko-raft deleted group, format 1
@@ -25,9 +23,9 @@ import org.slf4j.LoggerFactory;
  * log = 91ab00c277e2b941                for each member whose log is not erased yet
  * </pre>
  *
- * @param successor incarnation of the member that the next start of this name makes
+ * @param successor the incarnation of the next member that is started with this group name
  * @param filesLeft true until the group's directories are gone
- * @param logsLeft incarnations of the deleted members whose logs may still be in the journal
+ * @param logsLeft the incarnations of the deleted members whose logs may not be erased yet
  */
 public record DeletionFile(long successor, boolean filesLeft, List<Long> logsLeft) {
   private static final Logger LOG = LoggerFactory.getLogger(DeletionFile.class);
@@ -35,13 +33,13 @@ public record DeletionFile(long successor, boolean filesLeft, List<Long> logsLef
   private static final Line FILES_LEFT = new Line("files", "left");
   private static final String PREFIX = "DELETED-";
 
-  /** Without it, the file of the group "a.new" would be the temporary file of the group "a". */
+  /** Without a suffix, the file of group "a.new" would be the temporary file of group "a". */
   private static final String SUFFIX = ".txt";
 
-  /** All that a damaged file says is that the name was deleted once. */
+  /** Represents a damaged file, which only shows that the group was once deleted. */
   private static final DeletionFile DAMAGED = new DeletionFile(0, false, List.of());
 
-  /** Reads those of all groups, by name. Blocks. */
+  /** Reads all deletion files, by group name. Blocks. */
   public static Map<String, DeletionFile> readAll(Storage directory) throws IOException {
     Map<String, DeletionFile> all = new TreeMap<>();
     for (String file : directory.list()) {
@@ -71,8 +69,7 @@ public record DeletionFile(long successor, boolean filesLeft, List<Long> logsLef
   }
 
   /**
-   * Whether a log of this group's name is certainly that of a deleted member. Such a log is left by
-   * an unfinished deletion, or in a damaged journal that was set aside.
+   * Whether a log with this group's name certainly belongs to a deleted member. Such a log remains after an unfinished deletion, or in a damaged write-ahead log that was set aside.
    *
    * @param present incarnation of the group's present member in this directory
    */
@@ -86,7 +83,7 @@ public record DeletionFile(long successor, boolean filesLeft, List<Long> logsLef
     return logsLeft.stream().map(JournalSettings::suffix).anyMatch(persistenceId::endsWith);
   }
 
-  /** Durable when this returns. Blocks. */
+  /** Writes the file durably. Blocks. */
   void write(Storage directory, String group) throws IOException {
     List<Line> lines = new ArrayList<>();
     lines.add(Line.ofHex("successor", successor));

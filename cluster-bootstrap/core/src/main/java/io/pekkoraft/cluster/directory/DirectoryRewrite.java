@@ -16,14 +16,13 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * A data directory that is rewritten, and is there only when it is whole. The one before is kept
- * beside it, or inside it if it cannot be renamed.
+ * Replaces a data directory with a new one, which cannot be used until it is complete. The old directory is kept next to the new one. If it cannot be renamed, its content is kept in a subdirectory.
  */
 public final class DirectoryRewrite {
   private static final String UNFINISHED = ".anew";
   private static final String KEPT = ".kept-";
 
-  /** A file that is there until all else is. Half a log looks like a whole one, and would serve. */
+  /** A marker file that exists until writing is complete, because a partial log would look valid. */
   private static final String MARK = "UNFINISHED";
 
   private final Path directory;
@@ -48,7 +47,7 @@ public final class DirectoryRewrite {
     this.isVolume = isVolume;
   }
 
-  /** A service's own directory in {@code /var/lib} can be renamed no more than a mount point. */
+  /** Whether the directory cannot be renamed, because it is a mount point or its parent is not writable. */
   private static boolean isVolume(Path directory) throws IOException {
     Path parent = Objects.requireNonNullElse(directory.getParent(), directory);
     return Files.exists(directory)
@@ -60,12 +59,12 @@ public final class DirectoryRewrite {
     return directory.resolveSibling(directory.getFileName() + suffix);
   }
 
-  /** Where the present one is kept. */
+  /** Returns the path to which the current content will be moved. */
   public Path kept() {
     return firstFree(isVolume ? directory.resolve(VolumeSwap.KEPT) : beside(KEPT));
   }
 
-  /** Appends the lowest number with which no such file exists. */
+  /** Appends the lowest number that gives an unused file name. */
   static Path firstFree(Path name) {
     int number = 1;
     while (Files.exists(Path.of(name.toString() + number))) {
@@ -75,8 +74,8 @@ public final class DirectoryRewrite {
   }
 
   /**
-   * @param directory need not exist
-   * @throws OperatorException if its disk has no room for states of so many bytes, and a log
+   * @param directory the target directory, which need not exist
+   * @throws OperatorException if its disk lacks the space for the states and one log segment
    */
   public static void requireRoom(Path directory, long stateBytes) throws IOException {
     long bytes = stateBytes + OfflineLog.SEGMENT_SIZE;
@@ -93,7 +92,7 @@ public final class DirectoryRewrite {
     }
   }
 
-  /** Blocks. */
+  /** Writes the new directory at a temporary path, and then moves it into place. Blocks. */
   public void replace(Writing writing) throws IOException {
     Path unfinished = isVolume ? directory.resolve(VolumeSwap.NEW) : beside(UNFINISHED);
     if (!isEmpty(unfinished)) {
@@ -113,9 +112,9 @@ public final class DirectoryRewrite {
   }
 
   /**
-   * Writes a data directory that nobody takes before it is whole. Blocks.
+   * Writes a new data directory, which is marked as unfinished until it is complete. Blocks.
    *
-   * @param into does not exist yet, or is empty
+   * @param into a directory that is empty or does not exist yet
    */
   public static void write(
       Path into, String cluster, NodeId node, LongSupplier random, Content content)
@@ -125,7 +124,7 @@ public final class DirectoryRewrite {
     try (DataDirectory data =
         DataDirectory.open(new DirectoryStorageProvider(), directory, cluster, node, random)) {
       if (Files.exists(directory.resolve(StoreDirectories.JOURNAL))) {
-        throw notEmpty(directory); // another run was quicker
+        throw notEmpty(directory); // a concurrent restore or recovery came first
       }
       fill(data, content);
     }
@@ -153,7 +152,7 @@ public final class DirectoryRewrite {
   }
 
   /**
-   * @throws OperatorException if {@link #write} was cut short there
+   * @throws OperatorException if {@link #write} was interrupted in this directory
    */
   public static void requireFinished(Path directory, Storage files) throws IOException {
     if (files.list().contains(MARK)) {
@@ -177,7 +176,7 @@ public final class DirectoryRewrite {
   }
 
   /**
-   * @throws OperatorException if there is something in it
+   * @throws OperatorException if the directory is not empty
    */
   public static void requireEmpty(Path directory) throws IOException {
     if (!isEmpty(directory)) {
@@ -185,7 +184,7 @@ public final class DirectoryRewrite {
     }
   }
 
-  /** Whether {@link #write} was cut short there, or is under way. */
+  /** Whether {@link #write} was interrupted in this directory, or is still running. */
   public static boolean isUnfinished(Path directory) {
     return Files.exists(directory.resolve(MARK));
   }

@@ -10,13 +10,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Deletes a directory with all that is in it. */
+/** Deletes directories recursively. */
 public final class DirectoryTree {
   private DirectoryTree() {}
 
   /**
-   * Does nothing if there is no such directory. Nobody may have it open. The caller syncs the
-   * parent. Blocks.
+   * Deletes a directory if it exists. The directory must not be open, and the caller must sync its parent. Blocks.
    */
   static void delete(StorageProvider provider, Path directory) throws IOException {
     if (provider instanceof DirectoryStorageProvider) {
@@ -26,7 +25,7 @@ public final class DirectoryTree {
     }
   }
 
-  /** A symbolic link is deleted, and what it points to is left alone. */
+  /** Deletes a tree on the local file system, without following symbolic links. */
   public static void deleteLocal(Path path) throws IOException {
     if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
       List<Path> children;
@@ -40,7 +39,7 @@ public final class DirectoryTree {
     Files.deleteIfExists(path);
   }
 
-  /** Other providers cannot remove a directory, so only its files go. */
+  /** Deletes only the files, because other storage providers cannot remove directories. */
   private static void empty(StorageProvider provider, Path directory) throws IOException {
     try (Storage files = provider.open(directory)) {
       for (String child : provider.directories(directory)) {

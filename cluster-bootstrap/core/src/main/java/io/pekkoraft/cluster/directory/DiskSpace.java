@@ -9,13 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Says whether the volume of a node's data directory is low on space. Safe to use from any thread.
- * Its methods ask the file system, and so may block.
+ * Detects when the volume of a node's data directory is low on space. Thread-safe. The methods query the file system, and may block.
  *
- * <p>The disk is low when the free space above the reserve falls below a margin. That is a tenth of
- * the volume, or what a purge of the replicated journal needs if that is more, and at most its
- * setting. The disk has room again at a quarter more, so that the answer does not change with every
- * file.
+ * <p>The disk is low when its free space falls below the reserve plus a margin. The margin is the larger of 10% of the volume and the space needed to purge the replicated journal, capped by {@code free-space-margin}. To avoid flapping, the margin is 25% larger while the disk is low.
  */
 public final class DiskSpace {
   private static final Logger LOG = LoggerFactory.getLogger(DiskSpace.class);
@@ -23,14 +19,14 @@ public final class DiskSpace {
   private static final String MARGIN = "pekko-raft.persistence.journal.free-space-margin";
   private static final long RECENT_NANOS = Duration.ofSeconds(1).toNanos();
 
-  /** A purge copies so much at once, or the whole store if that is smaller. */
+  /** The maximum amount of data that a purge copies at once. */
   private static final long PURGE_BYTES = 1L << 30;
 
   /**
-   * One look at the disk.
+   * One measurement of the free space.
    *
-   * @param freeBytes includes the reserve
-   * @param neededBytes with less free space than this, the disk becomes low or stays low
+   * @param freeBytes the free space, including the reserve
+   * @param neededBytes the threshold below which the disk counts as low
    */
   public record Reading(long freeBytes, long neededBytes) {
     public boolean isLow() {
@@ -57,12 +53,12 @@ public final class DiskSpace {
     return read().isLow();
   }
 
-  /** Returns a reading of the last second, for callers that ask on behalf of many groups. */
+  /** Returns a reading that is at most one second old, so that many groups can share it. */
   public synchronized Reading recent() {
     return monotonicNanos.getAsLong() - readNanos < RECENT_NANOS ? last : read();
   }
 
-  /** Returns a sentence for the operator if the disk is low, and an empty one otherwise. */
+  /** Returns a warning for the operator if the disk is low, and an empty string otherwise. */
   public String remark() {
     Reading now = recent();
     return now.isLow() ? describe(now) : "";
@@ -73,7 +69,7 @@ public final class DiskSpace {
         .formatted(files.describe(), low.freeBytes() >> 20, low.neededBytes() >> 20);
   }
 
-  /** Returns the previous reading if the file system does not answer. */
+  /** Measures the free space. Returns the previous reading if that fails. */
   public synchronized Reading read() {
     readNanos = monotonicNanos.getAsLong();
     boolean wasLow = last.isLow();

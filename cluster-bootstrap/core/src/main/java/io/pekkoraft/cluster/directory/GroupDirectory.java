@@ -6,7 +6,7 @@ import io.pekkoraft.persistence.file.StorageProvider;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** What a data directory holds for one group alone; its log is in the journal of all groups. */
+/** One group's subdirectory of the data directory. The group's log is not here, but in the shared write-ahead log. */
 public final class GroupDirectory {
   static final String STARTED = "STARTED";
   private static final String RETURNED = "RETURNED";
@@ -22,9 +22,9 @@ public final class GroupDirectory {
   private volatile boolean returned;
 
   /**
-   * What the data directory knows of earlier members of a group of this name.
+   * Information about earlier members with this group name in the same data directory.
    *
-   * @param later true if this member came back to the group as a new one
+   * @param later true if this member replaces one that lost its data
    * @param first true if no member of the group is known to have run here before
    * @param followsDeleted true if a group of this name was deleted here
    */
@@ -47,11 +47,7 @@ public final class GroupDirectory {
     this.returned = returned;
   }
 
-  /**
-   * Opens it, creating it if there is none. Blocks.
-   *
-   * @param identity who the member is
-   */
+  /** Opens the directory of a member, creating it if necessary. Blocks. */
   static GroupDirectory open(
       StorageProvider provider, Path path, Identity identity, History history) throws IOException {
     try (Storage files = provider.open(path)) {
@@ -61,7 +57,7 @@ public final class GroupDirectory {
         // The process that created the mark may have been killed before it was durable.
         files.syncDirectory();
       }
-      // Only a member has snapshots: they say so too, should the mark be lost with the journal.
+      // A snapshot also proves that a member has run, in case the marker was lost with the log.
       boolean started;
       try (Storage snapshots = provider.open(path.resolve(SNAPSHOTS))) {
         started = marked || !snapshots.list().isEmpty();
@@ -75,50 +71,49 @@ public final class GroupDirectory {
     return identity;
   }
 
-  /** True if it was opened for the first time, and its member has not founded a log since. */
+  /** Whether the directory was just created, and its member has not initialized its log yet. */
   public boolean isNew() {
     return isNew && !started;
   }
 
-  /** True if the member came back to the group as a new one. */
+  /** Whether the member replaces one that lost its data. */
   public boolean isLater() {
     return history.later();
   }
 
-  /** True if no member is known to have run here before this one: there may be no group yet. */
+  /** Whether no earlier member is known to have run here, so that the group may not exist yet. */
   public boolean mayBeFirst() {
     return history.first();
   }
 
-  /** True if a group of this name was deleted here: its persistence ids are not used again. */
+  /** Whether a group of this name was deleted here. Its persistence ids must not be reused. */
   public boolean followsDeleted() {
     return history.followsDeleted();
   }
 
-  /** Where the state machine's snapshots are. */
+  /** Returns the directory of the state machine's snapshots. */
   public Path snapshots() {
     return path.resolve(SNAPSHOTS);
   }
 
-  /** Where the replicated journal keeps its state. Other groups have no such directory. */
+  /** Returns the directory of the replicated journal's store. Other groups have none. */
   public Path store() {
     return path.resolve(STORE);
   }
 
   /**
-   * True if this node's log was founded once: if its journal is empty now, it was lost. A file
-   * beside the journal says so, or a snapshot, because the journal cannot say it of itself.
+   * Whether the member's log was ever initialized, so that an empty log means data loss. The evidence is a marker file or a snapshot, because a lost log looks like a new one.
    */
   public boolean wasStarted() {
     return started;
   }
 
-  /** True if a member that came back as a new one has run here, whatever INCARNATIONS says now. */
+  /** Whether a replacement member has run here, even if INCARNATIONS no longer lists it. */
   boolean hasReturned() {
     return returned;
   }
 
-  /** Makes {@link #wasStarted} true for good. Blocks. */
+  /** Durably records that the log was initialized; see {@link #wasStarted}. Blocks. */
   public void markStarted() throws IOException {
     if (!started) {
       mark(STARTED);

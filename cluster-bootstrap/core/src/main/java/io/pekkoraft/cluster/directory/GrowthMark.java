@@ -7,9 +7,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The empty file GROWN-NAME in the data directory of a node that lists only itself. It says that
- * the group has other voters, which a damaged log cannot say. Without it the node takes its data
- * for the only copy, and waits for an operator.
+ * The marker file GROWN-NAME in the data directory of a node whose settings list only itself. It records that the group has gained other voters, in case the log is damaged. Without the marker, the node assumes that it had the only copy of the data, and waits for an operator instead of rejoining.
  */
 public final class GrowthMark {
   private static final Logger LOG = LoggerFactory.getLogger(GrowthMark.class);
@@ -29,7 +27,7 @@ public final class GrowthMark {
     return "GROWN-" + group;
   }
 
-  /** Blocks. */
+  /** Whether the marker exists. Returns false if the directory cannot be read. Blocks. */
   public boolean isSet() {
     try {
       return directory.list().contains(name);
@@ -39,15 +37,15 @@ public final class GrowthMark {
     }
   }
 
-  /** Durable after the next sync of the directory. Blocks. */
+  /** Deletes the marker. The caller must sync the directory. Blocks. */
   void remove() throws IOException {
     directory.delete(name);
   }
 
   /**
-   * Blocks.
+   * Creates or deletes the marker. Blocks.
    *
-   * @param hasGrown asked at the last moment, so that calls may overtake each other
+   * @param hasGrown evaluated under the lock, so that the order of concurrent calls does not matter
    */
   public synchronized void update(BooleanSupplier hasGrown) {
     boolean wanted = hasGrown.getAsBoolean();

@@ -8,14 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The text of a data directory's IDENTITY file, so that an operator can read whose it is:
+ * The format of a data directory's IDENTITY file, which names the owner in plain text:
  *
  * <pre>
  * pekko-raft data directory, format 1
  * cluster = demo
  * node = a
  * incarnation = 5f3c1d0a77e2b941
- * witness = true                        only if it is one
+ * witness = true                        only for a witness
  * </pre>
  *
  * <p>{@link io.pekkoraft.persistence.file.DurableText} adds the checksum.
@@ -38,13 +38,13 @@ public final class IdentityFile {
     return LAYOUT.format(lines);
   }
 
-  /** The lines that say whose the directory is. */
+  /** Returns the lines with the cluster name and the node id, as they appear in the file. */
   static String names(String cluster, NodeId node) {
     return "\ncluster = " + cluster + "\nnode = " + node + "\n";
   }
 
   /**
-   * @throws IllegalArgumentException if it is not what {@link #write} wrote
+   * @throws IllegalArgumentException if the text is malformed
    */
   public static LocalNode read(String text) {
     List<Line> lines = LAYOUT.parse(text);

@@ -10,8 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The INCARNATIONS file of a data directory: the groups to which this node has come back as a new
- * member, and as which.
+ * The INCARNATIONS file of a data directory. It stores the current incarnation for each group in which this node's first member was replaced or deleted.
  *
  * <pre>
  * pekko-raft incarnations, format 1
@@ -25,14 +24,14 @@ public final class IncarnationsFile {
   private IncarnationsFile() {}
 
   /**
-   * @throws IllegalArgumentException if it is damaged
+   * @throws IllegalArgumentException if the file is damaged
    */
   public static Map<String, Long> read(Storage directory) throws IOException {
     return byGroup(LAYOUT.read(directory, NAME));
   }
 
   /**
-   * @throws IllegalArgumentException if it is not what {@link #write} wrote
+   * @throws IllegalArgumentException if the text is malformed
    */
   static Map<String, Long> parse(String text) {
     return byGroup(LAYOUT.parse(text));
@@ -44,7 +43,7 @@ public final class IncarnationsFile {
     return incarnations;
   }
 
-  /** Durable when this returns. */
+  /** Replaces the file durably. */
   public static void write(Storage directory, Map<String, Long> incarnations) throws IOException {
     List<Line> lines = new ArrayList<>();
     incarnations.forEach((group, incarnation) -> lines.add(Line.ofHex(group, incarnation)));

@@ -20,13 +20,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks a data directory on the local file system: it has no symbolic links and no foreign
- * content, and other users have no access to it.
+ * Checks that a data directory on the local file system has no symbolic links or unrelated files, and that other users have no access to it.
  */
 public final class LocalDirectory {
   private static final String IDENTITY_NEW = DataDirectory.IDENTITY + ".new";
 
-  /** What locks it, and what locked it in older versions. */
+  /** The lock file. Older versions used {@link #OLD_LOCK}. */
   private static final String LOCK = "lock";
 
   private static final String OLD_LOCK = "LOCK";
@@ -39,12 +38,12 @@ public final class LocalDirectory {
           StoreDirectories.JOURNAL,
           StoreDirectories.DESCRIPTORS);
 
-  /** What a new file system has in it. */
-  private static final String OF_VOLUME = "lost+found";
+  /** Exists in the root of a new file system. */
+  private static final String LOST_AND_FOUND = "lost+found";
 
-  /** What may stand in a directory whose IDENTITY was not finished, or that is a mount point. */
+  /** The files that may exist before IDENTITY has been written. */
   private static final Set<String> MAY_PRECEDE_IDENTITY =
-      Set.of(IDENTITY_NEW, LOCK, OLD_LOCK, OF_VOLUME);
+      Set.of(IDENTITY_NEW, LOCK, OLD_LOCK, LOST_AND_FOUND);
 
   private static final Set<PosixFilePermission> OWNER_DIRECTORY =
       PosixFilePermissions.fromString("rwx------");
@@ -55,9 +54,9 @@ public final class LocalDirectory {
   private LocalDirectory() {}
 
   /**
-   * Creates it if there is none, and sees to it that others are kept out.
+   * Creates the directory if necessary, checks it, and restricts its permissions.
    *
-   * @throws OperatorException if it must not be used
+   * @throws OperatorException if the directory must not be used
    */
   static void prepare(Path directory) throws IOException {
     PosixSupport.require(directory);
@@ -73,11 +72,11 @@ public final class LocalDirectory {
       }
     }
     if (PosixSupport.isPresent(directory)) {
-      keepOthersOut(directory);
+      restrictPermissions(directory);
     }
   }
 
-  /** Whether the disk takes names that differ only in case for the same, as on macOS. */
+  /** Whether the file system is case-insensitive, as on macOS. */
   static boolean ignoresCase(Path directory) throws IOException {
     Path lower = directory.resolve(DataDirectory.IDENTITY.toLowerCase(Locale.ROOT));
     return Files.exists(lower)
@@ -98,11 +97,9 @@ public final class LocalDirectory {
   }
 
   /**
-   * Makes a directory of this process's user its alone. One of somebody else, such as a volume that
-   * belongs to a group, will do as it is if nobody outside of the group can read or change what is
-   * in it.
+   * Restricts the directory to its owner. That fails if another user owns it, as with a volume shared through a Unix group. Such a directory is accepted if users outside the group cannot read or change its content.
    */
-  private static void keepOthersOut(Path directory) throws IOException {
+  private static void restrictPermissions(Path directory) throws IOException {
     try {
       Files.setPosixFilePermissions(directory, OWNER_DIRECTORY);
     } catch (FileSystemException notTheOwner) {
@@ -117,7 +114,7 @@ public final class LocalDirectory {
     }
   }
 
-  /** Of a mount of a part of a file system, Java reports the flags of the whole. */
+  /** Also checks the error text, because for a bind mount Java reports the flags of the whole file system. */
   private static boolean isReadOnly(Path directory, FileSystemException refused)
       throws IOException {
     return Files.getFileStore(directory).isReadOnly()
@@ -140,7 +137,7 @@ public final class LocalDirectory {
   private static void requireOthersKeptOut(Path directory) throws IOException {
     Set<PosixFilePermission> granted = Files.getPosixFilePermissions(directory);
     if (granted.contains(PosixFilePermission.OTHERS_WRITE)) {
-      throw open(directory, "every user of this machine can change what is in it");
+      throw unsafePermissions(directory, "every user of this machine can change what is in it");
     }
     if (!granted.contains(PosixFilePermission.OTHERS_EXECUTE)) {
       return;
@@ -148,14 +145,14 @@ public final class LocalDirectory {
     try (Stream<Path> files = Files.list(directory)) {
       for (Path file : files.toList()) {
         if (!Collections.disjoint(Files.getPosixFilePermissions(file, NOFOLLOW_LINKS), OTHERS)) {
-          throw open(
+          throw unsafePermissions(
               directory, "every user of this machine has access to '" + file.getFileName() + "'");
         }
       }
     }
   }
 
-  private static OperatorException open(Path directory, String danger) throws IOException {
+  private static OperatorException unsafePermissions(Path directory, String danger) throws IOException {
     return DataDirectory.refuse(
         directory,
         "is not safe: "
@@ -168,10 +165,9 @@ public final class LocalDirectory {
   }
 
   /**
-   * The directory that a path means, as text and to the system alike: these differ if {@code ..}
-   * follows a symbolic link.
+   * Returns the absolute, normalized path.
    *
-   * @throws OperatorException if they differ
+   * @throws OperatorException if {@code ..} follows a symbolic link, because normalizing could then yield a different directory than the operating system would open
    */
   public static Path requireUnambiguous(Path configured) {
     Path walked = configured.toAbsolutePath();
@@ -189,7 +185,7 @@ public final class LocalDirectory {
     return walked.normalize();
   }
 
-  /** Whether a node has used it, so that its IDENTITY is lost if it is not there. */
+  /** Whether the directory contains a group. If so, a missing IDENTITY file has been lost. */
   private static boolean hasGroup(Path directory) throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
       return files

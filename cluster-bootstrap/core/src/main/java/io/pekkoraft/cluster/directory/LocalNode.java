@@ -4,15 +4,15 @@ import io.pekkoraft.cluster.formation.Identity;
 import io.pekkoraft.log.NodeId;
 
 /**
- * Which node a process is, in all groups that it is a member of.
+ * The identity of this node, which all its groups share.
  *
- * @param cluster name of the cluster
- * @param incarnation identity of its data directory
- * @param witness true if that has neither commands nor states
+ * @param cluster the name of the cluster
+ * @param incarnation the identity of the node's data directory
+ * @param witness true if the node stores neither commands nor state
  */
 public record LocalNode(String cluster, NodeId id, long incarnation, boolean witness) {
 
-  /** The node as a member of a group. */
+  /** Returns the identity of this node's member of a group. */
   Identity in(String group, long asIncarnation) {
     return new Identity(cluster, group, id, asIncarnation);
   }

@@ -26,25 +26,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whose a data directory is, and which member it is in each group: what its files IDENTITY and
- * INCARNATIONS say.
+ * The owner of a data directory and the incarnations of its members, as read from the files IDENTITY and INCARNATIONS.
  *
- * <p>If one of them is damaged or lost, each group gets an incarnation that has no log. Its member
- * then finds that it has run here and has lost its log, and comes back as any other that has.
+ * <p>If either file is damaged or lost, each group gets a new incarnation, which has no log. Each member then detects the missing log, and rejoins its group like any member that has lost its data.
  *
- * @param incarnations of the groups to which this node has come back as a new member
+ * @param incarnations the current incarnation in each group whose first local member was replaced
  */
 public record Ownership(LocalNode owner, Map<String, Long> incarnations) {
   private static final Logger LOG = LoggerFactory.getLogger(Ownership.class);
 
-  /** More than a sound file has. */
-  private static final int MOST_BYTES = 1 << 20;
+  /** The limit for reading a damaged file. Valid files are smaller. */
+  private static final int MAX_BYTES = 1 << 20;
 
   /**
-   * Who opens a directory.
+   * The node that opens a directory.
    *
-   * @param witness whether the node is one; a directory is a witness's for good, or never
-   * @param comesBack whether the node comes back by itself when it has lost something
+   * @param witness whether the node is a witness. This cannot change once the directory exists
+   * @param comesBack whether the node rejoins automatically after it has lost data
    * @param knowsOthers whether its settings name other members
    */
   public record Claim(
@@ -57,8 +55,8 @@ public record Ownership(LocalNode owner, Map<String, Long> incarnations) {
   /**
    * Reads the files, or writes them for a new directory. Blocks.
    *
-   * @param files those of {@code directory}
-   * @throws OperatorException if the directory is not this node's, or waits for a person
+   * @param files the open storage of {@code directory}
+   * @throws OperatorException if the directory belongs to another node, or needs manual repair
    */
   static Ownership of(
       StorageProvider provider, Path directory, Storage files, Claim claim, LongSupplier random)
@@ -75,7 +73,7 @@ public record Ownership(LocalNode owner, Map<String, Long> incarnations) {
         DurableText.replace(files, IDENTITY, IdentityFile.write(fresh));
         return new Ownership(fresh, new TreeMap<>());
       }
-      // The process that named a file may have been killed before that was durable.
+      // The previous process may have been killed before its rename of a file was durable.
       files.syncDirectory();
       LocalNode owner =
           files.list().contains(IDENTITY) ? parse(IDENTITY, IdentityFile::read) : null;
@@ -86,7 +84,7 @@ public record Ownership(LocalNode owner, Map<String, Long> incarnations) {
       if (owner == null) {
         requireOwnRemains();
         Ownership replaced = replaceMembers(fresh(), IDENTITY);
-        // Last, so that all is done again if it is cut short.
+        // IDENTITY is written last, so that the repair is repeated after a crash.
         DurableText.replace(files, IDENTITY, IdentityFile.write(replaced.owner()));
         return replaced;
       }
@@ -108,7 +106,7 @@ public record Ownership(LocalNode owner, Map<String, Long> incarnations) {
           .toList();
     }
 
-    /** Null if the file is damaged. One whose checksum fits is as somebody meant it. */
+    /** Returns null if the file is damaged. A file that has a valid checksum but cannot be parsed is assumed to come from a newer version. */
     private <T> @Nullable T parse(String file, Function<String, T> parser) throws IOException {
       String text;
       try {
@@ -181,14 +179,14 @@ public record Ownership(LocalNode owner, Map<String, Long> incarnations) {
         return new byte[0];
       }
       try (StorageFile file = files.openForReading(name)) {
-        byte[] bytes = new byte[(int) Math.min(file.size(), MOST_BYTES)];
+        byte[] bytes = new byte[(int) Math.min(file.size(), MAX_BYTES)];
         file.read(0, bytes, 0, bytes.length);
         return bytes;
       }
     }
 
     /**
-     * The log says whose the directory is. Where it is elsewhere, what is left of the file has to.
+     * Checks the owner of a directory without a valid IDENTITY file. The owner is read from the write-ahead log or, if that is unavailable, from the remains of the file.
      */
     private void requireOwnRemains() throws IOException {
       List<LogOwner> owners = ownersOfLog();

@@ -7,15 +7,14 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * The names of groups that together hold one divided state, as those of a journal do. The names are
- * part of the data directory and of backups, so recovery and restore read them from there.
+ * The group names of a partitioned state, such as the journal. Recovery and restore parse these names from the data directory and from backups.
  *
- * @param whole the name of the state, which is also that of its group if there is only one
+ * @param whole the base name, which is also the group name if there is only one partition
  */
 public record PartitionNames(String whole, int count) {
   private static final Pattern NAME = Pattern.compile("(.+)-\\d{1,2}-of-(2|4|8|16|32|64)");
 
-  /** Returns the names that a group of this name would be one of. */
+  /** Parses a group name. A name without a partition suffix counts as a single partition. */
   public static PartitionNames ofGroup(String group) {
     Matcher name = NAME.matcher(group);
     return name.matches()
@@ -24,8 +23,7 @@ public record PartitionNames(String whole, int count) {
   }
 
   /**
-   * Returns the missing groups of those states that have other partitions among the groups. Groups
-   * that end with {@code NAME-N-of-N} count from 1, so they are not partitions.
+   * Returns the partitions that are missing from the given groups, although a sibling is present. Partitions are numbered from 0, so a series that includes {@code NAME-N-of-N} is ignored.
    */
   public static List<String> missingBeside(Collection<String> groups) {
     return groups.stream()

@@ -11,38 +11,36 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The SESSIONS file of a data directory: the newest sessions that this node had, the last one last.
+ * The SESSIONS file of a data directory, which lists this node's recent sessions, oldest first.
  *
  * <pre>
  * pekko-raft sessions, format 1
  * pekko://shop@10.0.0.1:2551 = 5f3c1d0a77e2b941
  * </pre>
  *
- * <p>One process at a time has the directory, and one the address. So all that stand here under the
- * present address are over when the next one begins, and nobody has to wait until their leases have
- * run out. Under another address a copy of the directory may be in use.
+ * <p>Only one process at a time can hold the directory and the address. So when a session begins, all earlier sessions with the same address have ended, and their leases can be released before they expire. A session with another address may still be running on a copy of the directory.
  */
 public final class SessionsFile {
   private static final Logger LOG = LoggerFactory.getLogger(SessionsFile.class);
   private static final String NAME = "SESSIONS";
   private static final KeyValueText LAYOUT = new KeyValueText("sessions");
 
-  /** A process that fails at once may be started several times while a lease lasts. */
+  /** Several sessions are kept, because a process may restart repeatedly before a lease expires. */
   private static final int KEPT = 16;
 
   private final Storage directory;
 
   /**
-   * @param directory the data directory, which this process has for itself
+   * @param directory the data directory, which this process has locked
    */
   public SessionsFile(Storage directory) {
     this.directory = directory;
   }
 
   /**
-   * A session begins. Blocks.
+   * Records the start of a session. Blocks.
    *
-   * @return the boot ids of earlier sessions under its name, all of them over
+   * @return the boot ids of earlier sessions with the same name, all of which have ended
    */
   public List<Long> begin(SessionId session) {
     List<SessionId> earlier = read();

@@ -11,43 +11,40 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Exchanges the content of a data directory that cannot be renamed, such as a mount point, for that
- * of its subdirectory {@link #NEW}. The old content is kept in another subdirectory.
+ * Replaces the content of a data directory that cannot be renamed, such as a mount point. The new content comes from the subdirectory {@link #NEW}, and the old content is moved to another subdirectory.
  *
- * <p>The exchange is decided when {@link #LEAVING} exists. Each later step is a rename, and the
- * names say which step is next. Whoever opens the directory finishes an interrupted exchange first,
- * so nobody sees a mix of both contents. All methods block.
+ * <p>Creating {@link #LEAVING} commits the exchange. Each later step is a rename, and the existing names show which step is next. A node or tool that opens the directory finishes an interrupted exchange first, so it never sees a mix of old and new files. All methods block.
  */
 public final class VolumeSwap {
   static final String NEW = "anew";
   static final String KEPT = "kept-";
 
-  /** Takes the old content, and is then renamed to be kept. */
+  /** Collects the old content, and is then renamed to {@code kept-N}. */
   static final String LEAVING = "anew.leaving";
 
-  /** The name of {@link #NEW} once all old content has left. */
+  /** The name of {@link #NEW} once all old content has been moved away. */
   static final String ARRIVING = "anew.arriving";
 
   private static final Pattern OWN = Pattern.compile("anew(\\.leaving|\\.arriving)?|kept-\\d+");
 
   private VolumeSwap() {}
 
-  /** Whether this file is in a data directory without belonging to its content. */
+  /** Whether an exchange leaves this file in place, like the lock file and its own subdirectories. */
   public static boolean isBesideContent(Path file) {
     return OWN.matcher(String.valueOf(file.getFileName())).matches()
         || LocalDirectory.mayPrecedeIdentity(file);
   }
 
-  /** The caller keeps processes out of the directory, and has written all of {@link #NEW}. */
+  /** Performs the exchange. The caller must hold the directory's lock, and {@link #NEW} must be complete. */
   static void exchange(Path directory) throws IOException {
     DirectoryStorage.createDirectory(directory.resolve(LEAVING));
     finish(directory);
   }
 
   /**
-   * Does nothing unless an exchange was interrupted.
+   * Finishes an interrupted exchange, if there is one.
    *
-   * @throws io.pekkoraft.persistence.file.DirectoryInUseException if it is still under way
+   * @throws io.pekkoraft.persistence.file.DirectoryInUseException if the exchange is still running
    */
   public static void finishInterrupted(Path directory) throws IOException {
     if (Files.exists(directory.resolve(LEAVING)) || Files.exists(directory.resolve(ARRIVING))) {
@@ -58,7 +55,7 @@ public final class VolumeSwap {
     }
   }
 
-  /** A failure must not look as if nothing had changed, because the exchange is decided. */
+  /** Finishes the exchange. It is already committed, so an error must not suggest that nothing changed. */
   private static void finish(Path directory) throws IOException {
     try {
       takeRemainingSteps(directory);

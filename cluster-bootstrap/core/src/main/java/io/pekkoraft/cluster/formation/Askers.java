@@ -11,17 +11,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** What a member remembers of those that ask it to join its group, or to form another one. */
+/** Tracks the nodes that ask this member to join its group, or that try to form the group again. */
 final class Askers {
   private static final Logger LOG = LoggerFactory.getLogger(Askers.class);
 
-  /** Who has looked for the group and is no member of it, with its data directory. */
+  /** The incarnations of non-members that have tried to form the group. */
   private final Map<NodeId, Long> strangers = new HashMap<>();
 
-  /** Processes that have asked to become voters and are none yet, with their data directories. */
+  /** The incarnations of nodes that have asked to become voters, and are still waiting. */
   private final Map<NodeId, Long> awaited = new HashMap<>();
 
-  /** Members that have voted or have not asked for a vote, with their data directories. */
+  /** The incarnations of members that have been voters, or have not asked to become voters. */
   private final Map<NodeId, Long> settled = new HashMap<>();
 
   private final FormerMembers former;
@@ -32,7 +32,7 @@ final class Askers {
     this.former = former;
   }
 
-  /** Somebody asks who forms the group. It is told that it exists; here it is said once. */
+  /** Logs, once per data directory, that a non-member is trying to form the existing group. */
   void looksForGroup(Identity asker, Configuration present) {
     if (present.has(asker.node(), asker.incarnation())) {
       return;
@@ -49,7 +49,7 @@ final class Askers {
     }
   }
 
-  /** Somebody asks who the members are, and perhaps to become one. */
+  /** Records whether the sender of a request wants to become a voter. */
   void asks(MembersRequest request, Configuration present) {
     Identity asker = request.asker();
     if (request.joins() && !request.learns()) {
@@ -61,9 +61,7 @@ final class Askers {
   }
 
   /**
-   * Whether a process of this name was about to become a voter, and was not removed since. For a
-   * learner that this process has not heard since its start, the log decides: it was, unless it is
-   * a permanent one.
+   * Whether the node was about to become a voter, and has not been removed since. If a learner has sent no request since this process started, it is assumed to be waiting for promotion, unless the log marks it as a permanent learner.
    */
   boolean isAwaited(NodeId name, Configuration present) {
     Long incarnation = awaited.get(name);

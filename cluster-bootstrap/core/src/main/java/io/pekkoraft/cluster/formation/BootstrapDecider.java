@@ -22,13 +22,9 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules by which a group is formed, as a pure function of what a node has on disk and what it
- * has heard.
+ * The rules for forming a group, as a pure function of a node's stored state and the statements that it has received.
  *
- * <p>The coordinator proposes once all listed nodes have shown that they list the same. Each node
- * promises one proposal, ever. A group exists when every one of its members has promised it: so no
- * two groups can be formed of lists that share a node, whatever is lost, repeated, late or started
- * again, and a wiped node cannot help to form a second one.
+ * <p>The coordinator makes a proposal once all listed nodes have reported the same member list. Each node durably accepts ("promises") at most one proposal. The group exists when all its members have promised. So overlapping lists can never form two groups, despite restarts and lost, duplicated or delayed messages. A majority would not suffice, because a node with a wiped disk could then help to form a second group.
  */
 @InternalApi
 public final class BootstrapDecider {
@@ -37,9 +33,9 @@ public final class BootstrapDecider {
   private final long drawnIncarnation;
 
   /**
-   * @param self who decides
+   * @param self this node
    * @param list the configured list; contains {@code self}
-   * @param drawnIncarnation random; the group's incarnation, should this node have to propose one
+   * @param drawnIncarnation a random number that becomes the group's incarnation if this node proposes
    * @throws IllegalArgumentException if the list lacks the node itself
    */
   public BootstrapDecider(Identity self, MemberList list, long drawnIncarnation) {
@@ -53,9 +49,9 @@ public final class BootstrapDecider {
   }
 
   /**
-   * The next step of a member that {@link StartRule} lets form the group.
+   * Returns the next step for a member that may form the group according to {@link StartRule}.
    *
-   * @param state what is durable here
+   * @param state this node's stored state
    * @param heard the newest statement of each other node, by its id
    */
   public Decision decide(FormationState state, Map<NodeId, Statement> heard) {
@@ -74,11 +70,7 @@ public final class BootstrapDecider {
     return promised(own, heard);
   }
 
-  /**
-   * What a node does that is to join a group that exists, once a member has told it of one.
-   *
-   * @param facts of this node
-   */
+  /** Decides whether this node may join the existing group that a member has reported. */
   public Decision join(MembersReply reply, StartFacts facts, AutopilotSettings autopilot) {
     if (!reply.teller().sameGroup(self)) {
       return new KeepProbing(List.of(otherGroup(reply.teller())));
@@ -100,8 +92,8 @@ public final class BootstrapDecider {
                   .formatted(self.node()),
           true);
     }
-    boolean learnt = known != null && !reply.awaited();
-    boolean learns = (learner || learnt) && !reply.members().isVoter(self.node());
+    boolean wasLearner = known != null && !reply.awaited();
+    boolean learns = (learner || wasLearner) && !reply.members().isVoter(self.node());
     boolean keepsVote = AutopilotRule.keepsVote(autopilot, reply.members(), self.node());
     return mayJoin
         ? new Join(reply.proposal(), learns ? Step.LEARNS : keepsVote ? Step.RETURNS : Step.JOINS)
@@ -119,8 +111,7 @@ public final class BootstrapDecider {
   }
 
   /**
-   * A founder that has lost its disk can promise before another founder is told of their old group.
-   * It has not voted yet, so it can come back to that group as any member that has lost its data.
+   * Handles a node that has promised a different group than the existing one. A founder that has lost its disk can do so before the founders learn of their old group. It has not voted yet, so it can rejoin like any member that has lost its data.
    */
   private Refuse promisedAnother(Proposal own, Proposal formed, NodeId teller) {
     String promised =
@@ -167,7 +158,7 @@ public final class BootstrapDecider {
         true);
   }
 
-  /** A promise is kept until all the others are known to have given the same. */
+  /** Decides for a node that has promised: it waits until all others have promised the same. */
   private Decision promised(Proposal own, Map<NodeId, Statement> heard) {
     List<String> waitingFor = new ArrayList<>();
     for (Member member : own.configuration().members()) {
@@ -254,7 +245,7 @@ public final class BootstrapDecider {
         new Configuration(members));
   }
 
-  /** The coordinator's proposal if this node may promise it, or null. */
+  /** Returns the coordinator's proposal if this node may promise it, and null otherwise. */
   private @Nullable Proposal acceptable(Statement coordinator) {
     @Nullable Proposal proposal = coordinator.state().proposal();
     boolean acceptable =
@@ -270,8 +261,7 @@ public final class BootstrapDecider {
   }
 
   /**
-   * What keeps this node, which has promised nothing, from forming a group with that one; null if
-   * nothing does.
+   * Returns the reason why this node cannot form a group with the given node, or null if it can. Applies only before this node has promised.
    */
   private @Nullable String obstacle(NodeId id, @Nullable Statement statement) {
     if (statement == null) {
@@ -293,7 +283,7 @@ public final class BootstrapDecider {
     if (!proposal.admits(self.node(), self.incarnation())) {
       return otherDirectory(self.node(), self.incarnation(), proposal);
     }
-    // A promise that admits this node is normal once the coordinator has proposed.
+    // A promise that includes this node is normal once the coordinator has proposed.
     return self.node().equals(list.coordinator())
         ? "'"
             + id

@@ -5,14 +5,14 @@ import io.pekkoraft.cluster.formation.FormationState.Step;
 import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 
-/** What a node has to do next to get its group formed. */
+/** A node's next step in forming or joining its group. */
 @InternalApi
 public sealed interface Decision {
 
   /**
    * Ask the others again.
    *
-   * @param waitingFor what is missing, one line each, for people
+   * @param waitingFor a human-readable line for each obstacle
    */
   record KeepProbing(List<String> waitingFor) implements Decision {}
 
@@ -23,18 +23,17 @@ public sealed interface Decision {
   record Form(Proposal proposal) implements Decision {}
 
   /**
-   * The group exists without this node: record that it joins.
+   * Record that this node joins an existing group.
    *
-   * @param as what it was, or as it is configured; see {@link Joins}
+   * @param as the way in which it joins; see {@link Joins}
    */
   record Join(Proposal proposal, Step as) implements Decision {}
 
   /**
-   * This node cannot take part as it is; asking again would not help.
+   * This node cannot take part in its current state, and retrying would not help.
    *
-   * @param reason for people: what is wrong and what to do
-   * @param hasLost true if it has been a member, and lost what it had stored: so it can come back
-   *     as a new one
+   * @param reason a message that tells the operator what is wrong and what to do
+   * @param hasLost true if the node was a member and has lost its data, so that it can rejoin as a new member
    */
   record Refuse(String reason, boolean hasLost) implements Decision {
     Refuse(String reason) {

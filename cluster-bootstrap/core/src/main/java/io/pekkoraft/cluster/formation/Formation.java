@@ -20,13 +20,12 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How this process forms its group, finds it again, and tells others of it. What is said before
- * {@link #start} is heard after it.
+ * The handle of a member's formation actor, which forms or finds the group and answers other nodes' questions about it. Calls made before {@link #start} are delivered once the actor runs.
  */
 @InternalApi
 public final class Formation {
 
-  /** What the actor is told. */
+  /** The messages of the formation actor. */
   sealed interface Command
       permits FormationMessage,
           Internal,
@@ -42,64 +41,62 @@ public final class Formation {
           Restart {}
 
   enum Internal implements Command {
-    /** Time to ask again. */
+    /** The next round of requests is due. */
     ASK,
-    /** Those who were asked for the group have had time to answer. */
+    /** The wait for answers about an existing group has ended. */
     ANSWERS_DUE,
-    /** Something changed. */
+    /** The start rules have to be evaluated again. */
     DECIDE,
-    /** The node's own log is founded. */
+    /** The member's log has been initialized. */
     RECORD_STARTED,
-    /** The node is no member any more. */
+    /** The member was removed from the group. */
     REMOVED,
     /** The node's member has woken; see {@link MemberSleep}. */
     WOKEN
   }
 
-  /** The node must not take part, for a reason that the rules of formation do not know. */
+  /** The node must not take part, for a reason outside the formation rules. */
   record TakeNoPart(String reason) implements Command {}
 
-  /** The members by the node's own log. */
+  /** The latest configuration in the member's own log. */
   record MembersAre(Configuration members) implements Command {}
 
-  /** These members are committed. */
+  /** This configuration is committed. */
   record Committed(Configuration members) implements Command {}
 
-  /** A reply has come from a process that is not where its teller is known to be. */
+  /** A reply has arrived from an address other than its sender's known address. */
   record SaidElsewhere(String process, MembersReply reply) implements Command {}
 
   record Hears(@Nullable NodeId leader, long term) implements Command {}
 
-  /** A member speaks of another group, perhaps the one whose place this one took. */
+  /** A message has arrived from a member of another group, which this group may have replaced. */
   record HeardOther(NodeId member, GroupIdentity group) implements Command {}
 
-  /** To be told to a newcomer. */
+  /** An answer to send to a node that wants to join. */
   record Answer(Member newcomer, String text, boolean isFinal) implements Command {}
 
   /** The shared log was damaged, and events of the formation may be lost. */
   record EventsLost(RuntimeException cause) implements Command {}
 
-  /** The node is another member from now on; for {@link FormationSupervisor}. */
+  /** Tells {@link FormationSupervisor} to restart the formation for a replacement member. */
   record Restart(Settings settings) implements Command {}
 
   /**
-   * What it needs to know.
+   * The settings of the formation actor.
    *
-   * @param identity who this node is
-   * @param address where this node's actor system is
-   * @param list the configured list, with this node
-   * @param book where the others are
-   * @param drawnIncarnation random; see {@link BootstrapDecider}
-   * @param facts what is known before the formation's journal is read
-   * @param journalPlugin configuration path of the journal, the same as the node's
-   * @param askAgainAfter pause between two rounds of asking
-   * @param hasOwnIds true if the persistence id contains the incarnation, because an earlier member
-   *     of this name has used the journal
-   * @param hasNamedFounders true if the list comes from the application, so that the book may lack
-   *     the address of a founder
-   * @param takesTurns false if the group never waits for the other groups of the process
-   * @param autopilot decides whether a node that joins is to vote
-   * @param former those that were removed, as far as this process has seen
+   * @param identity the identity of this member
+   * @param address the Artery address of this node
+   * @param list the configured members, including this node
+   * @param book the addresses of the other nodes
+   * @param drawnIncarnation a random number; see {@link BootstrapDecider}
+   * @param facts the facts that are known before the stored events are replayed
+   * @param journalPlugin the configuration path of the plugin that also stores the member's log
+   * @param askAgainAfter the interval between two rounds of requests
+   * @param hasOwnIds true if the persistence id contains the incarnation, because an earlier member of this name has used the journal
+   * @param hasNamedFounders true if the list comes from the application, so that the address book may lack a founder
+   * @param takesTurns true if the group's starts and requests are paced together with those of other groups
+   * @param autopilot decides whether a joining node becomes a voter
+   * @param former the removed members that this process knows of
    */
   public record Settings(
       Identity identity,
@@ -128,7 +125,7 @@ public final class Formation {
     }
   }
 
-  /** To be called once; the actor is under {@code /system}, where the other nodes look for it. */
+  /** Starts the actor under {@code /system}, where the other nodes look for it. Call this once. */
   public void start(ActorSystem<?> system, Settings settings, FormationListener listener) {
     actor.complete(
         Transport.of(system)
@@ -141,9 +138,9 @@ public final class Formation {
   }
 
   /**
-   * Ends the actor: this node neither asks nor answers about the group any more.
+   * Stops the actor, so that this node no longer sends or answers requests about the group.
    *
-   * @return completed when another formation of the group can be started
+   * @return a stage that completes when a new formation actor can be started for the group
    */
   public CompletionStage<Done> stop(ActorSystem<?> system) {
     stopped = true;
@@ -167,8 +164,7 @@ public final class Formation {
   }
 
   /**
-   * This node was told that it has lost what it had stored, and has set aside what is left: it is
-   * another member from now on.
+   * Restarts the formation with a new member identity, after the node has lost data and has set aside the remaining files.
    */
   public void restart(Settings settings) {
     tell(new Restart(settings));
@@ -182,55 +178,53 @@ public final class Formation {
     tell(new Permission(founders));
   }
 
-  /** The node's log is founded: from now on an empty one is refused as lost. */
+  /** Records that the log was initialized. From now on, an empty log means data loss. */
   public void recordStarted() {
     tell(Internal.RECORD_STARTED);
   }
 
-  /** This node must not take part; the listener is told so unless it is a member already. */
+  /** Keeps this node from forming or joining the group. An admitted member is not affected. */
   public void takeNoPart(String reason) {
     tell(new TakeNoPart(reason));
   }
 
-  /** The members by the node's own log have changed. */
+  /** Reports a new configuration in the member's own log. */
   public void membersAre(Configuration members) {
     tell(new MembersAre(members));
   }
 
-  /** These members are committed. */
+  /** Reports a committed configuration. */
   public void committed(Configuration members) {
     tell(new Committed(members));
   }
 
   /**
-   * The node hears another leader, or begins to look for one: that may be a member that has come
-   * while this one heard nobody, and has to be found.
+   * Reports a new leader, or the loss of the leader. The leader may have joined while this member was cut off, in which case its address has to be found.
    *
-   * @param leader null while it hears none
+   * @param leader null if no leader is known
    */
   public void hears(@Nullable NodeId leader, long term) {
     tell(new Hears(leader, term));
   }
 
-  /** The node's member has fallen asleep. These members can come or go without waking it. */
+  /** Reports that the member is asleep. The absent members can start or stop without waking it. */
   public void fellAsleep(List<NodeId> absent) {
     sleep.fellAsleep(absent);
   }
 
-  /** The node's member has woken, or has stopped in its sleep. */
+  /** Reports that the member has woken, or was stopped while asleep. */
   public void wakes() {
     sleep.wakes();
   }
 
   /**
-   * A member speaks of another group of this name. If this one took the place of that, it is told
-   * so: while it has a leader it does not ask.
+   * Reports a message from a member of another group with the same name. If this group has replaced that one, the sender is notified, because it would not ask while it has a leader.
    */
   public void heardOther(NodeId member, GroupIdentity group) {
     tell(new HeardOther(member, group));
   }
 
-  /** The node was a member, and is none any more: it does not ask to join again. */
+  /** Reports that the member was removed, so that it does not ask to join again. */
   public void removed() {
     tell(Internal.REMOVED);
   }

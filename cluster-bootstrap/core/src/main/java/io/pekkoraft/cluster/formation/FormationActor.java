@@ -71,7 +71,7 @@ public final class FormationActor
 
   private static final String FORMATION = "|formation";
 
-  /** Statements of nodes that are not listed: kept for the message only, so few are enough. */
+  /** Limits the statements kept from unlisted nodes, which are only needed for the status message. */
   private static final int MAX_UNLISTED = 16;
 
   private final Settings settings;
@@ -87,13 +87,13 @@ public final class FormationActor
   private List<String> waitingFor = List.of();
   private Runnable endWatch = () -> {};
 
-  /** Pekko asks for the handler at each command, and building it costs more than most commands. */
+  /** Cached, because Pekko requests the handler for each command and building it is expensive. */
   private final CommandHandler<Command, FormationEvent, FormationState> commandHandler;
 
-  /** Grows with what this actor hears. */
+  /** The input of {@link StartRule}. Facts are added as messages arrive. */
   private StartFacts facts;
 
-  /** What the rule has decided last; null before the first decision. */
+  /** The latest decision of {@link StartRule}; null before the first. */
   private @Nullable Start start;
 
   /** The founders of the newest permission; null if there is none. */
@@ -143,7 +143,7 @@ public final class FormationActor
   }
 
   /**
-   * Under which the node keeps how far it is.
+   * Returns the persistence id of a member's formation events.
    *
    * @param hasOwnIds as in {@link Settings}
    */
@@ -158,12 +158,12 @@ public final class FormationActor
         + FORMATION;
   }
 
-  /** Whether it is one that {@link #persistenceId} makes. */
+  /** Whether the id has the form that {@link #persistenceId} produces. */
   public static boolean isPersistenceId(String id) {
     return id.startsWith("pekko-raft|") && id.endsWith(FORMATION);
   }
 
-  /** Those that the member with this log can have used: if it has come back, and if not. */
+  /** Given the persistence id of a log, returns its formation's ids with and without the incarnation. */
   public static List<String> persistenceIdsBeside(String log) {
     return List.of(log + FORMATION, log.replaceFirst("#.*", "") + FORMATION);
   }
@@ -180,7 +180,7 @@ public final class FormationActor
 
   @Override
   public String snapshotPluginId() {
-    return "pekko.persistence.no-snapshot-store"; // three events, ever
+    return "pekko.persistence.no-snapshot-store"; // there are at most three events
   }
 
   @Override
@@ -237,8 +237,7 @@ public final class FormationActor
   }
 
   /**
-   * A formed group writes no more events here. Without a watch their loss would show only at the
-   * next start, and that restart would take a voter away when nobody expects it.
+   * Watches for damage to the stored events. A formed group writes no more of them, so their loss would otherwise go unnoticed until a restart, which would unexpectedly cost the group a voter.
    */
   private void watchJournal() {
     ActorRef<Command> self = context.getSelf();
@@ -265,7 +264,7 @@ public final class FormationActor
     fail("stopped accepting writes");
   }
 
-  /** Called for one failure more than once. */
+  /** May be called several times for the same failure. */
   private void onRecoveryFailed(Throwable failure) {
     if (phase.isDeciding() && Readmission.isNeededAfter(failure)) {
       phase.decide();
@@ -306,8 +305,8 @@ public final class FormationActor
       heard.put(from, statement);
     }
     facts = facts.with(Fact.WAS_TOLD, statement.tellsOfGroup(settings.identity()));
-    boolean speaks = state.step() != FormationState.Step.NEW || isForming(state);
-    if (statement.question() && !phase.isLeftBehind() && speaks) {
+    boolean mayAnswer = state.step() != FormationState.Step.NEW || isForming(state);
+    if (statement.question() && !phase.isLeftBehind() && mayAnswer) {
       sender.answer(statement, founders, state);
       if (state.step().isFormed()) {
         discovery.onLateFounder(statement.sender());
@@ -393,7 +392,7 @@ public final class FormationActor
     timers.startSingleTimer(Internal.ANSWERS_DUE, settings.askAgainAfter());
   }
 
-  /** A founder asks for two rounds, and for more until each connected process has had one. */
+  /** A founder waits two rounds for reports of an existing group, and longer if a newly connected process has not had a full round to answer. */
   private Effect<FormationEvent, FormationState> onAnswersDue(FormationState state) {
     if (sender.haveAllHadTimeToAnswer()) {
       facts = facts.with(Fact.HAS_ASKED, true);
@@ -415,7 +414,7 @@ public final class FormationActor
     return decide(state);
   }
 
-  /** A promise outlives the permission that it was given with, and names the same founders. */
+  /** Returns the founders. A permission is lost in a restart, but the stored promise names them too. */
   private MemberList founders(FormationState state) {
     if (permitted != null) {
       return permitted;
@@ -434,11 +433,11 @@ public final class FormationActor
     discovery.keepAsking();
     Decision decision = decider(founders(state)).decide(state, heard);
     if (decision instanceof Promise promise) {
-      return keep(new Promised(promise.proposal()));
+      return persistAndAnnounce(new Promised(promise.proposal()));
     }
     if (decision instanceof Form form) {
       conflicts.formsOwnGroup();
-      return keep(new Formed(form.proposal()));
+      return persistAndAnnounce(new Formed(form.proposal()));
     }
     if (decision instanceof Refuse refuse) {
       return refuse(refuse);
@@ -491,8 +490,8 @@ public final class FormationActor
     timers.cancel(Internal.ANSWERS_DUE);
   }
 
-  /** Nobody hears of a step before it is durable. */
-  private Effect<FormationEvent, FormationState> keep(FormationEvent event) {
+  /** Persists an event, and only then announces the new state to the other founders. */
+  private Effect<FormationEvent, FormationState> persistAndAnnounce(FormationEvent event) {
     return Effect()
         .persist(event)
         .thenRun(
@@ -514,7 +513,7 @@ public final class FormationActor
     return Effect().none();
   }
 
-  /** It says where a member is, or it is for a node that does not know its group's members. */
+  /** Handles a reply from an unexpected address: its sender has moved, or is not known here yet. */
   private Effect<FormationEvent, FormationState> onSaidElsewhere(
       FormationState state, SaidElsewhere said) {
     MembersReply reply = said.reply();
@@ -552,7 +551,7 @@ public final class FormationActor
     }
     if (isLookingForGroup(state)) {
       if (settings.former().areOfReplaced(reply.proposal())) {
-        return Effect().none(); // the teller has not heard of the repair yet
+        return Effect().none(); // the sender does not know yet that its group was replaced
       }
       if (reply.teller().sameGroup(settings.identity()) && !facts.has(Fact.WAS_TOLD)) {
         facts = facts.with(Fact.WAS_TOLD, true);
@@ -561,7 +560,7 @@ public final class FormationActor
       Decision decision = decider(settings.list()).join(reply, facts, settings.autopilot());
       if (decision instanceof Join join) {
         discovery.learnAddresses(reply);
-        return keep(new Joins(join.proposal(), join.as()));
+        return persistAndAnnounce(new Joins(join.proposal(), join.as()));
       }
       if (decision instanceof Refuse refuse) {
         return refuse(refuse);
@@ -604,7 +603,7 @@ public final class FormationActor
     if (votes || (isThere && learns)) {
       listener.isMember();
     }
-    // Who votes in a configuration that is not joint does so for good: the joint one is committed.
+    // A promotion is final once the configuration is no longer joint, as the joint one is committed.
     return votes && state.step().isJoining() ? Effect().persist(new Joined()) : Effect().none();
   }
 

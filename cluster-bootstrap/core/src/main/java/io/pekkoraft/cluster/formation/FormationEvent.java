@@ -3,7 +3,7 @@ package io.pekkoraft.cluster.formation;
 import io.pekkoraft.cluster.formation.FormationState.Step;
 import org.apache.pekko.annotation.InternalApi;
 
-/** What a node keeps about the forming of its group, in the order in which it happens. */
+/** The events that a node persists while it forms or joins its group. */
 @InternalApi
 public sealed interface FormationEvent {
 
@@ -13,19 +13,18 @@ public sealed interface FormationEvent {
   /** All members have promised: the group exists. */
   record Formed(Proposal proposal) implements FormationEvent {}
 
-  /** The node's own log was founded; from here on an empty log is a lost one. */
+  /** The member's log was initialized. From now on, an empty log means data loss. */
   record Started() implements FormationEvent {}
 
   /**
-   * The group exists without this node, which has begun to join it.
+   * The node has begun to join an existing group.
    *
    * @param as {@link Step#JOINS}, {@link Step#LEARNS} or {@link Step#RETURNS}
    */
   record Joins(Proposal proposal, Step as) implements FormationEvent {}
 
   /**
-   * The node has its place, or was removed: whatever becomes of it, it does not join again by
-   * itself.
+   * The node was admitted or removed. In either case, it never asks to join again.
    */
   record Joined() implements FormationEvent {}
 }

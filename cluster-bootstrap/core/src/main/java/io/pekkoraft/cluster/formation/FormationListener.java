@@ -8,78 +8,75 @@ import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Hears how the forming of the group goes. Called in the formation's actor: implementations must
- * not block.
+ * Receives the progress of a group's formation. It is called in the formation actor, and must not block.
  */
 @InternalApi
 public interface FormationListener {
 
-  /** How the member starts; called when that changes, and before what follows from it. */
+  /** Called when the decision of {@link StartRule} changes, before the decision is carried out. */
   void starts(Start start);
 
-  /** What is still missing; called when it changes. */
+  /** Called when the obstacles to forming the group change. */
   void waitingFor(List<String> obstacles);
 
-  /** The node is to join a group that exists, and has not found it; called when it changes. */
+  /** Called while the node looks for an existing group, whenever the obstacles change. */
   void lookingForGroup(List<String> obstacles);
 
   /**
-   * A process wants to become a member of the group that was formed; called until it votes.
+   * Called for each join request of another node. The node repeats its request until it has joined.
    *
-   * @param learns true if it is not to vote
-   * @param returns true if it voted before it lost its data directory
+   * @param learns true if the node wants to remain a learner
+   * @param returns true if the node was a voter before it lost its data directory
    */
   void asksToJoin(Member newcomer, boolean learns, boolean returns);
 
   /**
-   * The group exists, now or since long ago; called once.
+   * Called once, when the group is known to exist and the member can start.
    *
    * @param mayFound true if the node's log may still be empty
    */
   void formed(Proposal proposal, boolean mayFound);
 
   /**
-   * This node cannot take part; called at most once, and nothing comes after it.
+   * Called if this node cannot take part. No further calls follow.
    *
-   * @param reason for people: what is wrong and what to do
+   * @param reason a message that tells the operator what is wrong and what to do
    */
   void refused(String reason);
 
   /**
-   * This node was a member, and lost what it had stored.
+   * Called if this node was a member and has lost its data.
    *
-   * @param member the identity that it had; the node may have come back as a new member already
+   * @param member the affected identity. The node may already have rejoined with a new one
    */
   void lost(Identity member, String reason);
 
-  /** The group was recovered without this node, which must stop for good; called at most once. */
+  /** Called at most once, if the group was recovered without this member, which must then stop. */
   void replaced(String reason);
 
   /**
-   * This node lists only itself, and is a member of another group of its name too; called for as
-   * long as that one is heard.
+   * Called if this node lists only itself, but another group with the same name has it as a member. The call is repeated for each report from that group.
    *
-   * @param members of the other group, by the teller's log
+   * @param members the other group's configuration, according to the sender
    * @param formedByThisProcess true if this node's own group did not exist when the process started
    */
   void memberOfOther(
       NodeId teller, GroupIdentity other, Configuration members, boolean formedByThisProcess);
 
-  /** This node starts its member, and has yet to be admitted for good; called at most once. */
+  /** Called at most once, if the member starts before its admission is final. */
   void isJoining();
 
-  /** This node is the member that it is to be; called whenever the members change, too. */
+  /** Called when the member has its intended role, and again after later membership changes. */
   void isMember();
 
-  /** The leader says why this node, which wants to join, does not vote yet. */
+  /** Called with the leader's reason why this joining node is not a voter yet. */
   void joinAnswered(String answer, boolean isFinal);
 
-  /** The formation's own journal could not be read or written; nothing comes after it. */
+  /** Called if the formation's events cannot be read or written. No further calls follow. */
   void failed(String reason);
 
   /**
-   * The formation's actor has ended without being asked to, as it does when it cannot store an
-   * event. After {@link #formed} this is the only report of that.
+   * Called if the formation actor stops unexpectedly, as it does when it cannot store an event. After {@link #formed}, this is the only report of such a failure.
    */
   void ended();
 }

@@ -1,8 +1,7 @@
 package io.pekkoraft.cluster.formation;
 
 /**
- * How far one {@link FormationActor} has come since it started. Unlike {@link FormationState} this
- * is not stored. It only moves forward.
+ * The progress of one {@link FormationActor} since it started. Unlike {@link FormationState}, the phase is not stored. It only moves forward.
  */
 final class FormationPhase {
   private enum Phase {
@@ -10,9 +9,9 @@ final class FormationPhase {
     DECIDING,
     /** The listener has been told. The actor goes on answering other nodes. */
     DECIDED,
-    /** The member can never take part under its identity, so it asks nobody any more. */
+    /** The member can never take part under its identity, so the actor stops sending requests. */
     REFUSED,
-    /** Its group was replaced by a recovered one, so it tells nobody of the old group either. */
+    /** The group was replaced by a recovered one, so the actor also stops answering requests. */
     LEFT_BEHIND
   }
 

@@ -24,7 +24,7 @@ final class FormationSender {
   /** The connected processes outside the address book that have been asked for the group. */
   private Set<String> askedStrangers = Set.of();
 
-  /** Those that had been asked at the last {@link #beginTimeToAnswer}; null before the first. */
+  /** The value of {@link #askedStrangers} at the last {@link #beginTimeToAnswer}; initially null. */
   private @Nullable Set<String> awaitedStrangers;
 
   FormationSender(ActorSystem<?> system, Settings settings, ActorRef<Formation.Command> self) {
@@ -41,8 +41,7 @@ final class FormationSender {
   }
 
   /**
-   * Whether a round of questions may be sent now. If not, the actor is told to ask again when its
-   * turn has come. The first round is a part of the group's start, which has had its turn.
+   * Whether the pacer allows a round of requests now. If not, the pacer notifies the actor later. The first round is always allowed, because the group's start was already paced.
    *
    * @param enters true if this node is forming or joining the group
    */
@@ -56,7 +55,7 @@ final class FormationSender {
     Transport.of(system).recipient(address, actorName(settings.identity().group())).tell(message);
   }
 
-  /** Says to all founders how far this node is. */
+  /** Sends this node's {@link Statement} to all other founders. */
   void tellAll(MemberList founders, FormationState state, boolean question) {
     for (Entry entry : founders.entries()) {
       String address = settings.book().address(entry.id());
@@ -66,12 +65,12 @@ final class FormationSender {
     }
   }
 
-  /** A round of questions while the group is being formed. */
+  /** Sends one round of requests while the group is being formed. */
   void askFounders(MemberList founders, FormationState state) {
     if (takeTurn(true)) {
       tellAll(founders, state, true);
       if (state.step() == FormationState.Step.NEW) {
-        // Nodes that do not know this process do not hear its statements.
+        // Nodes that do not know this process do not receive its statements.
         askForMembers(state);
       }
     }
@@ -87,7 +86,7 @@ final class FormationSender {
     return new Statement(settings.identity(), settings.address(), founders, state, question);
   }
 
-  /** Who does not know the group yet only asks which it is: it may be none that admits it. */
+  /** Asks for the group's members. A node requests admission only once it has found the group and decided that it may join. */
   void askForMembers(FormationState state) {
     askForMembers(state, settings.book().addresses().values());
     if (state.step() == FormationState.Step.NEW || state.step().isJoining()) {
@@ -96,9 +95,7 @@ final class FormationSender {
   }
 
   /**
-   * Asks the connected processes that the address book lacks. The members of a group connect to
-   * this process whether or not its settings list them. But they could belong to another cluster,
-   * so the question never asks for an admission.
+   * Asks the connected processes that are not in the address book. The members of an existing group connect to this process even if its settings do not list them. But such processes could belong to another cluster, so this request never asks for admission.
    */
   private void askStrangers() {
     askedStrangers = strangers();
@@ -142,12 +139,11 @@ final class FormationSender {
   }
 
   /**
-   * From where a message may come: a member speaks from where it is listed; who is not is told why
-   * it is no member.
+   * Returns the address from which a message must come to be accepted. That is normally the sender's entry in the address book. Unknown nodes may send from their own address, so that they can be told why they are not members.
    */
   static @Nullable String speaker(FormationMessage message, Settings settings) {
     if (message instanceof MembersRequest request) {
-      return request.address(); // a newcomer may have the name of a member that was elsewhere
+      return request.address(); // a newcomer may reuse the id of a member at another address
     }
     if (message instanceof MembersReply reply) {
       return settings.book().address(reply.teller().node());

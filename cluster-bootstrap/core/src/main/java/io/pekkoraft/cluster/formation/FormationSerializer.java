@@ -20,9 +20,7 @@ import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Bytes of {@link FormationMessage} and {@link FormationEvent}, version 1. Each is a {@link Frame}
- * with the magic {@code 'F'}; its body starts with a byte that says what it is. Neither the
- * identifier nor a manifest may ever change: journals keep them.
+ * Serializes {@link FormationMessage}s and {@link FormationEvent}s. Each is a {@link Frame} with magic {@code 'F'} and version 1, whose body starts with a type byte. The serializer's identifier and manifest are stored in journals, and must never change.
  */
 @InternalApi
 public final class FormationSerializer extends FrameSerializer {
@@ -127,7 +125,7 @@ public final class FormationSerializer extends FrameSerializer {
     };
   }
 
-  /** Identity; address; list; step (1 byte), proposal unless NEW; question (1 byte). */
+  /** Layout: identity, address, list, step (1 byte), proposal (unless NEW), question (1 byte). */
   private static void writeStatement(Output output, Statement statement) {
     writeIdentity(output, statement.sender());
     Fields.writeText(output, "address", statement.address(), Limits.MAX_ADDRESS_BYTES);
@@ -168,7 +166,7 @@ public final class FormationSerializer extends FrameSerializer {
         sender, address, new MemberList(entries), state, Fields.readBoolean(input, "question"));
   }
 
-  /** Cluster, group, node, incarnation (8 bytes). */
+  /** Layout: cluster, group, node, incarnation (8 bytes). */
   private static void writeIdentity(Output output, Identity identity) {
     Fields.writeName(output, identity.cluster());
     Fields.writeName(output, identity.group());

@@ -9,16 +9,15 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a node is: the fold of its {@link FormationEvent}s.
+ * A node's progress in forming or joining its group, built from its {@link FormationEvent}s.
  *
- * @param proposal what was promised or formed; null only in {@link Step#NEW}
+ * @param proposal the promised or formed group; null only in {@link Step#NEW}
  */
 @InternalApi
 public record FormationState(Step step, @Nullable Proposal proposal) {
 
   /**
-   * The steps: those of forming a group, then those of joining one. The code is part of the wire
-   * format.
+   * The steps of forming a group, followed by those of joining one. The codes are part of the wire format.
    */
   public enum Step {
     NEW(0),
@@ -27,9 +26,9 @@ public record FormationState(Step step, @Nullable Proposal proposal) {
     STARTED(3),
     JOINS(4),
     JOINED(5),
-    /** As {@link #JOINS}, but it is not to vote. */
+    /** Like {@link #JOINS}, but the node remains a learner. */
     LEARNS(6),
-    /** As {@link #JOINS}, but it has voted before, and never becomes a standby. */
+    /** Like {@link #JOINS}, but the node was a voter before, and never becomes a standby. */
     RETURNS(7);
 
     private final byte code;
@@ -69,13 +68,13 @@ public record FormationState(Step step, @Nullable Proposal proposal) {
       return isJoining() || this == JOINED;
     }
 
-    /** True while this node asks the members to be one. */
+    /** True while this node is requesting admission. */
     boolean isJoining() {
       return this == JOINS || this == LEARNS || this == RETURNS;
     }
   }
 
-  /** Of an empty data directory. */
+  /** The state of a node with an empty data directory. */
   public static final FormationState INITIAL = new FormationState(Step.NEW, null);
 
   public FormationState {
@@ -85,8 +84,7 @@ public record FormationState(Step step, @Nullable Proposal proposal) {
   }
 
   /**
-   * @throws IllegalStateException if the event cannot follow: a promise is given once, and only
-   *     what was promised is formed
+   * @throws IllegalStateException if the event is invalid in this state. A node promises only once, and forms only the group that it has promised
    */
   public FormationState apply(FormationEvent event) {
     if (event instanceof Promised promised && step == Step.NEW) {

@@ -19,10 +19,7 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands at the path where other nodes look for the {@link FormationActor}, and forwards their
- * messages. When the node rejoins as a new member, it replaces the actor by one with another
- * persistence id. It reports an actor that ends by itself, as one does after a failed write. The
- * first actor may have to wait for its turn at the {@link Pacer} of starts.
+ * The parent of the {@link FormationActor}. It runs at the well-known path and forwards messages to its child. When the node rejoins as a new member, it starts a new child with another persistence id. It reports a child that stops unexpectedly, for example after a failed write. The {@link Pacer} for starts may delay the first child.
  */
 final class FormationSupervisor extends AbstractBehavior<Command> {
   private final FormationListener listener;
@@ -32,7 +29,7 @@ final class FormationSupervisor extends AbstractBehavior<Command> {
   private @Nullable Settings next;
   private final Pacer.Turn turn;
 
-  /** The settings of the first actor, while that waits for its turn. */
+  /** The settings of the first child, while the pacer delays its start. */
   private @Nullable Settings queued;
 
   private FormationSupervisor(
@@ -50,8 +47,8 @@ final class FormationSupervisor extends AbstractBehavior<Command> {
             .pacers()
             .starts()
             .newTurn(() -> self.tell(Formation.Internal.DECIDE));
-    // A member that has joined may have to warn a sole founder that has lost its disk. Only its
-    // journal says whether the group has one.
+    // A member that has joined may urgently have to contact a sole founder that has lost its disk.
+    // Only the stored events show whether the group has a sole founder, so they are read at once.
     boolean mayHaveJoined = settings.facts().has(Fact.JOINS) && settings.facts().has(Fact.HAS_RUN);
     if (settings.takesTurns() && mayHaveJoined) {
       start(settings, group -> group.hasSoleFounder() || turn.take());
@@ -118,13 +115,13 @@ final class FormationSupervisor extends AbstractBehavior<Command> {
   }
 
   private Behavior<Command> onOther(Command command) {
-    // Other nodes repeat their messages. What this process says must not be lost, so it ends the
-    // wait.
+    // Other nodes resend their messages, but local commands must not be lost. So a local command
+    // starts the child without waiting for the pacer.
     if (queued != null && !(command instanceof FormationMessage)) {
       start(queued);
     }
     ActorRef<Command> to = present;
-    // The actor would stash the repeated messages for as long as its recovery waits.
+    // While recovery waits for disk space, resent messages would pile up in the child's stash.
     boolean isDropped = command instanceof FormationMessage && logs.waitsForRoom();
     if (to != null && next == null && !isDropped) {
       to.tell(command);

@@ -19,23 +19,23 @@ public final class FormerMembers {
   private final Set<Directory> admitted = ConcurrentHashMap.newKeySet();
   private volatile @Nullable Proposal repaired;
 
-  /** This node has left its group for one that took its place. */
+  /** Records the group that has replaced this node's group. */
   void replacedBy(Proposal successor) {
     repaired = successor;
   }
 
-  /** Whether this process knows that another group took the place of this one. */
+  /** Whether the given group is known to have been replaced. */
   boolean areOfReplaced(Proposal group) {
     Proposal successor = repaired;
     return successor != null && group.isReplacedBy(successor);
   }
 
-  /** Only committed members count: an admission that was cut off the log is no removal. */
+  /** Records committed members only, so that a truncated admission is not mistaken for a removal. */
   public void committed(Configuration members) {
     members.members().forEach(one -> admitted.add(new Directory(one.id(), one.incarnation())));
   }
 
-  /** Whether this process has seen it as a member, and it is none of the present ones. */
+  /** Whether this process has seen the node as a member, and the current configuration lacks it. */
   public boolean wasRemoved(NodeId id, long incarnation, Configuration present) {
     return !present.has(id, incarnation) && admitted.contains(new Directory(id, incarnation));
   }

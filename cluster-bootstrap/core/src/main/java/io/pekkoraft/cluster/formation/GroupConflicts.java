@@ -6,7 +6,7 @@ import io.pekkoraft.log.Member;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out from what other nodes say that this node's data belongs to the wrong group or member:
+ * Detects from other nodes' messages that this node's data belongs to the wrong group or member:
  * its group was replaced by a recovered one, a second group of the same name exists, or the group
  * has readmitted the node with another data directory. Runs in the {@link FormationActor}.
  */
@@ -30,13 +30,13 @@ final class GroupConflicts {
     this.laterDirectory = new LaterDirectory(settings.identity(), settings.address());
   }
 
-  /** This node's group is being formed now, so any other group of its name is older. */
+  /** Records that this process is forming the group, so any other group with its name is older. */
   void formsOwnGroup() {
     formedByThisProcess = true;
   }
 
   /**
-   * Whether the teller belongs to a group that replaced this node's after the majority was lost.
+   * Whether the sender belongs to a group that replaced this node's group after a lost majority.
    * The listener is told the first time.
    */
   boolean isReplaced(FormationState state, Identity teller, @Nullable Proposal told) {
@@ -68,7 +68,7 @@ final class GroupConflicts {
     return true;
   }
 
-  /** Whether this node lists only itself, and the teller has it as a member of its group. */
+  /** Whether this node lists only itself, and the sender's group has it as a member. */
   boolean claimsLoneNode(MembersReply reply) {
     return settings.list().entries().size() == 1
         && reply.teller().sameGroup(settings.identity())
@@ -76,8 +76,7 @@ final class GroupConflicts {
   }
 
   /**
-   * Whether a process that this node does not know speaks of this node's group. Another cluster may
-   * use the same names and ids, so its group must have, or have had, a member at this address.
+   * Whether a reply from an unknown process is about this node's group. Another cluster may use the same names and ids, so the sender's group must have, or have had, a member at this address.
    */
   boolean claimsThisProcess(MembersReply reply) {
     return claimsLoneNode(reply)
@@ -103,7 +102,7 @@ final class GroupConflicts {
     }
   }
 
-  /** Checks whether a member of the own group knows this node with a later data directory. */
+  /** Checks whether the group has readmitted this node with a newer data directory. */
   void checkReadmission(FormationState state, MembersReply reply) {
     Configuration own = discovery.members();
     boolean wasAdmitted = own != null && !state.step().isJoining() && !phase.isRefused();

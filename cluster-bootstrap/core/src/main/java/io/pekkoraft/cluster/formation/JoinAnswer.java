@@ -3,12 +3,12 @@ package io.pekkoraft.cluster.formation;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * The leader says what became of a process's wish to become a voter.
+ * The leader's answer to a join request that has not succeeded.
  *
- * @param teller who says it
- * @param incarnation of the process that asked
- * @param answer why it does not vote yet, for people
- * @param isFinal true if it never will: a member of its name runs
+ * @param teller the sender
+ * @param incarnation the incarnation of the joining member
+ * @param answer a human-readable reason why that member is not a voter yet
+ * @param isFinal true if it will never be admitted, because a member with the same id is running
  */
 @InternalApi
 public record JoinAnswer(Identity teller, long incarnation, String answer, boolean isFinal)

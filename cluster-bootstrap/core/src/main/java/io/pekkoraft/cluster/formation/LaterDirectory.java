@@ -7,11 +7,9 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Finds out that the group has readmitted this member with another data directory since it last ran
- * on this one, as happens when a volume is not mounted for one start.
+ * Detects that this data directory is outdated, because the group has since readmitted the node with another directory. That happens if the node was once started without its volume.
  *
- * <p>A single member that says so may lag behind. A majority cannot, because the admission of this
- * directory was committed.
+ * <p>A single member that reports another directory may just be lagging. A report from a majority is proof, because the admission of this directory was committed.
  */
 final class LaterDirectory {
   private final Identity self;
@@ -19,7 +17,7 @@ final class LaterDirectory {
   private final Set<NodeId> tellers = new HashSet<>();
 
   /**
-   * @param address of this process; a member of this name elsewhere is another machine
+   * @param address the address of this process. A member with the same id at another address is treated as another machine
    */
   LaterDirectory(Identity self, String address) {
     this.self = self;
@@ -27,7 +25,7 @@ final class LaterDirectory {
   }
 
   /**
-   * @param own the members by this node's log
+   * @param own the configuration in this member's log
    */
   boolean isProvenBy(MembersReply reply, Configuration own) {
     Member known = reply.members().member(self.node());

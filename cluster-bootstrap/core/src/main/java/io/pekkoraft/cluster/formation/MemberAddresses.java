@@ -17,28 +17,28 @@ import org.slf4j.LoggerFactory;
  * Decides which address of a member is used when the address book and the log disagree. Either may
  * be out of date: the log after a member was moved, the settings after one was readmitted on
  * another machine. So the log only fills gaps in the book. A known address is replaced when the
- * member does not answer there, and has just spoken from its logged or configured address.
+ * member does not answer there, and has just sent a message from its logged or configured address.
  */
 final class MemberAddresses {
   private static final Logger LOG = LoggerFactory.getLogger(MemberAddresses.class);
 
-  /** After so many rounds of asking, a member is taken not to be at its address in the book. */
+  /** The number of unanswered rounds after which an address in the book counts as outdated. */
   private static final int SILENT_ROUNDS = 3;
 
   private final NodeId self;
   private final MemberList list;
   private final AddressBook book;
 
-  /** The members by this node's own log, and by the logs of others that have answered. */
+  /** The configuration in this node's log, and in the log of each node that has answered. */
   private final Map<NodeId, Configuration> views = new HashMap<>();
 
-  /** Processes that ask to join, and that no log has yet. */
+  /** Nodes that have asked to join, and are not in any known configuration yet. */
   private final Map<NodeId, Member> newcomers = new HashMap<>();
 
-  /** The data directory with which each member has spoken from its address in the book. */
+  /** The incarnation with which each member has answered from its address in the book. */
   private final Map<NodeId, Long> confirmed = new HashMap<>();
 
-  /** The members whose addresses are in doubt, each with its rounds of asking without an answer. */
+  /** The number of unanswered rounds for each member whose address is in doubt. */
   private final Map<NodeId, Integer> doubted = new HashMap<>();
 
   MemberAddresses(NodeId self, MemberList list, AddressBook book) {
@@ -47,7 +47,7 @@ final class MemberAddresses {
     this.book = book;
   }
 
-  /** The log of the teller, which may be this node, has these members. */
+  /** Records the configuration in the log of a node, which may be this node. */
   void logged(NodeId teller, Configuration members) {
     views.put(teller, members);
     for (Member member : members.members()) {
@@ -73,9 +73,9 @@ final class MemberAddresses {
   }
 
   /**
-   * A process has spoken from this address just now.
+   * Records that a node has just sent a message from this address.
    *
-   * @param joins whether it asks to join; its data directory is new then, and has no copy
+   * @param joins whether the node asks to join. If so, its data directory is new, and no copy of it can be running elsewhere
    */
   void heard(Identity speaker, String address, boolean joins) {
     NodeId id = speaker.node();
@@ -110,7 +110,7 @@ final class MemberAddresses {
     doubted.remove(id);
   }
 
-  /** A leader is heard, and will bring this node's own log up to date. */
+  /** Drops the other nodes' configurations, because a leader will now bring the local log up to date. */
   void forgetOtherLogs() {
     views.keySet().removeIf(teller -> !teller.equals(self));
   }
@@ -134,7 +134,7 @@ final class MemberAddresses {
     return addresses;
   }
 
-  /** What a member says of itself does not count: it may have been replaced, and not know it. */
+  /** Returns the entries for a member in the logs of other nodes. Its own log is ignored, because the member may not know that it was replaced. */
   private Stream<Member> logged(NodeId id) {
     return views.entrySet().stream()
         .filter(view -> !view.getKey().equals(id))

@@ -21,9 +21,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a node in touch with the members of a group that exists. It asks who and where they are
- * while the node is joining, hears no leader or doubts an address, and it answers the same question
- * from others. Runs in the {@link FormationActor}.
+ * Discovers the members of an existing group and their addresses. It sends periodic requests while the node is joining, has no leader or doubts an address, and it answers such requests from other nodes. Runs in the {@link FormationActor}.
  */
 final class MemberDiscovery {
   private final Settings settings;
@@ -57,7 +55,7 @@ final class MemberDiscovery {
         new MemberAddresses(settings.identity().node(), settings.list(), settings.book());
   }
 
-  /** The members according to this node's log; null until it has been read. */
+  /** Returns the configuration in this member's log, or null until the log has been read. */
   @Nullable Configuration members() {
     return members;
   }
@@ -67,7 +65,7 @@ final class MemberDiscovery {
     return members != null && members.has(self.node(), self.incarnation());
   }
 
-  // --- asking in rounds
+  // --- periodic requests
 
   void startAsking() {
     startAskingAfter(Duration.ZERO);
@@ -88,7 +86,7 @@ final class MemberDiscovery {
     timers.cancel(Internal.ASK);
   }
 
-  /** Takes the next round of questions, or ends the rounds if none is needed any more. */
+  /** Sends the next round of requests, or stops the timer if no more are needed. */
   void onRoundDue(FormationState state) {
     if (!hasRounds(state)) {
       stopAsking();
@@ -113,7 +111,7 @@ final class MemberDiscovery {
                 && settings.book().address(heardLeader) == null));
   }
 
-  /** Whether there is something to ask or to tell again and again. */
+  /** Whether any periodic request or announcement is needed. */
   private boolean hasRounds(FormationState state) {
     return !phase.isRefused() && (hasQuestions(state) || !foundersToTell(state).isEmpty());
   }
@@ -146,10 +144,7 @@ final class MemberDiscovery {
   }
 
   /**
-   * The listed nodes, with their addresses, that the recovered group which this member leads lacks.
-   * They may still have a majority of the replaced group, which asks nobody and may not know this
-   * node's address. No other address is told, so that a trial restore with a list of its own stops
-   * nothing.
+   * If this member leads a recovered group, returns the addresses of the listed or invited nodes that are not in it. They must be notified: they may still have a majority of the replaced group, and would then never ask. Other addresses are not notified, so that a trial restore with its own member list cannot stop the original group.
    */
   private Map<NodeId, String> mayBeReplaced(FormationState state) {
     Configuration present = members;
@@ -171,8 +166,7 @@ final class MemberDiscovery {
   }
 
   /**
-   * This never waits for a turn. A founder that has lost its disk must hear it within an election
-   * timeout, or its second group confirms writes that are then lost.
+   * Announces the group to a sole founder, bypassing the pacer. A founder that has lost its disk forms a second group. It must learn of this one within an election timeout, or it confirms writes that are later lost.
    */
   private void tellSoleFounder(FormationState state) {
     for (NodeId founder : foundersToTell(state)) {
@@ -184,8 +178,7 @@ final class MemberDiscovery {
   }
 
   /**
-   * A learner or a witness asks for no election, so the formation does not hear when such a member
-   * has lost its leader. Only a sleeping member is known to have one.
+   * Whether this member may have lost its leader unnoticed. A learner or a witness starts no election, so the loss is not reported to the formation. Such a member is known to have a leader only while it sleeps.
    */
   private boolean mayLackLeader() {
     NodeId self = settings.identity().node();
@@ -203,10 +196,7 @@ final class MemberDiscovery {
   }
 
   /**
-   * The other members that may have formed the group alone. Such a member's settings may list
-   * nobody else, so it has nobody to ask when it loses its disk, and is told of the group unasked.
-   * After the repair of one group, it can be any of the invited nodes, because they keep their
-   * settings. A member is left out while this one sleeps and would be woken by its loss.
+   * Returns the other members whose settings may list only themselves. After a disk loss they have no node to ask, so the group is announced to them periodically. They are the sole founder and, after the repair of a single group, all invited nodes, which keep their settings. While this member sleeps, it skips any member whose failure would wake it.
    */
   private List<NodeId> foundersToTell(FormationState state) {
     Proposal proposal = state.proposal();
@@ -221,7 +211,7 @@ final class MemberDiscovery {
         .toList();
   }
 
-  // --- what this node's own member reports
+  // --- events from the local member
 
   void onMembersChanged(FormationState state, Configuration now) {
     addresses.logged(settings.identity().node(), now);
@@ -255,9 +245,7 @@ final class MemberDiscovery {
   }
 
   /**
-   * The next round is due after half the usual pause, so a founder that has lost its disk still
-   * hears in time. With the default settings, a group that has woken only for its regular
-   * heartbeats sleeps again by then.
+   * Resumes the rounds after half the usual interval, which is soon enough for a founder that has lost its disk. With the default settings, a group that has woken only for its regular heartbeats is asleep again by then.
    */
   void onWoken(FormationState state) {
     keepRounds(state, settings.askAgainAfter().dividedBy(2));
@@ -283,9 +271,9 @@ final class MemberDiscovery {
             settings.identity(), newcomer.incarnation(), answer.text(), answer.isFinal()));
   }
 
-  // --- what other nodes say
+  // --- messages from other nodes
 
-  /** Another node tries to form the group, which exists already. */
+  /** Handles a node that tries to form the group although it already exists. */
   void onLateFounder(Identity asker) {
     Configuration present = members;
     if (present != null) {
@@ -323,12 +311,12 @@ final class MemberDiscovery {
     }
   }
 
-  /** Takes the addresses from a member's list of members. */
+  /** Records the addresses in the configuration that a member has reported. */
   void learnAddresses(MembersReply reply) {
     addresses.logged(reply.teller().node(), reply.members());
   }
 
-  /** A member of this node's group has answered from the address that it is known to have. */
+  /** Handles a reply that a member of this group has sent from its known address. */
   void onReply(FormationState state, MembersReply reply) {
     learnAddresses(reply);
     String address = settings.book().address(reply.teller().node());
@@ -338,7 +326,7 @@ final class MemberDiscovery {
     keepRounds(state);
   }
 
-  /** A member of this node's group has answered from another address. */
+  /** Handles a reply that a member of this group has sent from another address. */
   void onReplyFrom(FormationState state, Identity teller, String process) {
     addresses.heard(teller, process, false);
     keepRounds(state);

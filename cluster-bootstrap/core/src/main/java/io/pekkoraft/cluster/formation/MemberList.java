@@ -12,9 +12,9 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes that a group is to be formed of, as one node's configuration lists them.
+ * The founders of a group, as listed in one node's configuration.
  *
- * @param entries at least one, sorted by id, no id twice
+ * @param entries at least one entry, sorted by id and without duplicates
  */
 @InternalApi
 public record MemberList(List<Entry> entries) {
@@ -22,13 +22,12 @@ public record MemberList(List<Entry> entries) {
   /**
    * One listed node.
    *
-   * @param address of its actor system, as {@code pekko://system@host:port}; empty if the
-   *     configuration does not say
-   * @param witness true if it is to keep neither commands nor a state
+   * @param address the node's address, as {@code pekko://system@host:port}; empty if it is not configured
+   * @param witness true if the node stores neither commands nor state
    */
   public record Entry(NodeId id, String address, boolean witness) {
 
-    /** One that is to have all. */
+    /** Creates an entry for a node that is not a witness. */
     public Entry(NodeId id, String address) {
       this(id, address, false);
     }
@@ -42,7 +41,7 @@ public record MemberList(List<Entry> entries) {
   }
 
   /**
-   * @throws IllegalArgumentException if the list is empty or an id or address is there twice
+   * @throws IllegalArgumentException if the list is empty, or has a duplicate id or address
    */
   public MemberList {
     if (entries.isEmpty()) {
@@ -69,7 +68,7 @@ public record MemberList(List<Entry> entries) {
             .toList());
   }
 
-  /** The node that makes the proposal: the smallest id, so that all agree on it without a word. */
+  /** Returns the node that makes the proposal. It has the smallest id, so no election is needed. */
   public NodeId coordinator() {
     return entries.get(0).id();
   }
@@ -78,13 +77,13 @@ public record MemberList(List<Entry> entries) {
     return entries.stream().map(Entry::id).toList();
   }
 
-  /** The address listed for a node; empty if it is listed without, null if it is not listed. */
+  /** Returns a node's address: empty if none is configured, and null if the node is not listed. */
   public @Nullable String address(NodeId id) {
     Entry entry = entry(id);
     return entry == null ? null : entry.address();
   }
 
-  /** Null if it is not listed. */
+  /** Returns a node's entry, or null if the node is not listed. */
   public @Nullable Entry entry(NodeId id) {
     for (Entry entry : entries) {
       if (entry.id().equals(id)) {
@@ -94,7 +93,7 @@ public record MemberList(List<Entry> entries) {
     return null;
   }
 
-  /** What is different in the other list, for people: empty if nothing is. */
+  /** Describes the differences between the two lists. Returns an empty string if they are equal. */
   public String differenceTo(MemberList other) {
     List<String> differences = new ArrayList<>();
     for (Entry entry : entries) {

@@ -5,14 +5,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether this node's member sleeps. The member's actor writes it, and {@link MemberDiscovery}
- * reads it to pause its rounds. Most groups have no rounds, so the formation hears that the member
- * has woken only if it has seen it asleep. Safe to use from any thread.
+ * Tracks whether the local member is asleep. The member's actor updates the state, and {@link MemberDiscovery} reads it to pause its periodic requests. Most groups send no such requests, so a wake-up is reported only if the state was read during the sleep. Thread-safe.
  */
 final class MemberSleep {
   private final Runnable tellWoken;
 
-  /** The members that can come or go without waking this one. Null while the member is awake. */
+  /** The members that can start or stop without waking this one. Null while this member is awake. */
   private @Nullable List<NodeId> absent;
 
   private boolean wasSeenAsleep;
@@ -34,8 +32,7 @@ final class MemberSleep {
   }
 
   /**
-   * Returns whether the member sleeps, and the given one sleeps with it. Any change of that wakes
-   * this member. If it sleeps now, this call also has the formation told when it wakes.
+   * Returns whether both the local member and the given member are asleep. If either stops sleeping, the local member wakes. Calling this method during a sleep also requests a notification of the wake-up.
    */
   synchronized boolean watchSleepWith(NodeId member) {
     wasSeenAsleep |= absent != null;

@@ -4,13 +4,12 @@ import io.pekkoraft.log.Configuration;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * A member says of which group it is one.
+ * A member's description of its group.
  *
- * @param teller who says it
+ * @param teller the sender
  * @param proposal the group as it was formed
- * @param members who is a member by now, as far as the teller knows
- * @param awaited true if a process of the asker's name was about to become a voter, as far as the
- *     teller knows
+ * @param members the latest configuration that the sender knows
+ * @param awaited true if, as far as the sender knows, a node with the receiver's id was about to become a voter
  */
 @InternalApi
 public record MembersReply(

@@ -3,15 +3,14 @@ package io.pekkoraft.cluster.formation;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Asks who the members of the group are now: somebody who wants to become one, or a member that
- * hears no leader, and may have missed who can be it.
+ * Requests the current members of a group. It is sent by a node that wants to join, or by a member that has no leader and may have missed a membership change.
  *
- * @param asker who asks
- * @param address where its actor system is: the answer goes there
- * @param joins true if it knows the group, and is to be made a member
- * @param learns true if it is not to vote then
- * @param returns true if it voted before it lost its data directory, and keeps that vote
- * @param witness true if it keeps neither commands nor a state
+ * @param asker the sender
+ * @param address the sender's Artery address, to which the reply is sent
+ * @param joins true if the sender has found the group and requests admission
+ * @param learns true if the sender wants to remain a learner
+ * @param returns true if the sender was a voter before it lost its data directory, and must become one again
+ * @param witness true if the sender stores neither commands nor state
  */
 @InternalApi
 public record MembersRequest(

@@ -8,7 +8,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** Applies {@link RecoveryPermits} to a typed actor: passes the first grant on, and no other. */
+/** Applies {@link RecoveryPermits} to a typed actor. It delivers the first permit and drops later ones. */
 final class OwnRecoveryPermit extends BehaviorInterceptor<Object, Object> {
   private boolean isGranted;
 
@@ -16,7 +16,7 @@ final class OwnRecoveryPermit extends BehaviorInterceptor<Object, Object> {
     super(Object.class);
   }
 
-  /** To be called once, when the actor starts. */
+  /** Wraps a persistent behavior. Call this once, when the actor starts. */
   static <T> Behavior<T> around(ActorContext<T> context, Behavior<T> persistent) {
     if (!RecoveryPermits.areSkipped(context.getSystem().classicSystem())) {
       return persistent;

@@ -5,7 +5,7 @@ import io.pekkoraft.log.Configuration;
 /**
  * Permits the founders of a group to form it. It is never stored.
  *
- * @param founders each with the incarnation of the data directory that is permitted
+ * @param founders the founders, each with the incarnation of its current data directory
  */
 record Permission(Configuration founders) implements Formation.Command {
 

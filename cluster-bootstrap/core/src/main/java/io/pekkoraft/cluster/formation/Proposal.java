@@ -8,35 +8,34 @@ import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * The group that is to be, and, once all its members have promised it, is.
+ * The identity and initial members of a group. The group exists once all those members have promised to form it.
  *
- * @param group its names and the random incarnation drawn for it
- * @param configuration its first members, with the incarnations of their data directories. A group
+ * @param group the group's names and random incarnation
+ * @param configuration the first members, with the incarnations of their data directories. A group
  *     that was repaired alone also has a placeholder for each node that it {@link #invites}
  */
 @InternalApi
 public record Proposal(GroupIdentity group, Configuration configuration) {
 
-  /** True if the member is in it with this very data directory. */
+  /** Whether the proposal includes the node with exactly this incarnation. */
   public boolean admits(NodeId id, long incarnation) {
     var member = configuration.member(id);
     return member != null && member.incarnation() == incarnation;
   }
 
   /**
-   * Whether the node is to set aside what it has of a replaced group, and to join this one. That is
-   * so if the other groups of the node were left as they are.
+   * Whether the node should automatically set aside its data of the replaced group and join this one. Nodes are invited if a repair has left their other groups unchanged.
    */
   public boolean invites(NodeId id) {
     return admits(id, 0);
   }
 
-  /** Whether one member began the group, by a formation, a recovery or a restore. */
+  /** Whether the group was formed, recovered or restored with a single member. */
   boolean hasSoleFounder() {
     return founders().size() == 1;
   }
 
-  /** Returns the members that began the group. */
+  /** Returns the initial members, without the placeholders for invited nodes. */
   List<Member> founders() {
     return configuration.members().stream().filter(Member::hasJoined).toList();
   }

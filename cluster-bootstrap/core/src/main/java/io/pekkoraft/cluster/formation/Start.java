@@ -2,26 +2,26 @@ package io.pekkoraft.cluster.formation;
 
 import org.apache.pekko.annotation.InternalApi;
 
-/** How a member starts, as {@link StartRule} decides. */
+/** The ways in which a member can start. {@link StartRule} chooses one. */
 @InternalApi
 public enum Start {
-  /** It helps to form the group, by the rules of {@link BootstrapDecider}. */
+  /** Form the group with the other founders, by the rules of {@link BootstrapDecider}. */
   FORM,
-  /** It looks for the group, and never forms it. */
+  /** Look for the existing group, and never form it. */
   JOIN,
-  /** It looks for the group, to take the place of the member that it replaces. */
+  /** Look for the existing group, to replace this node's earlier member. */
   RETURN,
-  /** It has stored its group, and runs. Its log may still be empty. */
+  /** Run in the group that the stored events name. The log may still be empty. */
   BEGIN,
-  /** It has stored its group, and runs. An empty log is a lost one. */
+  /** Run in the group that the stored events name. An empty log means data loss. */
   RESUME,
-  /** It looks for the group, and forms it only when it is permitted to. */
+  /** Look for the group, and form it only after a {@link Permission} has arrived. */
   WAIT_FOR_PERMISSION,
-  /** It looks for the group, and forms it if no process in reach knows of one. */
+  /** Look for the group, and form it if no reachable process knows of it. */
   WAIT_FOR_ANSWERS,
-  /** It has run before, and has lost its journal. */
+  /** Refuse to start, because the member has run before and its stored events are lost. */
   REFUSE_LOST_JOURNAL,
-  /** Its journal belongs to another data directory. */
+  /** Refuse to start, because the stored events belong to another data directory. */
   REFUSE_FOREIGN_JOURNAL;
 
   /** Whether the member knows of no group, and would form one if it were permitted to. */

@@ -8,10 +8,9 @@ import java.util.TreeSet;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * All that decides how a member starts: what its settings, its data directory and its process's
- * memory say. {@link StartRule} reads nothing else.
+ * The complete input of {@link StartRule}: facts from a member's settings, its data directory and the memory of its process.
  *
- * @param step how far the member's stored formation has come
+ * @param step the last stored step of the member's formation
  */
 @InternalApi
 public record StartFacts(Step step, Set<Fact> facts) {
@@ -19,27 +18,27 @@ public record StartFacts(Step step, Set<Fact> facts) {
   /** A member on an empty disk, whose settings list several founders. */
   public static final StartFacts NONE = new StartFacts(Step.NEW, Set.of());
 
-  /** One thing that can be true of a member. */
+  /** A condition that can hold for a member. */
   public enum Fact {
-    /** Settings: it forms no group by itself, by {@code join = true} or {@code joining()}. */
+    /** Settings: {@code join = true} or {@code joining()} forbids forming the group automatically. */
     JOINS,
-    /** Settings: it does not vote in a group that it joins. */
+    /** Settings: the member remains a learner in a group that it joins. */
     LEARNS,
-    /** Settings: its list of founders names nobody else. */
+    /** Settings: the list of founders contains only this node. */
     LISTS_ONLY_ITSELF,
-    /** The backup directory holds an earlier history of what this group would store. */
+    /** The backup directory holds a backup of an earlier history of this group. */
     BESIDE_BACKUPS,
-    /** Directory: this member has founded its log. */
+    /** Directory: this member has initialized its log. */
     HAS_RUN,
-    /** Directory: this member takes the place of one that was found to have lost data. */
+    /** Directory: this member replaces one that lost data. */
     IS_REPLACEMENT,
     /** Directory: an earlier member's files are set aside, or the group is marked as grown. */
     HAD_MEMBER,
-    /** Directory: the stored promise was given by another data directory. */
+    /** Directory: the stored promise was made with another data directory. */
     FOREIGN_PROMISE,
-    /** Memory: an operator or the application has permitted this very member to form the group. */
+    /** Memory: an operator or the application has permitted this incarnation to form the group. */
     IS_PERMITTED,
-    /** Memory: it has asked all processes in reach for the group, and given them time to answer. */
+    /** Memory: all reachable processes were asked about the group, and have had time to answer. */
     HAS_ASKED,
     /** Memory: another process has said that the group exists. */
     WAS_TOLD
@@ -63,7 +62,7 @@ public record StartFacts(Step step, Set<Fact> facts) {
     return new StartFacts(step, more);
   }
 
-  /** Returns these facts with what the member's formation has stored. */
+  /** Returns a copy with the facts that follow from the stored formation state. */
   StartFacts with(FormationState stored, Identity self) {
     Proposal own = stored.proposal();
     return new StartFacts(stored.step(), facts)

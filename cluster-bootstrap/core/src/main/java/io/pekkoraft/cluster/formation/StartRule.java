@@ -17,20 +17,11 @@ import org.apache.pekko.annotation.InternalApi;
 /**
  * Decides how a member starts, as a pure function of its {@link StartFacts}.
  *
- * <p><b>The promise.</b> If all members are set to join, each permission to form gives at most one
- * group, and nothing else gives any. So no loss of disks begins a second history.
+ * <p><b>Guarantee.</b> If all members are configured with {@code join}, a group forms only with a {@link Permission}, and each permission forms at most one group. So a loss of disks never starts a second history.
  *
- * <p><b>Why it holds.</b> A group exists only when each of its founders has stored a promise to
- * form it, and a data directory promises once ({@link BootstrapDecider}). A member promises only
- * while this rule says {@link Start#FORM}. If it is set to join, that takes a {@link Permission},
- * which names the member's data directory and is kept only in memory. An emptied directory is
- * another one, so neither a restart nor a late message permits it.
+ * <p><b>Proof.</b> A group exists only when each founder has stored a promise to form it, and a data directory holds at most one promise ({@link BootstrapDecider}). A member promises only while this rule returns {@link Start#FORM}. With {@code join}, that requires a permission, which names the incarnation of the data directory and is kept only in memory. A wiped directory has a new incarnation, so neither a restart nor a delayed message can renew the permission.
  *
- * <p><b>Without that setting</b> an empty disk cannot tell a first start from a loss, so the rule
- * looks for evidence of an earlier group: in the data directory, among the backups, and by asking
- * the processes in reach. One founder that finds any is enough, because it never promises. If none
- * does, a second group can form. A founder that lists only itself does not even ask first. Its
- * group's other members tell it unasked, and it then gives the second group up.
+ * <p><b>Without {@code join}</b>, a node with an empty disk cannot tell a first start from data loss. The rule therefore looks for evidence of an earlier group: in the data directory, among the backups, and by asking the reachable processes. A founder that finds evidence never promises, which blocks the formation. If no founder finds any, a second group can form. A founder that lists only itself forms the group without asking. It abandons that group when the members of the earlier one contact it.
  */
 @InternalApi
 public final class StartRule {
@@ -52,7 +43,7 @@ public final class StartRule {
 
   private static Start withoutGroup(StartFacts member) {
     boolean isSoleFounder = isSoleFounder(member);
-    // Only another group can have made a sole founder replace its member.
+    // A sole founder replaces its member only if it has learned of an existing group.
     boolean groupExists =
         member.has(WAS_TOLD)
             || member.has(HAD_MEMBER)
@@ -67,14 +58,13 @@ public final class StartRule {
     return isSoleFounder || member.has(HAS_ASKED) ? Start.FORM : Start.WAIT_FOR_ANSWERS;
   }
 
-  /** Whether the settings let the member form a group alone, and by itself. */
+  /** Whether the settings let the member form a one-member group automatically. */
   public static boolean isSoleFounder(StartFacts member) {
     return member.has(LISTS_ONLY_ITSELF) && !member.has(JOINS);
   }
 
   /**
-   * Whether the member may join a group that has no place for it. One that has lost its data
-   * returns only to a place that it still has, so a removed member stays out.
+   * Whether the member may join a group whose configuration lacks its id. A member that has lost its data rejoins only if the group still lists it, so that a removed member stays out.
    */
   static boolean mayBeNewcomer(StartFacts member) {
     return member.has(JOINS) && !(member.has(IS_REPLACEMENT) && member.has(HAD_MEMBER));

@@ -4,14 +4,13 @@ import io.pekkoraft.cluster.formation.FormationState.Step;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * All that one node tells another about the forming of their group. It says what is durable at its
- * sender, so it may be lost, repeated or late without harm: steps are never taken back.
+ * The message that founders exchange to form a group. It reports the sender's durable state, which only moves forward, so it can safely be lost, duplicated or delayed.
  *
- * @param sender who says it
- * @param address where the sender's actor system is: answers go there
- * @param list whom the sender's configuration lists
- * @param state how far it is
- * @param question true if the sender wants to hear the receiver's
+ * @param sender the sender's identity
+ * @param address the sender's Artery address, to which replies are sent
+ * @param list the founders in the sender's configuration
+ * @param state the sender's progress
+ * @param question true if the receiver should reply with its own statement
  */
 @InternalApi
 public record Statement(
@@ -22,7 +21,7 @@ public record Statement(
     return state.step();
   }
 
-  /** Whether it says that the group of this member exists. */
+  /** Whether this statement reports that the given member's group exists. */
   boolean tellsOfGroup(Identity member) {
     return step().isFormed() && sender.sameGroup(member);
   }

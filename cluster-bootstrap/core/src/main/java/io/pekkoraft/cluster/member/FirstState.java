@@ -11,8 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The state that a state machine had before any command. A member that comes back as a new one, in
- * the same process, begins with it.
+ * Saves the initial state of a state machine. The state machine is reset to it when the node rejoins as a new member without a restart of the process.
  */
 final class FirstState {
   private static final Logger LOG = LoggerFactory.getLogger(FirstState.class);
@@ -20,16 +19,16 @@ final class FirstState {
   private final StateMachine stateMachine;
   private boolean isUsed;
 
-  /** Null if it could not be written. */
+  /** The snapshot of the initial state; null if it could not be written. */
   private byte @Nullable [] state;
 
   FirstState(StateMachine stateMachine) {
     this.stateMachine = stateMachine;
   }
 
-  /** To be called each time before the state machine is used; the first time counts. */
+  /** Saves the state on the first call. Call this before each run of the member. */
   synchronized void keep() {
-    if (isUsed || stateMachine instanceof DurableState) { // that one is asked where it stands
+    if (isUsed || stateMachine instanceof DurableState) { // a durable state tracks its own index
       return;
     }
     isUsed = true;
@@ -46,12 +45,12 @@ final class FirstState {
     }
   }
 
-  /** To be called when nobody uses the state machine any more. */
+  /** Resets the state machine, which must no longer be in use. */
   synchronized void restore() throws IOException {
     byte[] first = state;
     if (first != null) {
       try {
-        stateMachine.useVersion(1); // the log is replayed from its first entry, by the first rules
+        stateMachine.useVersion(1); // the log is replayed from the start, where version 1 applies
         stateMachine.restore(new ByteArrayInputStream(first));
       } catch (Throwable failed) {
         UserCode.rethrowIfFatal(failed);

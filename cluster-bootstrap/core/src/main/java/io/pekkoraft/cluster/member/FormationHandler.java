@@ -25,8 +25,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Acts on what the formation finds out: starts a run when the group exists, says what the member is
- * waiting for until then, and ends the run when the member turns out not to belong to the group.
+ * Reacts to the formation's progress. It reports why the member is waiting, starts the member's actors once the group exists, and stops them if the member turns out not to belong to the group.
  */
 final class FormationHandler implements FormationListener {
   private static final Logger LOG = LoggerFactory.getLogger(LocalMember.class);
@@ -88,7 +87,7 @@ final class FormationHandler implements FormationListener {
     return membership.identity().group();
   }
 
-  private boolean comesBack() {
+  private boolean isRejoining() {
     return membership.directory().isLater();
   }
 
@@ -101,8 +100,8 @@ final class FormationHandler implements FormationListener {
 
   @Override
   public void waitingFor(List<String> obstacles) {
-    if (comesBack()) {
-      lookingForGroup(obstacles); // most likely there is one
+    if (isRejoining()) {
+      lookingForGroup(obstacles); // the group most likely exists already
       return;
     }
     waits(
@@ -116,14 +115,14 @@ final class FormationHandler implements FormationListener {
   @Override
   public void lookingForGroup(List<String> obstacles) {
     Start start = membership.start();
-    if (start == Start.WAIT_FOR_ANSWERS && !comesBack()) {
+    if (start == Start.WAIT_FOR_ANSWERS && !isRejoining()) {
       lifecycle.stillForming(
           "the group '%s' is not formed yet: this process first asks the others whether it exists"
               .formatted(group()));
       return;
     }
     waits(
-        (comesBack()
+        (isRejoining()
                 ? "this member is trying to rejoin the group '" + group() + "'"
                 : "this process is trying to join the group '"
                     + group()
@@ -135,7 +134,7 @@ final class FormationHandler implements FormationListener {
             + here.unknownAddresses()
             + (start == Start.WAIT_FOR_PERMISSION
                 ? howToForm()
-                : comesBack()
+                : isRejoining()
                     ? ". If all members keep reporting this, see bin/raft recover --help"
                     : ""));
   }
@@ -163,7 +162,7 @@ final class FormationHandler implements FormationListener {
     lifecycle.log(levelOfWaiting, reason);
   }
 
-  /** All processes should have started by now. */
+  /** Logs further waiting as a warning, because all processes should have started by now. */
   void warnIfWaiting() {
     levelOfWaiting = Level.WARN;
     MemberState state = lifecycle.state();
@@ -193,7 +192,7 @@ final class FormationHandler implements FormationListener {
           () -> founded(directory),
           why -> lifecycle.report(OperatorException.failed(MemberLifecycle.TAKES_NO_PART + why)));
     } catch (Throwable e) {
-      UserCode.rethrowIfFatal(e); // the state machine is asked for its version here
+      UserCode.rethrowIfFatal(e); // the start calls user code to get the state machine's version
       LOG.debug("cannot start the group's member", e);
       failed(
           e instanceof RuntimeException && e.getMessage() != null ? e.getMessage() : e.toString());
@@ -217,7 +216,7 @@ final class FormationHandler implements FormationListener {
 
   @Override
   public void isJoining() {
-    if (comesBack() && !membership.waitsToVote()) {
+    if (isRejoining() && !membership.waitsToVote()) {
       membership.whyNotVoting("this member comes back as a new one, and does not vote yet");
     }
   }
@@ -237,13 +236,13 @@ final class FormationHandler implements FormationListener {
       lifecycle.endRunAndFail(answer);
     } else {
       membership.whyNotVoting(
-          (comesBack() ? "this member comes back as a new one, and" : "this member")
+          (isRejoining() ? "this member comes back as a new one, and" : "this member")
               + " does not vote yet: "
               + answer);
     }
   }
 
-  // --- the member cannot go on as it is
+  // --- failures
 
   @Override
   public void refused(String reason) {
@@ -292,7 +291,7 @@ final class FormationHandler implements FormationListener {
     if (!isSameRun.test(lifecycle.state())
         || own.role() == Role.RECOVERING
         || own.role() == Role.FAILED) {
-      return; // the other group is heard again
+      return; // the other group will repeat its announcement
     }
     if (SecondGroup.isOwn(own, isNew)) {
       Suspended waits = new Suspended(SecondGroup.whyItWaits(own, teller, other));
@@ -312,7 +311,7 @@ final class FormationHandler implements FormationListener {
     }
   }
 
-  /** For the status; empty if no other group of this name is heard. */
+  /** Returns a warning for the status, or an empty string if no second group is known. */
   String secondGroupWarning() {
     return secondGroup.warning();
   }

@@ -11,10 +11,10 @@ import org.apache.pekko.actor.typed.ActorSystem;
 
 /** Waits until a member has read its log. From then on, an empty log means that it was lost. */
 final class FoundedLog {
-  private static final Duration LOOK_AGAIN_AFTER = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-  /** A member that is too busy to answer looks like a failed one, but not so often in a row. */
-  private static final int LOOKS_UNTIL_BELIEVED_FAILED = 20;
+  /** A member that is too busy to answer also appears failed, so a failure must be seen repeatedly. */
+  private static final int MAX_FAILED_POLLS = 20;
 
   private final ActorSystem<?> system;
   private final RaftGroup member;
@@ -36,10 +36,10 @@ final class FoundedLog {
   }
 
   /**
-   * Returns at once; one of the last two is called later, unless it is over before.
+   * Polls the member's status in the background, and then calls {@code founded} or {@code failed}.
    *
-   * @param isOver whether the member is of no interest any more
-   * @param failed told why the member takes no part
+   * @param isOver ends the polling without a callback if it returns true
+   * @param failed receives the reason for the member's failure
    */
   static void await(
       ActorSystem<?> system,
@@ -47,29 +47,29 @@ final class FoundedLog {
       BooleanSupplier isOver,
       Runnable founded,
       Consumer<String> failed) {
-    new FoundedLog(system, member, isOver, founded, failed).look(0);
+    new FoundedLog(system, member, isOver, founded, failed).poll(0);
   }
 
-  private void look(int failedLooks) {
-    // A founded log is marked on disk, and the members' thread must not wait for that.
+  private void poll(int failedPolls) {
+    // The callback writes to disk, so it must not run on the members' dispatcher.
     member
         .status()
         .thenAcceptAsync(
-            status -> onStatus(status, failedLooks), Completions.of(system).forBlocking());
+            status -> onStatus(status, failedPolls), Completions.of(system).forBlocking());
   }
 
-  private void onStatus(RaftStatus status, int failedLooks) {
+  private void onStatus(RaftStatus status, int failedPolls) {
     boolean hasFailed = status.role() == Role.FAILED;
     if (isOver.getAsBoolean()) {
       return;
     }
-    if (hasFailed && failedLooks == LOOKS_UNTIL_BELIEVED_FAILED) {
+    if (hasFailed && failedPolls == MAX_FAILED_POLLS) {
       failed.accept(status.reason());
     } else if (hasFailed || status.role() == Role.RECOVERING) {
-      int looks = hasFailed ? failedLooks + 1 : 0;
+      int polls = hasFailed ? failedPolls + 1 : 0;
       system
           .scheduler()
-          .scheduleOnce(LOOK_AGAIN_AFTER, () -> look(looks), system.executionContext());
+          .scheduleOnce(POLL_INTERVAL, () -> poll(polls), system.executionContext());
     } else {
       founded.run();
     }

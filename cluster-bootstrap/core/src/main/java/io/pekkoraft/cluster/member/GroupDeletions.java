@@ -37,13 +37,12 @@ import org.slf4j.event.Level;
 /**
  * Deletes this process's data of stopped groups, one group at a time. A deletion first checks that
  * no other process runs the group with this member, then marks the group as deleted in the data
- * directory, removes its files, and erases its logs from the journal. Every step after the mark can
- * be repeated, and is after a crash. Safe to use from any thread.
+ * directory, removes its files, and erases its logs. The steps after the mark are idempotent, and are repeated after a crash. Thread-safe.
  */
 public final class GroupDeletions {
   private static final Logger LOG = LoggerFactory.getLogger(GroupDeletions.class);
 
-  /** A process that is up answers within a second, even if its member is too busy to. */
+  /** A running process answers within a second, even if its member is busy. */
   private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(3);
 
   private final ProcessContext here;
@@ -52,7 +51,7 @@ public final class GroupDeletions {
   /** When this process last deleted each group, by the monotonic clock. */
   private final Map<String, Long> deletedAtNanos = new ConcurrentHashMap<>();
 
-  /** The newest work on the disk; the next waits for it, however it ends. */
+  /** The last queued disk operation. The next one starts when this one has succeeded or failed. */
   private CompletionStage<?> last = CompletableFuture.completedFuture(Done.done());
 
   public GroupDeletions(ProcessContext here, DataDirectory data) {
@@ -60,11 +59,11 @@ public final class GroupDeletions {
     this.data = data;
   }
 
-  /** Finishes, in the background, what an earlier process has left unfinished. */
+  /** Finishes, in the background, the deletions that an earlier process has left unfinished. */
   public void resume() {
     for (String group : data.unfinishedDeletions().keySet()) {
       var unused =
-          inTurn(() -> finish(group))
+          enqueue(() -> finish(group))
               .exceptionally(
                   failure -> {
                     LOG.warn(
@@ -78,10 +77,10 @@ public final class GroupDeletions {
   }
 
   /**
-   * Deletes a group of which nothing runs or is started here until the result is complete.
+   * Deletes a stopped group. The caller must not start the group until the result is complete.
    *
-   * @param ranHere whether the group has run in this process, and so has made its members known
-   * @param marked run, by a thread that may block, when the group counts as deleted
+   * @param ranHere whether the group has run in this process, so that its members' addresses are known
+   * @param marked called as soon as the group counts as deleted, on a thread that may block
    */
   public CompletionStage<Done> delete(String group, boolean ranHere, Runnable marked) {
     Set<String> others = new TreeSet<>(here.book().addresses().values());
@@ -89,7 +88,7 @@ public final class GroupDeletions {
     return requireNotInUse(data.identity(group), others)
         .thenCompose(
             unused ->
-                inTurn(
+                enqueue(
                     () -> {
                       if (others.isEmpty() || !ranHere) {
                         requireNotGrown(group);
@@ -101,7 +100,7 @@ public final class GroupDeletions {
                     }));
   }
 
-  /** Knows only of the deletions since this process started. */
+  /** Whether the group was deleted within the given time. Deletions before a restart do not count. */
   public boolean hasDeletedWithin(String group, Duration time) {
     Long at = deletedAtNanos.get(group);
     return at != null && Duration.ofNanos(nowNanos() - at).compareTo(time) <= 0;
@@ -113,7 +112,7 @@ public final class GroupDeletions {
 
   // --- the other processes
 
-  /** A process that does not answer is taken to be down: it may be gone for good. */
+  /** Fails if another process runs the group with this member. A process that does not answer is ignored, because it may be gone permanently. */
   private CompletionStage<?> requireNotInUse(Identity member, Set<String> others) {
     RemoteAdmin admin = RemoteAdmin.of(here.system());
     RemoteQuestion question = new RemoteQuestion.Status(member.group());
@@ -130,7 +129,7 @@ public final class GroupDeletions {
 
   private static Done requireNotCountedOn(Identity member, @Nullable RemoteAnswer answer) {
     if (answer instanceof RemoteAnswer.Status other
-        && other.status().role() != Role.FAILED // as a stopped member is
+        && other.status().role() != Role.FAILED // a stopped member reports FAILED
         && !other.status().removed()
         && other.status().configuration().has(member.node(), member.incarnation())) {
       throw new IllegalStateException(
@@ -141,7 +140,7 @@ public final class GroupDeletions {
     return Done.done();
   }
 
-  /** A founder that lists only itself learns of the other members from its log. Blocks. */
+  /** Rejects the deletion if a sole founder's group has other members, which only its log names. Blocks. */
   private void requireNotGrown(String group) {
     if (new GrowthMark(data.files(), group).isSet()) {
       throw new IllegalStateException(
@@ -158,7 +157,7 @@ public final class GroupDeletions {
     CompletionStage<Done> begin() throws IOException;
   }
 
-  private synchronized CompletionStage<Done> inTurn(DiskWork work) {
+  private synchronized CompletionStage<Done> enqueue(DiskWork work) {
     CompletionStage<Done> next = after(last.handle((done, failure) -> Done.done()), work);
     last = next;
     return next;
@@ -189,7 +188,7 @@ public final class GroupDeletions {
         });
   }
 
-  /** All that the deleted members may have used. The successor uses none of them. */
+  /** Returns all persistence ids that the deleted members may have used. Their successor uses none. */
   private static Set<String> persistenceIds(Identity node, List<Long> incarnations) {
     String founder =
         JournalSettings.persistenceId(
@@ -215,7 +214,7 @@ public final class GroupDeletions {
     return erased;
   }
 
-  /** Not repeated after a crash, because the successor may have used its ids by then. */
+  /** Declares the next member's persistence ids as unused. This step is not repeated after a crash, because the ids may be in use by then. */
   private CompletionStage<Done> prepareSuccessor(String group) {
     String journal = here.configuration().journalPlugin();
     return RejoinPreparation.declareUnused(here.system(), journal, data.identity(group))

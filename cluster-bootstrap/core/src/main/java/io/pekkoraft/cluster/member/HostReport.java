@@ -9,7 +9,7 @@ import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Lets the program around the members add its own limits and problems to {@link RaftMember#why}.
+ * Lets the hosting program add its own limits and problems to {@link RaftMember#why}.
  * From there they reach the metrics, the status page and other processes. They do not reach {@link
  * RaftMember#status}, so they never affect readiness.
  */
@@ -28,9 +28,9 @@ public final class HostReport implements Extension {
   private HostReport() {}
 
   /**
-   * Sets what is added for all members of an actor system.
+   * Sets the function that extends the explanations of all members in an actor system.
    *
-   * @param addition is called by any thread, and must not block
+   * @param addition called on any thread; must not block
    */
   public static void set(ActorSystem<?> system, UnaryOperator<Explanation> addition) {
     ID.apply(system).addition = addition;

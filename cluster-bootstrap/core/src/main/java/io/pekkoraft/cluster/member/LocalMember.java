@@ -47,12 +47,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * This process's member of a group, from one start until it is stopped. This class is the handle
- * that the application holds, and connects the parts: {@link MemberLifecycle} has the {@link
- * MemberState}, {@link FormationHandler} starts a run when the group is formed, {@link RunObserver}
- * hears of the run, and {@link Rejoin} replaces a member that has lost its data.
+ * that the application holds, and connects the parts: {@link MemberLifecycle} has the {@link MemberState}, {@link FormationHandler} starts the member's actors (a <em>run</em>) when the group is formed, {@link RunObserver} receives their events, and {@link Rejoin} replaces a member that has lost its data.
  */
 public final class LocalMember extends MemberRequests {
-  /** The processes of one application start within this time. */
+  /** The time within which all processes are expected to start. Longer waits cause a warning. */
   private static final Duration ALL_START_WITHIN = Duration.ofSeconds(10);
 
   private static final String IF_MAJORITY_IS_LOST =
@@ -93,11 +91,10 @@ public final class LocalMember extends MemberRequests {
   }
 
   /**
-   * Starts a member; returns at once, formed or not.
+   * Starts a member, without waiting for its group to form.
    *
-   * @param stateMachine fresh and empty; from now on in the member's hands
-   * @param onFailure told at most once, by any thread, if the member finds later that it cannot
-   *     take part
+   * @param stateMachine a new, empty state machine, which the member owns from now on
+   * @param onFailure called at most once, on any thread, if the member later finds that it cannot take part
    */
   public static LocalMember start(
       ProcessContext here,
@@ -195,12 +192,12 @@ public final class LocalMember extends MemberRequests {
     return isFounder;
   }
 
-  /** Whether it is meant to vote, and has not got its vote yet. */
+  /** Whether this member is waiting to be promoted to a voter. */
   public boolean waitsToVote() {
     return membership.waitsToVote();
   }
 
-  /** Whether it waits for {@code raft init}, and has found no sign that its group has existed. */
+  /** Whether this member waits for {@code raft init}, and has found no sign of an earlier group. */
   public boolean waitsForInit() {
     return lifecycle.state() instanceof MemberState.Forming
         && membership.start() == Start.WAIT_FOR_PERMISSION
@@ -221,17 +218,17 @@ public final class LocalMember extends MemberRequests {
         : new RemoteAnswer.Founder(incarnation, Stage.CANNOT_FORM, state.reason());
   }
 
-  /** As {@link Formation#permit}. */
+  /** See {@link Formation#permit}. */
   public void permitToForm(Configuration founders) {
     formation.permit(founders);
   }
 
-  /** Whether this member was given this very state machine. */
+  /** Whether this member was started with the given state machine instance. */
   public boolean uses(StateMachine other) {
     return stateMachine == other;
   }
 
-  /** This process must not be this node; a member that its group has admitted goes on. */
+  /** Keeps this member from forming or joining its group. An admitted member keeps running. */
   public void takeNoPart(String reason) {
     formation.takeNoPart(reason);
   }
@@ -263,13 +260,13 @@ public final class LocalMember extends MemberRequests {
     return lifecycle.state() instanceof Stopped;
   }
 
-  /** Whether it has ended because its group was recovered or restored without it. */
+  /** Whether this member has stopped because its group was recovered or restored without it. */
   public boolean isReplaced() {
     return handler.isReplaced();
   }
 
   /**
-   * Whether it cannot store entries or still has to join its group, and was not stopped on purpose.
+   * Whether this member cannot store entries or still has to join its group. False for a member that was stopped on purpose.
    */
   public boolean isOutOfService() {
     RunObserver run = latestRun;
@@ -322,7 +319,7 @@ public final class LocalMember extends MemberRequests {
     return status.withReason(joined(Stream.of(status.reason(), remarks)));
   }
 
-  /** Adds a problem of the group's users to {@link #why}. Any thread may ask for it. */
+  /** Sets a source of additional problems for {@link #why}. The supplier may be called on any thread. */
   public void remarkBy(Supplier<String> problemOrEmpty) {
     remark = problemOrEmpty;
   }
@@ -337,10 +334,10 @@ public final class LocalMember extends MemberRequests {
     whyNoBackup = reason;
   }
 
-  /** With the reasons that the protocol does not know. */
+  /** Adds the problems from outside the Raft protocol to the status's reason. */
   private RaftStatus explained(RaftStatus status) {
     String degraded = lifecycle.state() instanceof Degraded state ? state.warning() : "";
-    // Any reason makes a learner unready, and a learner needs to hear only its leader.
+    // A reason makes a learner unready, so quarantines are omitted for a learner that has a leader.
     boolean needsOthers = status.leader() == null || status.configuration().isVoter(status.node());
     return status.withReason(
         joined(

@@ -30,9 +30,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * What a process knows about its own place in one group, from its settings, its data directory and
- * the log. The settings of the formation and of each run follow from that. Safe to use from any
- * thread.
+ * This node's view of its own membership in one group, based on its settings, its data directory and the log. It builds the settings for the formation and for the member's actors. Thread-safe.
  */
 final class LocalMembership {
   private static final Logger LOG = LoggerFactory.getLogger(LocalMember.class);
@@ -49,10 +47,10 @@ final class LocalMembership {
 
   private volatile boolean isAlone;
 
-  /** How the present member starts; null until that is decided. */
+  /** The start decision for the current member; null until it is made. */
   private volatile @Nullable Start start;
 
-  /** Outlives a member that rejoins, so that the new one does not form the group either. */
+  /** Whether the group is known to exist. Kept across a rejoin, so that the new member does not form it. */
   private volatile boolean knowsOfGroup;
 
   /** Empty until the log is read. */
@@ -60,7 +58,7 @@ final class LocalMembership {
 
   private volatile @Nullable String whyNotVoting;
 
-  /** Blocks. */
+  /** Opens the group's directory. Blocks. */
   LocalMembership(
       ProcessContext here,
       DataDirectory data,
@@ -84,7 +82,7 @@ final class LocalMembership {
     return directory;
   }
 
-  /** The member is a new one from now on. */
+  /** Switches to the directory and identity of a replacement member. */
   void replaceDirectory(GroupDirectory ofNewMember) {
     start = null;
     directory = ofNewMember;
@@ -94,7 +92,7 @@ final class LocalMembership {
     return former;
   }
 
-  /** The part of the process's autopilot that applies to this group. */
+  /** Returns the autopilot settings that apply to this group. */
   AutopilotSettings autopilot() {
     return policy.autopilot(here.configuration().protocol().autopilot());
   }
@@ -103,7 +101,7 @@ final class LocalMembership {
     return participation instanceof Participation.Configured;
   }
 
-  /** Whether the settings name no other member, so that only the directory can know of one. */
+  /** Whether the settings list no other member. The group may still have gained some. */
   boolean listsOnlyItself() {
     return here.list().ids().size() == 1;
   }
@@ -112,7 +110,7 @@ final class LocalMembership {
     return StartRule.isSoleFounder(factsOfSettings());
   }
 
-  /** Names a backup of an earlier history of the group; empty if none is known. */
+  /** Returns a description of a backup of the group's earlier history; empty if none is known. */
   String earlierBackup() {
     return participation instanceof Participation.Configured configured
         ? configured.earlierBackup()
@@ -131,12 +129,12 @@ final class LocalMembership {
     }
   }
 
-  /** Whether no other member votes: by the log, or by the settings until the log is read. */
+  /** Whether this member is the only voter. Until the log is read, the answer is based on the settings. */
   boolean isAlone() {
     return isAlone;
   }
 
-  /** The group that this node really belongs to has other voters, whatever its log says. */
+  /** Records that this node belongs to a group with other voters, even if its own log has none. */
   void knowsOfOtherVoters() {
     isAlone = false;
   }
@@ -152,7 +150,7 @@ final class LocalMembership {
     return loggedMembers.stream().anyMatch(one -> address.equals(here.book().address(one.id())));
   }
 
-  /** Why this member does not vote yet; empty if it votes, or is not meant to. */
+  /** Returns the reason why this member is not a voter yet; empty if no promotion is pending. */
   String whyNotVoting() {
     return Objects.requireNonNullElse(whyNotVoting, "");
   }
@@ -161,7 +159,7 @@ final class LocalMembership {
     whyNotVoting = reason;
   }
 
-  /** Whether this member is meant to vote, and does not yet. */
+  /** Whether this member is waiting to be promoted to a voter. */
   boolean waitsToVote() {
     return whyNotVoting != null;
   }
@@ -175,7 +173,7 @@ final class LocalMembership {
     growth.update(() -> !isAlone);
   }
 
-  /** Stores that the log was founded: from now on an empty log is a lost one. Blocks. */
+  /** Records that the log was initialized. From now on, an empty log means data loss. Blocks. */
   static void markStarted(GroupDirectory ofRun) {
     try {
       ofRun.markStarted();

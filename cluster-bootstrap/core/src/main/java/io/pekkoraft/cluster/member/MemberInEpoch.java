@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.Done;
 
-/** A member as {@link RaftClient#inEpoch} shows it. The view outlives the member's returns. */
+/** The view of a member that {@link RaftClient#inEpoch} returns. It stays valid across rejoins. */
 final class MemberInEpoch implements RaftClient {
 
   private final MemberRequests member;

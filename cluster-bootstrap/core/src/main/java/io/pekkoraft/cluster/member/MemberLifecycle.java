@@ -36,7 +36,7 @@ import org.slf4j.event.Level;
  * read without a lock.
  */
 final class MemberLifecycle {
-  /** Operators know the member's messages by this name. */
+  /** Uses the logger of {@link LocalMember}, because operators know that name. */
   private static final Logger LOG = LoggerFactory.getLogger(LocalMember.class);
 
   private static final Duration STOPS_WITHIN = Duration.ofSeconds(10);
@@ -55,10 +55,10 @@ final class MemberLifecycle {
 
   private volatile MemberState state;
 
-  /** The stop of the last run that {@link #endRun} has ended, with its timeout. */
+  /** Completes when the last run that {@link #endRun} has stopped is over; fails after a timeout. */
   private CompletionStage<Done> runStopped = NOTHING;
 
-  /** Completed when the newest run, or the preparation of a rejoin, has left the files alone. */
+  /** Completes when the latest run or rejoin preparation no longer uses the member's files. */
   private CompletionStage<?> filesInUse = NOTHING;
 
   private @Nullable CompletionStage<Done> answerToStop;
@@ -81,7 +81,7 @@ final class MemberLifecycle {
     return state;
   }
 
-  /** Whether the member is stopped or about to be. An actor that ends then has not failed. */
+  /** Whether the member is stopped or about to be, so that the termination of its actors is expected. */
   boolean isStopping() {
     return state instanceof Stopped || here.isEnding().getAsBoolean();
   }
@@ -93,7 +93,7 @@ final class MemberLifecycle {
 
   // --- starting
 
-  /** Says what a forming member is waiting for. */
+  /** Updates the reason why a forming member is waiting. */
   synchronized void stillForming(String reason) {
     if (state instanceof Forming) {
       state = new Forming(reason);
@@ -116,16 +116,16 @@ final class MemberLifecycle {
     return run;
   }
 
-  /** Writes to the member's files, unless it is stopped: they may have been deleted then. */
+  /** Runs a write to the member's files, unless the member has stopped and the files may be deleted. */
   synchronized void unlessStopped(Runnable write) {
     if (!(state instanceof Stopped)) {
       write.run();
     }
   }
 
-  // --- trouble
+  // --- failures
 
-  /** A running member goes on, and its status shows this warning. */
+  /** Adds a warning to the status of a running member, which keeps running. */
   synchronized void degrade(String warning) {
     if (state instanceof Running running && !isStopping()) {
       state = new Degraded(running.run(), warning);
@@ -137,7 +137,7 @@ final class MemberLifecycle {
    * Goes to a state without a run, and stops the run if there is one.
    *
    * @param then run by {@code executor} when the run has ended, if the state is still {@code next}
-   * @return false if the present state is none of {@code from}
+   * @return false if the member is stopped, or its state does not match {@code from}
    */
   boolean endRun(Predicate<MemberState> from, MemberState next, Executor executor, Runnable then) {
     CompletionStage<Done> stopped;
@@ -165,7 +165,7 @@ final class MemberLifecycle {
     return true;
   }
 
-  /** Ends the run, and then fails. A rejoining member ignores this: it is about its earlier run. */
+  /** Stops the run, and then fails. Ignored during a rejoin, where the failure concerns the old run. */
   void endRunAndFail(String reason) {
     Suspended suspended = new Suspended(reason);
     endRun(
@@ -175,12 +175,12 @@ final class MemberLifecycle {
         () -> fail(is(suspended), reason));
   }
 
-  /** The member cannot take part, whatever it was doing. */
+  /** Marks the member as failed, unless it is stopped. */
   void fail(String reason) {
     fail(any -> true, reason);
   }
 
-  /** The member cannot take part, if its state is one of {@code from}. */
+  /** Marks the member as failed, if its state matches {@code from}. */
   synchronized void fail(Predicate<MemberState> from, String reason) {
     if (state instanceof Stopped stopped) {
       if (stopped.run() == null) {
@@ -193,7 +193,7 @@ final class MemberLifecycle {
     }
   }
 
-  /** Logs a line about this member, within the limit that all groups share. */
+  /** Logs a line about this member, subject to the rate limit that all groups share. */
   void log(Level level, String line) {
     GroupLogs.of(here.system()).log(LOG, level, group, line);
   }
@@ -210,7 +210,7 @@ final class MemberLifecycle {
   // --- rejoining
 
   /**
-   * Lets a rejoining member work on its files. A stop waits for that.
+   * Reserves the member's files for the preparation of a rejoin. A stop waits until that has ended.
    *
    * @param done completed by the caller when the work has ended
    * @return false if the member is in another state by now, and must not begin
@@ -223,7 +223,7 @@ final class MemberLifecycle {
     return true;
   }
 
-  /** The rejoining member is a new one now, and looks for its group. */
+  /** Ends the preparation of a rejoin, and restarts the formation for the new member. */
   synchronized void formAgain(Rejoining from, Formation.Settings settings) {
     if (is(from).test(state)) {
       state = new Forming(from.reason());
@@ -233,7 +233,7 @@ final class MemberLifecycle {
 
   // --- stopping
 
-  /** As {@link io.pekkoraft.api.RaftGroup#stop}. */
+  /** Implements {@link io.pekkoraft.api.RaftGroup#stop}. */
   synchronized CompletionStage<Done> stop(Duration timeout) {
     Objects.requireNonNull(timeout, "timeout");
     if (answerToStop != null) {
@@ -247,7 +247,7 @@ final class MemberLifecycle {
     } else {
       formation.takeNoPart(state.reason());
     }
-    // An actor system that ends takes the formation with it, and starts no group again.
+    // A terminating actor system stops the formation itself, and never restarts the group.
     answerToStop = here.isEnding().getAsBoolean() ? ofRun : release(timeout);
     return answerToStop;
   }
@@ -268,7 +268,7 @@ final class MemberLifecycle {
     return Completions.of(system).handOver(Deadlines.fail(system, released.copy(), timeout));
   }
 
-  /** Accepts this very state, and no equal one that the member has entered later. */
+  /** Matches a state by identity, so that an equal state that is entered later does not match. */
   @SuppressWarnings("ReferenceEquality")
   static Predicate<MemberState> is(MemberState expected) {
     return present -> present == expected;

@@ -24,18 +24,17 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands requests to the group's member that runs in this process. Until there is one, they end at
- * once, and say why.
+ * Forwards requests to the running local member. While no member runs, requests are rejected immediately with the reason.
  */
 public abstract class MemberRequests implements RaftMember {
 
-  /** What {@link #epoch} goes on saying while no member runs. */
+  /** The value that {@link #epoch} returns while no member runs. */
   private volatile long lastEpoch;
 
   /** Null until the group is formed, and while this member rejoins. */
   abstract @Nullable RaftGroup running();
 
-  /** Whether {@link #whyNotStarted} is for good, so that asking again is of no use. */
+  /** Whether the member has failed or stopped permanently, so that retries are pointless. */
   abstract boolean takesNoPart();
 
   @Override

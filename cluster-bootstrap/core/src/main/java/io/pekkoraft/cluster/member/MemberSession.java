@@ -12,8 +12,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session of a member whose group may not be formed yet. Once it is open it belongs to the member
- * that was running then, and ends with it: commands of another session must not pass for its own.
+ * A session that opens lazily, because the group may not be formed yet. Once open, it is bound to the member's current run and ends with it. It is never reopened, because the caller would mistake the new session for the old one.
  */
 final class MemberSession implements RaftSession {
 

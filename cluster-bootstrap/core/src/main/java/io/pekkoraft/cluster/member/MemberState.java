@@ -4,28 +4,28 @@ import io.pekkoraft.host.HostedMember;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a member is in its lifecycle. A <em>run</em> is one start of the member's actors.
+ * The lifecycle state of a member. A <em>run</em> is one start of the member's actors.
  *
  * <pre>
  * Forming   -&gt; Running      the group is formed, or found
  * Running   -&gt; Degraded     the formation's actor has ended
  * Running   -&gt; Suspended    it must not serve; it fails or rejoins when its run has ended
- * Running   -&gt; Rejoining    it has lost data; so can a member that is Forming or Suspended
+ * Running   -&gt; Rejoining    it has lost data (also from Forming or Suspended)
  * Rejoining -&gt; Forming      as a new member, with another incarnation
  * any       -&gt; Failed       left only by stopping
  * any       -&gt; Stopped      final: starting the group again makes another member
  * </pre>
  *
- * <p>A degraded member goes on wherever a running one does.
+ * <p>{@code Degraded} has the same transitions as {@code Running}.
  */
 sealed interface MemberState {
 
-  /** Why the member does not run, for people; empty if it does. */
+  /** Returns a human-readable reason why the member is not running; empty if it is. */
   default String reason() {
     return "";
   }
 
-  /** The run that answers requests, if only by refusing them; null if there is none. */
+  /** Returns the run that answers or rejects requests, or null if there is none. */
   default @Nullable HostedMember run() {
     return null;
   }
@@ -34,29 +34,29 @@ sealed interface MemberState {
     return this instanceof Running || this instanceof Degraded;
   }
 
-  /** Whether the member never runs again, so that asking again is of no use. */
+  /** Whether the member will never run again, so that retries are pointless. */
   default boolean isOver() {
     return this instanceof Failed || this instanceof Stopped;
   }
 
-  /** It helps to form the group, or looks for it. */
+  /** The member is forming the group, or looking for it. */
   record Forming(String reason) implements MemberState {}
 
-  /** Its run has started. The status of the run says how it is doing. */
+  /** The member's actors have started. Their status has the details. */
   record Running(HostedMember run) implements MemberState {}
 
-  /** It takes part, but no longer admits new members or finds members that have moved. */
+  /** The member runs, but no longer admits new members or finds members that have moved. */
   record Degraded(HostedMember run, String warning) implements MemberState {}
 
-  /** Its run is ending or has ended, and what follows is not decided yet. */
+  /** The run is stopping or has stopped, and the next state is not decided yet. */
   record Suspended(String reason) implements MemberState {}
 
-  /** Its run is ending, or its data is being set aside so that it can join as a new member. */
+  /** The run is stopping, or its data is being set aside, so that the node can join as a new member. */
   record Rejoining(String reason) implements MemberState {}
 
-  /** It cannot take part until an operator acts. */
+  /** The member cannot take part until an operator acts. */
   record Failed(String reason, @Nullable HostedMember run) implements MemberState {}
 
-  /** The application has stopped it, or the actor system is ending. */
+  /** The application has stopped the member, or the actor system is terminating. */
   record Stopped(String reason, @Nullable HostedMember run) implements MemberState {}
 }

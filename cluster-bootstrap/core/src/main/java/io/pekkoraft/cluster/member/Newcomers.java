@@ -22,16 +22,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admits the processes that ask to join while this member leads. A newcomer asks all members until
- * it votes, and does not wait for other newcomers to catch up. If enough others vote, it may become
- * a standby.
+ * Admits the nodes that ask to join while this member is the leader. A newcomer resends its request to all members until it has joined, and does not wait for other newcomers to catch up. If the group has enough voters, the newcomer may become a standby.
  */
 final class Newcomers {
 
-  /** Who has not caught up by then asks again. */
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  /** Minimum timeout of an admission. A newcomer that has not caught up by then asks again. */
+  private static final Duration MIN_TIMEOUT = Duration.ofSeconds(5);
 
-  /** It takes one to find out that the member is gone whose name a newcomer has. */
+  /** An admission gets several election timeouts, because detecting that the previous member with the same id is gone already takes one. */
   private static final int ELECTION_TIMEOUTS = 4;
 
   private static final String REMOVED =
@@ -39,17 +37,17 @@ final class Newcomers {
 
   private final Consumer<String> log;
   private final AutopilotSettings autopilot;
-  private final Duration patience;
+  private final Duration timeout;
   private final FormerMembers former;
   private final Listener listener;
   private final Set<NodeId> asking = ConcurrentHashMap.newKeySet();
   private final Map<NodeId, String> lastAnswers = new ConcurrentHashMap<>();
 
-  /** Passes on to a newcomer what is said of it. */
+  /** Sends a newcomer the reason why its request has not succeeded. */
   interface Listener {
 
     /**
-     * @param isFinal true if it is never admitted: the member runs whose name it has
+     * @param isFinal true if it will never be admitted, because a member with the same id is running
      */
     void answered(Member newcomer, String why, boolean isFinal);
   }
@@ -64,15 +62,15 @@ final class Newcomers {
     this.former = former;
     this.autopilot = autopilot;
     Duration least = electionTimeout.multipliedBy(ELECTION_TIMEOUTS);
-    this.patience = least.compareTo(PATIENCE) > 0 ? least : PATIENCE;
+    this.timeout = least.compareTo(MIN_TIMEOUT) > 0 ? least : MIN_TIMEOUT;
     this.listener = listener;
   }
 
   /**
-   * Returns at once.
+   * Starts an admission, unless one is pending for this node. Does not block.
    *
-   * @param learns true if it is not to vote, unless somebody says so
-   * @param returns true if it {@linkplain AutopilotRule#keepsVote keeps its vote}
+   * @param learns true if the newcomer remains a learner until it is explicitly promoted
+   * @param returns true if the newcomer {@linkplain AutopilotRule#keepsVote keeps its vote}
    */
   void admit(RaftGroup group, Member newcomer, boolean learns, boolean returns) {
     if (group.leadership() == null || !asking.add(newcomer.id())) {
@@ -97,10 +95,10 @@ final class Newcomers {
         learns
             || onlyLearns
             || (!returns && AutopilotRule.standsBy(autopilot, present, newcomer.id()));
-    boolean isThere =
+    boolean isAdmitted =
         present.has(newcomer.id(), newcomer.incarnation())
             && (standsBy || present.isVoter(newcomer.id()));
-    if (present.isJoint() || isThere) {
+    if (present.isJoint() || isAdmitted) {
       return CompletableFuture.completedFuture(null);
     }
     return group
@@ -109,7 +107,7 @@ final class Newcomers {
             standsBy
                 ? present.withLearner(newcomer.onlyLearning(onlyLearns))
                 : present.withVoter(newcomer),
-            patience)
+            timeout)
         .thenApply(outcome -> outcome);
   }
 

@@ -7,16 +7,15 @@ import java.util.List;
 public sealed interface Participation {
 
   /**
-   * As the settings below {@code pekko-raft.node} say. The group is meant for all processes.
+   * The process follows the settings below {@code pekko-raft.node}. The group runs on all processes.
    *
-   * @param earlierBackup names a backup of an earlier history of what the group stores; empty if
-   *     none is known
+   * @param earlierBackup a description of a backup of the group's earlier history; empty if none is known
    */
   record Configured(String earlierBackup) implements Participation {}
 
-  /** It forms the group with these processes, of which it is one. */
+  /** The process forms the group with the given founders, which include itself. */
   record Forms(List<NodeId> founders) implements Participation {}
 
-  /** It joins the group, and never forms it. */
+  /** The process joins the group, and never forms it automatically. */
   record Joins(boolean asLearner) implements Participation {}
 }

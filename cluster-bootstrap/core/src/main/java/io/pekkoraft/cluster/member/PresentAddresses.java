@@ -19,7 +19,7 @@ final class PresentAddresses {
     return remembered.withAddresses(member -> address(member, book, log));
   }
 
-  /** The log keeps the address with which a member has joined, even after it has moved. */
+  /** Updates the addresses in a status, because the log keeps those with which the members joined. */
   static RaftStatus in(RaftStatus status, AddressBook book) {
     Configuration present =
         status

@@ -16,11 +16,11 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 
 /**
- * What all members of a process share.
+ * The environment that all members of a process share.
  *
- * @param address of the actor system
- * @param joins true if it is to join groups that exist, and to form none
- * @param admitted told the members of each group that runs here
+ * @param address the Artery address of this process
+ * @param joins true if the process joins existing groups, and forms none automatically
+ * @param admitted receives the configuration of each group that runs here
  * @param isEnding whether the actor system has begun to shut down
  */
 public record ProcessContext(
@@ -42,7 +42,7 @@ public record ProcessContext(
     }
     MemberList founders = list;
     if (participation instanceof Participation.Forms forms) {
-      // The founders compare their lists, and not all of them have each address in their settings.
+      // Addresses are omitted: the founders compare their lists, and some may not know all addresses.
       founders =
           new MemberList(
               forms.founders().stream().map(id -> new Entry(id, "", isWitness(id))).toList());
@@ -58,14 +58,14 @@ public record ProcessContext(
         isEnding);
   }
 
-  /** For work on files, and calls of a state machine. */
+  /** Returns the executor for file operations and calls to a state machine. */
   public Executor mayBlock() {
     return system
         .dispatchers()
         .lookup(DispatcherSelector.fromConfig("pekko-raft.state-machine-dispatcher"));
   }
 
-  /** Whom the configuration lists, where they are known to be. */
+  /** Returns the configured members with their known addresses. */
   Configuration listedMembers() {
     List<Member> members =
         list.ids().stream()
@@ -83,7 +83,7 @@ public record ProcessContext(
     return entry != null && entry.witness();
   }
 
-  /** Which listed members nobody has found yet, to end a sentence with; empty if there is none. */
+  /** Returns a message suffix that names the listed members without a known address, if any. */
   String unknownAddresses() {
     String unknown =
         list.ids().stream()

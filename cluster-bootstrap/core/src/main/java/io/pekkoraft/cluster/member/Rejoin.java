@@ -19,9 +19,7 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.slf4j.event.Level;
 
 /**
- * Brings a member that has lost something it had promised back as a new member, with another
- * incarnation, in the same process. Gives up if the settings forbid it, if nobody is left to
- * readmit the member, or if it keeps happening. Safe to use from any thread.
+ * Replaces a member that has lost durable data with a new member, without restarting the process. The new member has another incarnation, because the old one's votes and acknowledgements are unknown. The rejoin fails if the settings forbid it, if no other voter can readmit the node, or after too many attempts. Thread-safe.
  */
 final class Rejoin {
 
@@ -33,15 +31,15 @@ final class Rejoin {
       " No other member votes, so keep this data directory. Put back what is missing, or stop this"
           + " process and run bin/raft recover; if too little is left for that, restore a backup.";
 
-  /** The first start of a group may have been cut short, or struck by the damage. */
+  /** Advice for a group whose first start was interrupted, or was hit by the damage. */
   private static final String DELETE_IF_NEW =
       " If this group is new and has never had any data, stop it, call PekkoRaft.delete"
           + " for it, and then start it again.";
 
   private static final String COMES_BACK = "this member comes back as a new one, since ";
 
-  /** In a row, without voting in between. */
-  private static final int MOST_ATTEMPTS = 3;
+  /** The limit for consecutive rejoins without a successful admission. */
+  private static final int MAX_ATTEMPTS = 3;
 
   private static final Duration WAIT_FOR_ROOM = Duration.ofSeconds(5);
 
@@ -65,38 +63,36 @@ final class Rejoin {
     this.firstState = new FirstState(stateMachine);
   }
 
-  /** To be called before each run: a new member needs the state machine's empty state. */
+  /** Saves the state machine's initial state, which a new member needs. Call this before each run. */
   void beforeRun() {
     if (here.configuration().readmitsItself()) {
       firstState.keep();
     }
   }
 
-  /** The member has its place in the group. */
+  /** Resets the count of attempts, because the member was admitted. */
   void succeeded() {
     attempts.set(0);
   }
 
-  /** The formation has found the loss. The run ends even if the member does not come back. */
+  /** Handles data loss that the formation has detected. Stops the run, even if no rejoin follows. */
   void afterLoss(String reason) {
     if (formsNewGroupAfterAll(reason)) {
       return;
     }
     String ifNew = membership.directory().wasStarted() ? "" : DELETE_IF_NEW;
-    String whatHelps = membership.isAlone() ? RECOVER_OR_RESTORE + ifNew : REMOVE_AND_JOIN;
+    String advice = membership.isAlone() ? RECOVER_OR_RESTORE + ifNew : REMOVE_AND_JOIN;
     Rejoining ending = new Rejoining(reason);
     // The member's log may report the same damage, before or after this.
     lifecycle.endRun(
         state -> !state.isOver() && !(state instanceof Rejoining),
         ending,
         Runnable::run,
-        () -> begin(MemberLifecycle.is(ending), reason, whatHelps));
+        () -> begin(MemberLifecycle.is(ending), reason, advice));
   }
 
   /**
-   * A log that has lost events of unknown groups refuses every group that it does not know. A group
-   * that had no directory either has lost nothing. With other members it comes back as a new member
-   * all the same, which is safe in any case, but a sole founder has nobody to readmit it.
+   * Lets a sole founder form a new group despite earlier damage to the write-ahead log. If that log cannot tell which groups have lost events, it rejects all groups that it does not know. But a group without a directory has lost nothing. Members of larger groups simply rejoin, which is always safe, whereas a sole founder has no other member to readmit it.
    */
   private boolean formsNewGroupAfterAll(String reason) {
     GroupDirectory directory = membership.directory();
@@ -129,16 +125,16 @@ final class Rejoin {
   }
 
   /**
-   * The member must not vote or acknowledge under its present identity any more.
+   * Begins a rejoin, because the member must no longer vote or acknowledge entries under its current identity.
    *
-   * @param from the states in which this applies
-   * @param whatHelps told to the operator if the member does not come back by itself
+   * @param from the states in which the rejoin may begin
+   * @param advice appended to the error message if the member cannot rejoin automatically
    */
-  void begin(Predicate<MemberState> from, String reason, String whatHelps) {
+  void begin(Predicate<MemberState> from, String reason, String advice) {
     if (!here.configuration().readmitsItself()
         || membership.isAlone()
-        || attempts.get() >= MOST_ATTEMPTS) {
-      lifecycle.fail(from, reason + whatHelps);
+        || attempts.get() >= MAX_ATTEMPTS) {
+      lifecycle.fail(from, reason + advice);
       return;
     }
     Rejoining rejoining = new Rejoining(COMES_BACK + reason);
@@ -148,7 +144,7 @@ final class Rejoin {
     }
   }
 
-  /** Blocks. */
+  /** Resets the state machine, sets the old files aside, and restarts the formation. Blocks. */
   private void prepare(Rejoining rejoining, String reason) {
     CompletableFuture<Done> done = new CompletableFuture<>();
     if (!lifecycle.beginPreparation(rejoining, done)) {

@@ -28,11 +28,11 @@ final class RejoinPreparation {
   private RejoinPreparation() {}
 
   /**
-   * Blocks. Nothing of the old member may run any more.
+   * Prepares the disk. The old member must have stopped completely. Blocks.
    *
-   * @return completed with the new member's part of the data directory, when its log can be used
+   * @return a stage that completes with the new member's directory once its log can be used
    * @throws IOException if the disk fails
-   * @throws RuntimeException if a person has to look after the disk; it says why
+   * @throws RuntimeException if the disk needs an operator's attention
    */
   static CompletionStage<GroupDirectory> prepare(
       ActorSystem<?> system, String journal, DataDirectory data, String group) throws IOException {
@@ -51,14 +51,14 @@ final class RejoinPreparation {
     Identity member = directory.identity();
     List<String> ids = new ArrayList<>(persistenceIds(member, true));
     // If the group is new, this member becomes a founder, whose log has an id without a suffix.
-    // That id comes first, because only a refused formation repeats this after a crash.
+    // Declare that id first: after a crash, this is repeated only if the formation's id is rejected.
     if (directory.mayBeFirst() && stores.isOnlySuspected(journal, logId(member))) {
       ids.add(0, logId(member));
     }
     return declareUnused(system, journal, ids).thenApply(done -> directory);
   }
 
-  /** Tells a log that has lost events of unknown ids that a new member's ids are not among them. */
+  /** Declares a new member's ids as unused, because a damaged write-ahead log rejects unknown ids. */
   static CompletionStage<?> declareUnused(ActorSystem<?> system, String journal, Identity now) {
     return declareUnused(system, journal, persistenceIds(now, true));
   }
@@ -73,7 +73,7 @@ final class RejoinPreparation {
   }
 
   /**
-   * The ids of a member's formation and of its log.
+   * Returns the persistence ids of a member's formation and of its log.
    *
    * @param hasOwnIds true if an earlier member of this name has used the journal
    */

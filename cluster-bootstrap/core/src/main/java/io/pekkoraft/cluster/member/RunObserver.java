@@ -21,13 +21,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /**
- * Hears what one run of a member decides, in the member's actor. Passes changes of members, leader
- * and sleep on to the formation, and turns failures into a rejoin or a report to the application.
+ * Observes one run of a member, and is called in the member's actor. It forwards changes of membership, leader and sleep to the formation, and turns failures into a rejoin or a report to the application.
  */
 final class RunObserver implements NodeObserver {
 
-  /** One in so many messages of another group is answered, since an answer may be lost. */
-  private static final int ANSWERED = 20;
+  /** Every 20th message from another group is answered, because a single answer may be lost. */
+  private static final int MESSAGES_PER_ANSWER = 20;
 
   private static final String COULD_FORM_AGAIN =
       "the group has other voters, but pekko-raft.node.members lists only this node. On an empty"
@@ -57,7 +56,7 @@ final class RunObserver implements NodeObserver {
     this.rejoin = rejoin;
   }
 
-  /** Whether the run has read its log, has not failed, and its disk answers. Any thread may ask. */
+  /** Whether the member has read its log, has not failed, and has a responsive disk. Thread-safe. */
   boolean canStore() {
     Role present = role;
     return present != Role.RECOVERING && present != Role.FAILED && !isDiskHanging;
@@ -92,7 +91,7 @@ final class RunObserver implements NodeObserver {
   @Override
   public void dropped(Header header, PeerMessage message, IdentityRule.Verdict verdict) {
     if (verdict == IdentityRule.Verdict.WRONG_GROUP
-        && ofOtherGroups.getAndIncrement() % ANSWERED == 0) {
+        && ofOtherGroups.getAndIncrement() % MESSAGES_PER_ANSWER == 0) {
       formation.heardOther(header.from(), header.group());
     }
   }
@@ -135,12 +134,12 @@ final class RunObserver implements NodeObserver {
       rejoin.begin(MemberState::isRunning, MemberLifecycle.TAKES_NO_PART + reason, "");
       return;
     }
-    boolean forGood =
+    boolean isPermanent =
         cause instanceof DuplicateProcessException
             || (cause instanceof JournalRefusedException refused
                 && refused.reason() == JournalRefusedException.Reason.NEEDS_READMISSION);
     String what = MemberLifecycle.TAKES_NO_PART + reason;
-    lifecycle.report(forGood ? OperatorException.refused(what) : OperatorException.failed(what));
+    lifecycle.report(isPermanent ? OperatorException.refused(what) : OperatorException.failed(what));
   }
 
   @Override

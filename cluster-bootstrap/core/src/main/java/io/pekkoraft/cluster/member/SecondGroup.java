@@ -17,17 +17,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a node that lists only itself does when it hears of another group of its name that has it as
- * a member. Such a node cannot tell a lost disk from a first start, so one of the two groups was
- * formed by mistake. Safe to use from any thread.
+ * Resolves the conflict when a node that lists only itself is also a member of another group with the same name. Such a node cannot tell a lost disk from a first start, so one of the two groups was formed by mistake. Thread-safe.
  */
 final class SecondGroup {
   private static final Logger LOG = LoggerFactory.getLogger(SecondGroup.class);
 
-  /** The warning ends when the other group has been silent for so many rounds of asking. */
+  /** The number of rounds without a message from the other group after which the warning ends. */
   private static final int SILENT_ROUNDS = 10;
 
-  /** The members of another group that have been heard, and whether they are its majority. */
+  /** The members of another group that have contacted this node, and whether they are a majority. */
   private record Heard(Set<NodeId> tellers, CompletableFuture<Boolean> majority) {}
 
   private final Map<GroupIdentity, Heard> others = new ConcurrentHashMap<>();
@@ -42,18 +40,16 @@ final class SecondGroup {
   }
 
   /**
-   * Whether this node's own group is the mistake. It is if this process has formed it, since the
-   * other one was there before, or if nobody has joined it. One that an operator has recovered or
-   * restored never is.
+   * Whether this node's own group is the one that was formed by mistake. That is the case if this process formed it, because the other group is then older, or if no other node has joined it. A recovered or restored group never counts as a mistake.
    *
-   * @param own of the member that runs here, which has read its log
+   * @param own the status of the local member, which has read its log
    */
   static boolean isOwn(RaftStatus own, boolean formedByThisProcess) {
     boolean isAlone = own.configuration().members().size() == 1;
     return formedByThisProcess || (isAlone && own.term() < RecoveredGroup.TERMS);
   }
 
-  /** Notes that a member of the other group, which has these members, has spoken. */
+  /** Records a message from a member of the other group, given that group's configuration. */
   void count(NodeId teller, GroupIdentity other, Configuration members) {
     Heard heard = heardOf(other);
     heard.tellers().add(teller);
@@ -64,8 +60,7 @@ final class SecondGroup {
 
   /**
    * Lets this node give up its data: at once if its group never had a leader, otherwise when a
-   * majority of the other group has been heard. Fewer may be leftovers of an abandoned group, which
-   * could never readmit this node.
+   * majority of the other group has contacted it. A minority may be left over from an abandoned group, which could never readmit this node.
    */
   void whenSafe(RaftStatus own, GroupIdentity other, Runnable giveWay) {
     if (own.term() == 0) {
@@ -96,7 +91,7 @@ final class SecondGroup {
         .formatted(own.node(), other, teller, own.group());
   }
 
-  /** The other group is the mistake, or a person has to decide which one is. */
+  /** Warns about the other group, if that is the mistaken one or an operator has to decide. */
   synchronized void heard(NodeId teller, GroupIdentity other) {
     boolean isNews = presentWarning() == null;
     heardNanos = clock.getAsLong();
@@ -110,7 +105,7 @@ final class SecondGroup {
     }
   }
 
-  /** For the status; empty if no other group is heard. */
+  /** Returns the warning for the status, or an empty string if the other group has fallen silent. */
   synchronized String warning() {
     return Objects.requireNonNullElse(presentWarning(), "");
   }

@@ -1,6 +1,6 @@
 package io.pekkoraft.cluster.membership;
 
-/** Why a request to show or change the members, or the leader, was not done. */
+/** The reason why a membership request or a leadership transfer has failed. */
 public enum Cause {
   ABORTED("Aborted"),
   CHANGE_UNDER_WAY("ChangeUnderWay"),
@@ -25,12 +25,12 @@ public enum Cause {
     this.word = word;
   }
 
-  /** Returns the released value of the JSON field {@code outcome}. */
+  /** Returns the value of the JSON field {@code outcome}, which must not change. */
   public String word() {
     return word;
   }
 
-  /** Returns the released value of the JSON field {@code done}. */
+  /** Returns the value of the JSON field {@code done}, which must not change. */
   public String done() {
     return switch (this) {
       case INDETERMINATE -> MembersResponse.MAY_BE_DONE;

@@ -11,11 +11,11 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/** One attempt to change the members of a group, starting from the status of one of them. */
+/** Makes one attempt to change a group's membership, based on the status of one member. */
 public final class MemberChange {
   private MemberChange() {}
 
-  /** The wanted members cannot be derived from the present ones. */
+  /** Thrown if the requested change does not apply to the current configuration. */
   public static final class RefusedException extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
     private final Cause why;
@@ -27,10 +27,9 @@ public final class MemberChange {
   }
 
   /**
-   * @param edit derives the wanted members from the present ones; may throw {@link
-   *     IllegalArgumentException}
-   * @param group asks the group, given the present and the wanted members
-   * @param done makes the response if the group has the wanted members
+   * @param edit derives the new configuration from the current one; may throw {@link IllegalArgumentException}
+   * @param group sends the change to the group, given the current and the new configuration
+   * @param done creates the response for a successful change
    */
   public static CompletionStage<MembersResponse> attempt(
       RaftStatus status,
@@ -69,8 +68,8 @@ public final class MemberChange {
   /**
    * Returns the member of this id, if its process has joined. Only such a member can vote.
    *
-   * @param advice follows the id in the message of the refusal
-   * @throws RefusedException if it has not joined
+   * @param advice the text that follows the id in the error message
+   * @throws RefusedException if the process has not joined
    */
   public static Member joined(Configuration present, NodeId id, String advice) {
     Member known = present.member(id);

@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of a request to show or change the members.
  *
- * @param cause why it was not done; null if it was
- * @param detail why it was not done, for people
- * @param index where in the log it stands; null if it does not
- * @param body what there is to show, as for JSON
+ * @param cause the reason for a failure; null on success
+ * @param detail a human-readable explanation of the failure
+ * @param index the log index of the change; null if there is none
+ * @param body the data to display, in a form that can be written as JSON
  */
 public record MembersResponse(
     @Nullable Cause cause,
@@ -23,7 +23,7 @@ public record MembersResponse(
   public static final String MAY_BE_DONE = "unknown";
   public static final String PARTLY_DONE = "partly";
 
-  /** What is wanted is so, or shown. */
+  /** Returns a successful response. */
   public static MembersResponse done(
       @Nullable Long index, Map<String, ? extends @Nullable Object> body) {
     return new MembersResponse(null, "", index, body);
@@ -33,7 +33,7 @@ public record MembersResponse(
     return new MembersResponse(cause, detail, null, Map.of());
   }
 
-  /** A change that was not done. */
+  /** Returns the response for an unsuccessful membership change. */
   public static MembersResponse of(MembershipOutcome outcome) {
     if (!(outcome instanceof MembershipOutcome.Refused refused)) {
       return notDone(
@@ -55,7 +55,7 @@ public record MembersResponse(
     };
   }
 
-  /** A transfer that was not done. */
+  /** Returns the response for an unsuccessful leadership transfer. */
   public static MembersResponse of(TransferOutcome outcome) {
     if (outcome instanceof TransferOutcome.NotLeader other) {
       return notDone(Cause.NOT_LEADER, leaderIs(other.leader()));
@@ -68,7 +68,7 @@ public record MembersResponse(
         outcome instanceof TransferOutcome.Aborted aborted ? aborted.reason() : outcome.toString());
   }
 
-  /** For people who have asked a member that does not lead. */
+  /** Returns the message for a request that was sent to a member other than the leader. */
   public static String leaderIs(@Nullable NodeId leader) {
     return leader == null ? "no leader is known" : "the leader is " + leader;
   }

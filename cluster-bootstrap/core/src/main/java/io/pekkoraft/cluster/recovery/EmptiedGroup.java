@@ -25,23 +25,23 @@ import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** A group whose whole history is given up, so that it can begin again without one. */
+/** A lost group whose data is abandoned, so that it can start again with an empty state. */
 public final class EmptiedGroup {
   private final String name;
   private final List<Part> left;
 
-  /** The incarnation that clients and the placement table know; null if nobody is known to. */
+  /** The identity under which clients and the placement table know the group; null if unknown. */
   private final @Nullable GroupIdentity before;
 
   /**
-   * @param parts all that the survivors have, by the name of the group
-   * @throws OperatorException if no such group has existed, or the parts are of two formations
+   * @param parts the surviving data, by group name
+   * @throws OperatorException if no such group has existed, or if the data belongs to two independently formed groups
    */
   public EmptiedGroup(String cluster, String name, Map<String, List<Part>> parts)
       throws IOException {
     this.name = name;
     this.left = parts.getOrDefault(name, List.of());
-    // Present members come first, because a copy that was set aside may be of a second group.
+    // Current members come first, because set-aside data may belong to a group formed by mistake.
     List<GroupIdentity> known = new ArrayList<>(identities(cluster, parts, false));
     known.addAll(identities(cluster, parts, true));
     this.before =
@@ -57,7 +57,7 @@ public final class EmptiedGroup {
     }
   }
 
-  /** A member of another formation would not give way, and its group may even be intact. */
+  /** Rejects data of an independently formed group. Its members would not accept the replacement, and that group may even be intact. */
   private void requireOneFormation(GroupIdentity newest) {
     for (Part part : left) {
       boolean givesWay = part.group().equals(newest) || part.group().isReplacedBy(newest);
@@ -67,7 +67,7 @@ public final class EmptiedGroup {
     }
   }
 
-  /** Returns the identities that the present members know, or those that were set aside. */
+  /** Returns the group's identities according to either the current or the set-aside members. */
   private List<GroupIdentity> identities(
       String cluster, Map<String, List<Part>> parts, boolean former) throws IOException {
     List<GroupIdentity> known = new ArrayList<>();
@@ -84,8 +84,7 @@ public final class EmptiedGroup {
   }
 
   /**
-   * Returns the partition's epochs that a placement table has named. The table is text, and each
-   * command has all of it ({@code docs/format.md}).
+   * Returns this partition's epochs in all surviving versions of the placement table. The table is text, and each command contains the whole table ({@code docs/format.md}).
    */
   private List<Long> epochsIn(Part table) throws IOException {
     List<byte[]> texts = new ArrayList<>();
@@ -120,7 +119,7 @@ public final class EmptiedGroup {
     return lines;
   }
 
-  /** Writes what its only member starts from. Blocks. */
+  /** Writes the initial data of the new group's only member. Blocks. */
   public void write(
       DataDirectory data, OfflineLog log, LongSupplier random, Instant time, List<NodeId> invited)
       throws IOException {

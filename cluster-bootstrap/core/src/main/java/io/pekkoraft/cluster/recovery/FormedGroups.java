@@ -16,11 +16,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The groups of which a stopped process has noted that it is a member. */
+/** Reads the identities of a stopped node's groups from its stored formation events. */
 public final class FormedGroups {
   private FormedGroups() {}
 
-  /** All of a data directory that can be read; none if it is ruined. Blocks. */
+  /** Returns the groups of a data directory, as far as they can be read. Blocks. */
   public static List<GroupIdentity> in(Path dataDirectory) {
     List<GroupIdentity> groups = new ArrayList<>();
     try (DirectoryStorage files =
@@ -32,7 +32,7 @@ public final class FormedGroups {
         }
       }
     } catch (IOException | WalException ruined) {
-      // That may be why it is replaced.
+      // Ignored, because the damage may be the reason for replacing this directory.
     }
     return groups;
   }

@@ -22,19 +22,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Joins what several members have of a log into one, where each has lost something else. The chain
- * hash of an entry is over all before it, so who names the hash of the entry before names the whole
- * log up to there: nothing else can stand in its place.
+ * Merges the damaged logs of several members into one log. An entry's chain hash covers all earlier entries, so entries from different members can safely be linked by their hashes.
  *
- * <p>A snapshot file says only the index of its last entry. All snapshots are of committed entries,
- * so any member's descriptor of that index says the rest, and so does the committed entry.
+ * <p>A snapshot file records only the index of its last entry. Snapshots cover only committed entries, so the term and the chain hash can be taken from any member's descriptor for that index, or from the committed entry.
  */
 final class JoinedLog {
   private final List<Part> parts;
   private final List<Holder> holders = new ArrayList<>();
   private final Set<LeftSnapshots> doubtful;
 
-  /** Then a file that was set aside may be of the group before, whose log is gone. */
+  /** Whether the group was recovered before. If so, a set-aside file may belong to its predecessor. */
   private final boolean wasRecovered;
 
   private final Map<Long, LogEntry> entries = new HashMap<>();
@@ -44,18 +41,18 @@ final class JoinedLog {
    */
   private final Map<Long, Base> snapshots = new HashMap<>();
 
-  /** Entries from which no way leads back to the beginning, by their chain hashes. */
+  /** The chain hashes of entries that cannot be linked back to a snapshot or to the first entry. */
   private final Set<Long> loose = new HashSet<>();
 
   /**
-   * Where a log begins.
+   * The snapshot at which a log begins.
    *
-   * @param holder who has the file, or the store
+   * @param holder the survivor that has the snapshot file or the store
    */
   private record Base(Part holder, SnapshotDescriptor snapshot) {}
 
   /**
-   * @param provenTo up to this index its history is the group's, and so are its snapshots
+   * @param provenTo the index up to which this part's log and snapshots are known to belong to the group
    */
   private record Holder(Part part, long provenTo) {}
 
@@ -70,15 +67,15 @@ final class JoinedLog {
     others.forEach(other -> holders.add(new Holder(other, lastKnownIndex(other))));
     commands(others).forEach(entry -> entries.put(entry.hash(), entry));
     for (Part part : parts) {
-      SnapshotDescriptor told = part.state().snapshot();
+      SnapshotDescriptor descriptor = part.state().snapshot();
       Base base =
-          told == null
+          descriptor == null
               ? null
-              : base(told.position(), told.chainHash(), told.configuration(), told.contentHash());
+              : base(descriptor.position(), descriptor.chainHash(), descriptor.configuration(), descriptor.contentHash());
       if (base != null) {
         snapshots.put(base.snapshot().chainHash(), base);
-      } else if (told != null && part.needsStore() && part.owner().equals(first)) {
-        snapshots.put(told.chainHash(), new Base(part, told));
+      } else if (descriptor != null && part.needsStore() && part.owner().equals(first)) {
+        snapshots.put(descriptor.chainHash(), new Base(part, descriptor));
       }
     }
   }
@@ -98,11 +95,11 @@ final class JoinedLog {
   }
 
   /**
-   * The newest log that has no gap, or null if there is none.
+   * Returns the newest log without gaps, or null if there is none.
    *
-   * @param parts of one group, the newest first
-   * @param others may be of another group: they only fill gaps, with what a hash proves
-   * @param first the process that goes on with the log: no other's store is at hand
+   * @param parts the data of one group, newest log first
+   * @param others data that may belong to another group. It only fills gaps, where a hash proves that it fits
+   * @param first the only node whose store is available
    */
   static @Nullable Part of(List<Part> parts, List<Part> others, LocalNode first) {
     JoinedLog log = new JoinedLog(parts, others, first);
@@ -125,9 +122,9 @@ final class JoinedLog {
   }
 
   /**
-   * With anybody's file of that index; null if there is none.
+   * Finds a snapshot file for this position among all survivors. Returns null if there is none.
    *
-   * @param contentHash proves a file in a directory that has served another group too; may be empty
+   * @param contentHash identifies the file even in a directory that another group has used; may be empty
    */
   private @Nullable Base base(
       LogPosition position, long chainHash, Configuration members, String contentHash) {
@@ -148,7 +145,7 @@ final class JoinedLog {
     return null;
   }
 
-  /** Goes back from an entry to a snapshot, or to the first entry; null if one is missing. */
+  /** Follows the chain back from an entry to a snapshot or the first entry. Returns null at a gap. */
   private @Nullable Part upTo(LogEntry last, boolean isNewest) {
     Deque<LogEntry> run = new ArrayDeque<>();
     LogEntry entry = last;
@@ -165,16 +162,15 @@ final class JoinedLog {
   }
 
   /**
-   * Lets a run begin at a file whose descriptor is lost; null if there is none within or just
-   * before it.
+   * Builds a log from a run of consecutive entries and a snapshot file whose descriptor is lost. Returns null if no snapshot ends within the run or just before it.
    *
-   * @param isNewest whether the run ends the newest log, which has all committed entries (Raft
-   *     5.4.1). Another run may be a deposed leader's
+   * @param isNewest whether the run is the end of the newest log, which has all committed entries (Raft 5.4.1). Other runs may come from a deposed leader
    */
   private @Nullable Part fromFileAlone(List<LogEntry> run, boolean isNewest) {
     Configuration members = parts.get(0).state().configuration();
     for (int covered = run.size(); covered >= 0; covered--) {
-      // Before the run its first term will do: no log of the new group reaches back there.
+      // A snapshot just before the run gets the run's first term. That is harmless, because no log of
+      // the new group contains that index.
       LogEntry near = run.get(Math.max(0, covered - 1));
       long index = covered == 0 ? near.index() - 1 : near.index();
       long hash = covered == 0 ? near.previousHash() : near.hash();

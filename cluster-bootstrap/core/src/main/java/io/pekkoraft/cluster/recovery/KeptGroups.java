@@ -28,9 +28,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * What a node keeps when only some of its groups are restored or recovered. All groups share one
- * log, so the data directory is written again as a whole, under the same identity. Files that never
- * change are linked, and take no further space. All methods block.
+ * Preserves a node's other groups when only some groups are restored or recovered. All groups share one write-ahead log, so the whole data directory is rewritten, under the same identity. Immutable files are hard-linked, and take no extra space. All methods block.
  */
 public final class KeptGroups {
   private final Survivor node;
@@ -38,7 +36,7 @@ public final class KeptGroups {
 
   /**
    * @param replaced the names of the groups that are not kept
-   * @throws OperatorException if the other groups could not go on from a copy of this directory
+   * @throws OperatorException if the directory is damaged, or belongs to a witness
    */
   public KeptGroups(Survivor node, Set<String> replaced) throws IOException {
     this.node = node;
@@ -127,7 +125,7 @@ public final class KeptGroups {
     }
   }
 
-  /** Takes the snapshots of some persistence ids from one data directory into a new one. */
+  /** Copies the snapshot-store files of the selected persistence ids into a new data directory. */
   public static void keepDescriptors(Path data, Path into, Predicate<String> ids)
       throws IOException {
     Path from = data.resolve(StoreDirectories.DESCRIPTORS);

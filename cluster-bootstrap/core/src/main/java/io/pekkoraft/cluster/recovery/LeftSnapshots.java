@@ -23,8 +23,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The snapshot files that a survivor has of a group, those that it has set aside included. A file
- * is verified when it is first asked for, since it may be large.
+ * A survivor's snapshot files for one group, including set-aside ones. Files may be large, so each is verified only on first use.
  */
 final class LeftSnapshots {
   private static final Pattern NAME =
@@ -35,7 +34,7 @@ final class LeftSnapshots {
   private final Path present;
   private final PrintStream err;
 
-  /** A file that is as it was written. */
+  /** A file that has passed verification. */
   record Intact(Path directory, SnapshotFileInspection.File file, boolean isSetAside) {
     SnapshotDescriptor describedAs(LogPosition position, long chainHash, Configuration members) {
       return new SnapshotDescriptor(
@@ -44,7 +43,7 @@ final class LeftSnapshots {
   }
 
   /**
-   * @param err is told of files that cannot be used
+   * @param err receives a line for each unusable file
    */
   LeftSnapshots(Path data, String group, PrintStream err) throws IOException {
     this.present = data.resolve(DataDirectory.GROUP + group);
@@ -68,7 +67,7 @@ final class LeftSnapshots {
     }
   }
 
-  /** The state after an entry, or null. Blocks. */
+  /** Returns an intact snapshot that ends at this index, or null. Blocks. */
   @Nullable Intact at(long index) {
     List<Path> files = unverified.getOrDefault(index, List.of());
     while (!intact.containsKey(index) && !files.isEmpty()) {

@@ -13,20 +13,19 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The store that a survivor has in its data directory, as the replicated journal does. A recovered
- * log that begins at a commit of that store is of no use without it.
+ * Finds and copies a store in a survivor's data directory, such as that of the replicated journal. A recovered log that begins at a commit of the store is useless without that store.
  */
 final class LeftStore {
   /** RocksDB never changes a table file, so two directories can share it. */
   private static final String TABLE = ".sst";
 
-  /** The file by which a directory is locked. */
+  /** The name of a directory's lock file. */
   static final String LOCK = "lock";
 
   private LeftStore() {}
 
   /**
-   * Copies the member's store, if it has one there. The original stays as it is. Blocks.
+   * Copies the member's store, if it is in the data directory. The original is not changed. Blocks.
    *
    * @param data the data directory that the part was read from
    */

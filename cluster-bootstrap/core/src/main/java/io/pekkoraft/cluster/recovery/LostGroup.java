@@ -26,17 +26,17 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** One group that has lost its majority: what is left of it, and how it is recovered from that. */
+/** Recovers one group that has lost its majority, from the best surviving log. */
 public final class LostGroup {
-  /** The newest log first. */
+  /** The survivors' data, newest log first. */
   private final List<Part> ranked;
 
   private final Part best;
 
-  /** The best log, or a newer one whose member could start with its own store. */
+  /** The state of {@link #best}, or of a newer intact log that depends on another node's store. */
   private final NodeState latest;
 
-  /** The members by that log. */
+  /** The configuration in {@link #latest}. */
   private final Configuration members;
 
   private LostGroup(List<Part> ranked, Part best) {
@@ -53,9 +53,9 @@ public final class LostGroup {
   }
 
   /**
-   * @param parts of the survivors, at least one
-   * @param first the only process whose store can be used
-   * @throws OperatorException if the group cannot go on from any of them
+   * @param parts the survivors' data of the group; not empty
+   * @param first the only node whose store can be used
+   * @throws OperatorException if the group cannot be recovered from this data
    */
   static LostGroup of(List<Part> parts, LocalNode first) {
     GroupIdentity newest = identity(parts);
@@ -83,11 +83,9 @@ public final class LostGroup {
   }
 
   /**
-   * Recovers a group with the store that leads to the newest log. Of equally good ones, the
-   * earliest survivor's is taken. A store outside the data directories can only be the first
-   * survivor's.
+   * Plans the recovery with the store that yields the newest log. In a tie, the survivor that is listed first wins. A store outside the data directories is assumed to belong to the first survivor.
    *
-   * @throws OperatorException if the group cannot go on with any store
+   * @throws OperatorException if the group cannot be recovered with any store
    */
   public static LostGroup withBestStore(List<Part> parts, List<Survivor> survivors) {
     List<LostGroup> possible = new ArrayList<>();
@@ -96,7 +94,7 @@ public final class LostGroup {
         try {
           possible.add(of(parts, survivor.owner()));
         } catch (OperatorException unusable) {
-          // Another store may do. If none does, the refusal is repeated below.
+          // Try the other stores. If none works, the last call below throws again.
         }
       }
     }
@@ -106,8 +104,7 @@ public final class LostGroup {
   }
 
   /**
-   * @throws OperatorException if the present members are of several groups, or nothing says of
-   *     which
+   * @throws OperatorException if the current members belong to different groups, or if no log identifies the group
    */
   private static GroupIdentity identity(List<Part> parts) {
     List<Part> known = parts.stream().filter(Part::knowsGroup).toList();
@@ -142,28 +139,26 @@ public final class LostGroup {
   }
 
   /**
-   * Returns whether the survivors can elect one of themselves, so that they need nothing but a
-   * start. A majority is not enough: a witness cannot lead, and votes for no log behind its own.
+   * Returns whether the survivors can elect a leader, so that no recovery is needed. A majority is not enough: a witness cannot lead, and does not vote for a candidate whose log is behind its own.
    */
   public boolean canElect() {
-    return left(members)
+    return usableMembers(members)
         .filter(part -> members.isVoter(part.id()) && !members.isWitness(part.id()))
         .anyMatch(candidate -> members.isMajority(voter -> votesFor(voter, candidate)));
   }
 
   private boolean votesFor(NodeId voter, Part candidate) {
-    return left(members)
+    return usableMembers(members)
         .anyMatch(part -> part.id().equals(voter) && part.last().compareTo(candidate.last()) <= 0);
   }
 
-  /** The survivors that would count as members of this configuration if they were started. */
-  private Stream<Part> left(Configuration of) {
+  /** Returns the survivors that would count as members of this configuration if they were started. */
+  private Stream<Part> usableMembers(Configuration of) {
     return ranked.stream().filter(part -> part.whole() && of.has(part.id(), part.incarnation()));
   }
 
   /**
-   * Returns whether the lost members can have confirmed writes without any survivor. Unless the
-   * newest configuration is known to be committed, they may have gone on under the previous one.
+   * Returns whether the lost members could have committed writes without any survivor. Unless the newest configuration is known to be committed, they may have continued under the previous one.
    */
   private boolean othersMayHaveGoneOn() {
     long changed = latest.configurationPosition().index();
@@ -173,16 +168,16 @@ public final class LostGroup {
   }
 
   private boolean othersAreMajority(Configuration of) {
-    return of.isMajority(voter -> left(of).noneMatch(part -> part.id().equals(voter)));
+    return of.isMajority(voter -> usableMembers(of).noneMatch(part -> part.id().equals(voter)));
   }
 
-  /** Above all that a member of the lost majority can have reached. */
+  /** Returns the new group's first term, which is above any term that a lost member can have reached. */
   long term() {
     long newest = ranked.stream().mapToLong(part -> part.state().term()).max().orElse(0);
     return RecoveredGroup.termAfter(Math.max(newest, best.last().term()));
   }
 
-  // --- for people
+  // --- the report for the operator
 
   public List<String> describe() {
     List<String> lines = new ArrayList<>();
@@ -227,7 +222,7 @@ public final class LostGroup {
         : "later entries, if they are intact in none of these directories";
   }
 
-  /** Whose log it is, or of whose intact parts. */
+  /** Names the survivor whose log is used, or the survivors whose logs were merged. */
   private String source() {
     return ranked.contains(best)
         ? best.id().value()
@@ -238,12 +233,12 @@ public final class LostGroup {
                 .collect(Collectors.joining(", "));
   }
 
-  // --- the new beginning
+  // --- writing the new group
 
   /**
-   * Writes what its only member starts from.
+   * Writes the initial data of the new group's only member.
    *
-   * @param directory of the group, new
+   * @param directory the group's new, empty directory
    * @param time when the new group begins
    * @param invited as for {@link RecoveredGroup#write}
    */
@@ -260,11 +255,11 @@ public final class LostGroup {
   }
 
   /**
-   * Takes over the store from which the recovered log goes on, if that is in the data directory.
+   * Copies the store on which the recovered log depends, if it is in a data directory.
    */
   public void keepStore(List<Survivor> survivors, GroupDirectory directory) throws IOException {
     if (best.needsStore()) {
-      // A joined log is none of the parts, but has the snapshots of the one at which it begins.
+      // A merged log belongs to no survivor, so the store's owner is found by the snapshot files.
       Survivor holder =
           survivors.stream()
               .filter(
@@ -287,7 +282,7 @@ public final class LostGroup {
     }
   }
 
-  /** A file that stands in two directories takes its space once, and no time. */
+  /** Hard-links a file into another directory to save space and time, or copies it if that fails. */
   public static void keep(Path from, Path into, String file) throws IOException {
     Path to = into.resolve(file);
     try {

@@ -29,11 +29,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A group that takes the place of an earlier one, with one member, which has yet to start. */
+/** Writes the data of a one-member group that replaces an earlier group. */
 public final class RecoveredGroup {
   /**
-   * The new group begins in the next multiple of it. A term takes an election, which takes half a
-   * second: the members of the earlier one would need years to get there.
+   * The new group's first term is the next multiple of this number. Each term needs an election of about half a second, so the members of the old group would need years to reach that term.
    */
   public static final long TERMS = GroupIdentity.TERMS;
 
@@ -44,7 +43,7 @@ public final class RecoveredGroup {
 
   private RecoveredGroup() {}
 
-  /** Returns the time of day. Two beginnings that one process makes never get the same second. */
+  /** Returns the time of day in whole seconds. Each call in a process returns a later second. */
   public static Instant now() {
     long second = TimeUnit.MICROSECONDS.toSeconds(TimeAndChance.ofProcess().timeOfDayMicros());
     return Instant.ofEpochSecond(LAST_SECOND.updateAndGet(last -> Math.max(last + 1, second)));
@@ -59,17 +58,17 @@ public final class RecoveredGroup {
     return before.successor(time, term == TERMS);
   }
 
-  /** Above all that a member of the earlier group can reach that was at {@code newest}. */
+  /** Returns a term that the old group cannot reach, given its highest known term. */
   public static long termAfter(long newest) {
     return (newest / TERMS + 1) * TERMS;
   }
 
   /**
-   * Writes what its only member starts from.
+   * Writes the initial data of the group's only member.
    *
-   * @param directory of the group, new but for the file of the snapshot
-   * @param state snapshot and log that the group goes on from
-   * @param term {@link #termAfter}
+   * @param directory the group's new directory, which contains at most the snapshot's files
+   * @param state the snapshot and log from which the group continues
+   * @param term the first term, from {@link #termAfter}
    * @param invited see {@link Proposal#invites}
    */
   public static void write(
@@ -104,7 +103,7 @@ public final class RecoveredGroup {
     }
   }
 
-  /** All that there is; then an entry by which the new member is the only one. */
+  /** Writes the surviving log, followed by a configuration entry with only the new member. */
   private static void writeLog(
       OfflineLog log, Founded founded, Configuration members, NodeState state, long term)
       throws IOException {

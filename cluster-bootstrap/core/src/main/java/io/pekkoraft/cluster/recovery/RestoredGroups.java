@@ -22,12 +22,12 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 
-/** Turns backups into groups of a new data directory. */
+/** Writes groups from their backups into a new data directory. */
 public final class RestoredGroups {
   private RestoredGroups() {}
 
   /**
-   * Writes what the only member of each group starts from. Blocks.
+   * Writes the initial data of each group's only member. Blocks.
    *
    * @param replaced the groups of the data directory that this one replaces
    * @param invited as for {@link RecoveredGroup#write}
@@ -57,7 +57,7 @@ public final class RestoredGroups {
     }
   }
 
-  /** The groups of the replaced directory have to give way even if the clock was set back. */
+  /** Returns an identity that supersedes the replaced groups, even if the clock was set back. */
   private static GroupIdentity above(
       GroupIdentity restored, List<GroupIdentity> replaced, Instant time) {
     return replaced.stream()

@@ -45,11 +45,10 @@ import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data directory of a stopped process, or a copy of it, and what it has of each group. Nothing
- * in it is changed, and no process can use it while it is open here.
+ * A read-only view of the groups in a stopped node's data directory, or in a copy of it. The directory is locked until this object is closed.
  */
 public final class Survivor implements AutoCloseable {
-  /** In the place of an incarnation that no file says any more. */
+  /** Stands for an incarnation that cannot be read from any file. */
   private static final long UNKNOWN = 0;
 
   private static final String NO_COMMANDS = "a witness has no commands";
@@ -60,16 +59,15 @@ public final class Survivor implements AutoCloseable {
   private final List<Part> parts;
 
   /**
-   * What it has of one group.
+   * A survivor's data of one group.
    *
-   * @param owner whose it is
-   * @param incarnation of the member
-   * @param founded the members that the group was formed with
-   * @param former true if another member has taken its place in the directory
-   * @param entries all that can be read of the log, also such as were cut off, if it is damaged
-   * @param whole false if it lacks what it had acknowledged, or is damaged: the member would not
-   *     count if it were started
-   * @param defect why the group cannot go on from here, or null
+   * @param owner the node to which the data belongs
+   * @param incarnation the incarnation of the member
+   * @param founded the group's initial configuration
+   * @param entries all readable entries. For a damaged log, they may include truncated ones
+   * @param former true if the member has been replaced by another in this directory
+   * @param whole false if the data is damaged or lacks acknowledged entries, so that the member could not take part if it were started
+   * @param defect the reason why the group cannot be recovered from this data alone, or null
    */
   public record Part(
       LocalNode owner,
@@ -82,12 +80,12 @@ public final class Survivor implements AutoCloseable {
       boolean former,
       boolean whole,
       @Nullable String defect) {
-    /** False if it may be of any group of this name. */
+    /** Whether the group's incarnation is known. If not, the data may belong to any group of this name. */
     boolean knowsGroup() {
       return group.incarnation() != UNKNOWN;
     }
 
-    /** The newest entry that it knows of, also behind a gap. */
+    /** Returns the position of the newest readable entry, even if it follows a gap. */
     LogPosition newest() {
       return defect == null
           ? last()
@@ -96,7 +94,7 @@ public final class Survivor implements AutoCloseable {
               .reduce(last(), BinaryOperator.maxBy(LogPosition::compareTo));
     }
 
-    /** Whether its log begins at a state that is in the member's own store. */
+    /** Whether the log begins at a state in the member's own store, rather than at a snapshot file. */
     boolean needsStore() {
       SnapshotDescriptor snapshot = state.snapshot();
       if (snapshot == null || snapshot.hasState()) {
@@ -106,7 +104,7 @@ public final class Survivor implements AutoCloseable {
       return isBeforeAdmission ? !NO_COMMANDS.equals(defect) : isCommit(snapshot, id());
     }
 
-    /** As it is to a process that has another store. */
+    /** Returns this part for a recovery with another node's store: unusable if it needs its own. */
     Part withoutStore() {
       String why =
           "its state is in a store of its own, and another one is used. A store outside the data"
@@ -134,9 +132,9 @@ public final class Survivor implements AutoCloseable {
   }
 
   /**
-   * @param err is told what is wrong with what cannot be used
-   * @throws OperatorException if it is no data directory, or in use
-   * @throws IOException if it cannot be read
+   * @param err receives a line about any data that cannot be used
+   * @throws OperatorException if the path is not a data directory, or is in use
+   * @throws IOException if the directory cannot be read
    */
   public static Survivor open(Path directory, PrintStream err) throws IOException {
     Path path = LocalDirectory.requireUnambiguous(directory);
@@ -167,7 +165,7 @@ public final class Survivor implements AutoCloseable {
   }
 
   /**
-   * Of a log that does not say it any more: its member has noted the group when that was formed.
+   * Reconstructs a log's lost {@code Founded} record from the member's formation events.
    */
   private static Founded founded(String id, LogInspection log) throws IOException {
     LogOwner owner = LogOwner.of(id);
@@ -184,7 +182,7 @@ public final class Survivor implements AutoCloseable {
         any, node, UNKNOWN, new Configuration(List.of(new Member(node, UNKNOWN, ""))));
   }
 
-  /** Also if the file that says it is damaged: each log in it says it, too. */
+  /** Reads the directory's owner from IDENTITY or, if that file is unreadable, from the logs. */
   private static LocalNode owner(
       Path path, DirectoryStorage files, List<StoredLog> logs, PrintStream err) throws IOException {
     try {
@@ -214,7 +212,7 @@ public final class Survivor implements AutoCloseable {
     return hasNoState || entries(log).stream().anyMatch(LogEntry::lacksPayload);
   }
 
-  /** Whether the state is in a store of the member's own. A witness has no file either. */
+  /** Whether the descriptor refers to a commit of the member's own store. It then names no file, but neither does a witness's descriptor. */
   private static boolean isCommit(SnapshotDescriptor snapshot, NodeId of) {
     Member member = snapshot.configuration().member(of);
     return !snapshot.hasState() && member != null && !member.witness();
@@ -289,9 +287,10 @@ public final class Survivor implements AutoCloseable {
     return hasStoreOf(parts.stream().filter(part -> part.group().group().equals(group)).toList());
   }
 
-  /** Such a member refuses to start, though its log is intact. */
+  /** Whether the formation events are lost. The member then refuses to start, even with an intact log. */
   private static boolean hasLostFormation(StoredLog stored) {
-    // A founder's log has no suffix, but its formation has one if it came back before the founding.
+    // A founder's log id has no suffix. Its formation id has one if the member was replaced before
+    // the group was formed.
     Founded founded = stored.log().founded();
     String withSuffix =
         JournalSettings.persistenceId(founded.group(), founded.node())
@@ -305,7 +304,7 @@ public final class Survivor implements AutoCloseable {
     return log.batches().stream().flatMap(batch -> batch.entries().stream()).toList();
   }
 
-  /** Of a damaged log only term and snapshot are certain. */
+  /** Returns only the term and the snapshot of a damaged log, because its entries are unreliable. */
   private static NodeState withoutLog(RecoveredLog log) {
     NodeState state = new NodeState(log.founded().configuration());
     long term = log.batches().stream().mapToLong(batch -> batch.hardState().term()).max().orElse(0);
@@ -331,10 +330,10 @@ public final class Survivor implements AutoCloseable {
   }
 
   /**
-   * What it has of a group of which it has no log at all: snapshot files, perhaps.
+   * Returns a part with only the snapshot files, for a group whose log this survivor has lost entirely.
    *
-   * @param ofAll what all survivors have of that group
-   * @return null if it has a log, or none of theirs names this directory as a member's
+   * @param ofAll all survivors' data of that group
+   * @return null if this survivor has a log, or if no other log lists this directory as a member
    */
   public @Nullable Part filesAlone(List<Part> ofAll, PrintStream err) throws IOException {
     for (Part other : ofAll) {

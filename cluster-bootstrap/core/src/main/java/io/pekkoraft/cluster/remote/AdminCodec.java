@@ -23,9 +23,9 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The bytes of questions and answers. The first one says which it is; docs/format.md. */
+/** Encodes and decodes administration requests and replies. The first byte is the type; see docs/format.md. */
 final class AdminCodec {
-  /** Of all that is written here: it grows when any of it changes. */
+  /** The format version, which must be increased when an existing layout changes. */
   static final int VERSION = 1;
 
   private static final int MAX_GROUPS = 10_000;
@@ -50,7 +50,7 @@ final class AdminCodec {
   private static final int TRANSFER_ABORTED = 9;
   private static final int EXPLANATION = 10;
 
-  /** More than any member says. */
+  /** The limit for each list in an explanation, which real ones never reach. */
   private static final int MAX_LINES = 1_000;
 
   private AdminCodec() {}
@@ -92,7 +92,7 @@ final class AdminCodec {
   }
 
   /**
-   * @throws MalformedBytesException if it is none; nothing else is thrown
+   * @throws MalformedBytesException for any invalid input
    */
   static RemoteQuestion question(Bytes content) {
     return read(
@@ -136,7 +136,7 @@ final class AdminCodec {
     return Duration.ofMillis(Fields.readCounter(input, "timeout"));
   }
 
-  /** An empty name for null. */
+  /** Writes null as an empty name. */
   private static void writeNodeOrNone(Output output, @Nullable NodeId node) {
     Fields.writeName(output, node == null ? "" : node.value());
   }
@@ -214,7 +214,7 @@ final class AdminCodec {
   }
 
   /**
-   * @throws MalformedBytesException if it is none; nothing else is thrown
+   * @throws MalformedBytesException for any invalid input
    */
   static RemoteAnswer answer(Bytes content) {
     return read(
@@ -438,7 +438,7 @@ final class AdminCodec {
   private static <T> T read(Bytes content, Function<Input, T> reader) {
     try {
       Input input = new Input(content.array());
-      return reader.apply(input); // what follows is of a later version
+      return reader.apply(input); // trailing bytes come from a later version and are ignored
     } catch (MalformedBytesException malformed) {
       throw malformed;
     } catch (RuntimeException malformed) {

@@ -4,20 +4,19 @@ import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.Carried;
 
 /**
- * A {@link RemoteQuestion} or an {@link RemoteAnswer} on its way. Its own layout never changes, so
- * that a process of another version is understood so far that it can be told so.
+ * The envelope of a {@link RemoteQuestion} or a {@link RemoteAnswer}. Its layout never changes, so that processes can always detect and report a version mismatch.
  *
- * @param process Artery address of who says it
- * @param number of the question; 0 if nobody asked
- * @param version of the content
- * @param content as {@link AdminCodec} writes it
+ * @param process the sender's Artery address
+ * @param number the request id; 0 for an unsolicited answer
+ * @param version the format version of the content
+ * @param content the bytes from {@link AdminCodec}
  */
 record AdminMessage(String process, long number, int version, boolean isAnswer, Bytes content)
     implements Carried {
-  /** Fits into the smallest frame of Artery. */
+  /** Content up to this size fits into Artery's smallest frame. */
   private static final int SMALL_BYTES = 16 << 10;
 
-  /** Heartbeats must not wait behind a part of a backup. */
+  /** Large messages count as bulk traffic, so that backup data does not delay heartbeats. */
   @Override
   public boolean isBulk() {
     return content.array().length > SMALL_BYTES;

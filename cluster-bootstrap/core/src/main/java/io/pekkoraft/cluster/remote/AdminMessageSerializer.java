@@ -10,8 +10,7 @@ import io.pekkoraft.message.Bytes;
 import io.pekkoraft.transport.Transport;
 
 /**
- * Bytes of what is {@link AdminMessage}, version 1 for good: a {@link Frame} with the magic {@code
- * 'O'}.
+ * Serializes an {@link AdminMessage} as a {@link Frame} with magic {@code 'O'}. The frame version is always 1.
  */
 public final class AdminMessageSerializer extends FrameSerializer {
   private static final String VERSION = "version";

@@ -11,9 +11,9 @@ import io.pekkoraft.layout.LogValues;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.persistence.snapshot.IncomingBackup;
 
-/** The part of {@link AdminCodec} that fetches backups. A question and its answer have one kind. */
+/** Encodes the backup messages for {@link AdminCodec}. A request and its reply share a type byte. */
 final class BackupCodec {
-  /** As a question it follows the kind that asks for the groups, so that older releases answer. */
+  /** In a request, this byte is appended to a request for the group list, so that older releases still answer. */
   static final int INVENTORY = 30;
 
   static final int STEP = 31;

@@ -30,20 +30,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks other processes about their groups, and answers what they ask about those of this one. Any
- * process that may speak to this process at all may also change the members of its groups. One in
- * each actor system. Safe to use from any thread.
+ * Sends administration requests to other processes, and answers their requests about the local groups. There is no separate authorization: any process that can connect may change the members of a group. Thread-safe.
  */
 public final class RemoteAdmin implements Extension {
-  /** The actor system of who knows a member by host and port alone, and not its system's name. */
+  /** The actor system name of a tool that knows a member's host and port, but not its system name. */
   public static final String SEEKER = "pekko-raft-seeker";
 
-  /** Below {@code /system}; no group's member has it, whatever the group is called. */
+  /** The actor's name below {@code /system}. It cannot clash with the actor of any group. */
   public static final String NAME = "pekko-raft.questions";
 
   private static final Logger LOG = LoggerFactory.getLogger(RemoteAdmin.class);
   private static final String DISPATCHER = "pekko-raft.dispatcher";
-  private static final long NOBODY_ASKED = 0;
+  private static final long UNSOLICITED = 0;
   private static final Id ID = new Id();
 
   /** Answers the questions that are about forming groups. */
@@ -72,7 +70,7 @@ public final class RemoteAdmin implements Extension {
   private final ActorSystem<?> system;
   private final String own;
   private final Map<Long, Waiting> waiting = new ConcurrentHashMap<>();
-  private final AtomicLong lastNumber = new AtomicLong(NOBODY_ASKED);
+  private final AtomicLong lastNumber = new AtomicLong(UNSOLICITED);
   private final CompletableFuture<String> presented = new CompletableFuture<>();
   private volatile List<String> systemGroups = List.of();
   private volatile Supplier<? extends Map<String, ? extends RaftGroup>> groups = Map::of;
@@ -88,7 +86,7 @@ public final class RemoteAdmin implements Extension {
             .start(
                 Behaviors.receiveMessage(
                     sent -> {
-                      hear(sent);
+                      onMessage(sent);
                       return Behaviors.same();
                     }),
                 NAME,
@@ -104,7 +102,7 @@ public final class RemoteAdmin implements Extension {
   // --- answering
 
   /**
-   * From now on questions are answered.
+   * Starts answering requests about the given groups.
    *
    * @param present this process's groups, by name
    * @param ofSystem the names of the groups that are not the application's
@@ -115,35 +113,35 @@ public final class RemoteAdmin implements Extension {
     groups = present;
   }
 
-  /** From now on the questions about forming groups are answered. */
+  /** Starts answering requests about forming groups. */
   public void answerFor(Forming answers) {
     forming = answers;
   }
 
-  /** From now on backups can be fetched from this process. */
+  /** Starts answering requests for backups. */
   public void answerFor(Source backups) {
     source = backups;
   }
 
   /**
-   * Tells a process that looks for this one under another name who is here.
+   * Sends this process's full address to a {@link #SEEKER} that has tried to connect under another system name.
    *
-   * @param seeker its Artery address
+   * @param seeker the seeker's Artery address
    */
   public static void present(ActorSystem<?> system, String seeker) {
     if (system.hasExtension(ID)) {
       RemoteAdmin questions = of(system);
-      questions.answer(seeker, NOBODY_ASKED, AdminCodec.of(questions.groups()));
+      questions.answer(seeker, UNSOLICITED, AdminCodec.of(questions.groups()));
     }
   }
 
-  private void hear(AdminMessage sent) {
+  private void onMessage(AdminMessage sent) {
     if (sent.isAnswer()) {
       onAnswer(sent);
       return;
     }
     if (sent.version() != AdminCodec.VERSION) {
-      answer(sent.process(), sent.number(), new Bytes(new byte[0])); // which names our version
+      answer(sent.process(), sent.number(), new Bytes(new byte[0])); // reports our version
       return;
     }
     try {
@@ -222,17 +220,15 @@ public final class RemoteAdmin implements Extension {
   // --- asking
 
   /**
-   * Asks a process.
+   * Sends a request to a process.
    *
    * @param process its Artery address, as {@code pekko://system@host:port}
-   * @return completed when {@code timeout} is over at the latest: then with a {@link
-   *     TimeoutException}; with an {@link UnsupportedOperationException} if the process speaks
-   *     another version
+   * @return a stage with the answer. It fails with a {@link TimeoutException} after the timeout, or with an {@link UnsupportedOperationException} if the process uses another format version
    */
   public CompletionStage<RemoteAnswer> ask(
       String process, RemoteQuestion question, Duration timeout) {
-    // Not those of an earlier process at this address, which may be answered still.
-    lastNumber.compareAndSet(NOBODY_ASKED, TimeAndChance.of(system).newBootId());
+    // Start at a random id, because answers for an earlier process at this address may still arrive.
+    lastNumber.compareAndSet(UNSOLICITED, TimeAndChance.of(system).newBootId());
     long number = lastNumber.incrementAndGet();
     CompletableFuture<RemoteAnswer> answer = new CompletableFuture<>();
     waiting.put(number, new Waiting(process, answer));
@@ -247,7 +243,7 @@ public final class RemoteAdmin implements Extension {
                 system.executionContext());
     try {
       send(process, number, false, AdminCodec.of(question));
-    } catch (IllegalArgumentException unfit) { // the address, or what is asked
+    } catch (IllegalArgumentException unfit) { // the address or the request is invalid
       answer.completeExceptionally(unfit);
     }
     return answer.whenComplete(
@@ -257,13 +253,13 @@ public final class RemoteAdmin implements Extension {
         });
   }
 
-  /** Completed with the address of the first process that was {@link #present presented} here. */
+  /** Returns a stage with the address of the first process that responds through {@link #present}. */
   public CompletionStage<String> presented() {
     return presented;
   }
 
   private void onAnswer(AdminMessage sent) {
-    if (sent.number() == NOBODY_ASKED) {
+    if (sent.number() == UNSOLICITED) {
       presented.complete(sent.process());
       return;
     }

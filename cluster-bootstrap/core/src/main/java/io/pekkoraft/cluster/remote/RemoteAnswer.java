@@ -11,18 +11,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** What a process answers to a {@link RemoteQuestion}. */
+/** The reply to a {@link RemoteQuestion}. */
 public sealed interface RemoteAnswer {
 
   /**
-   * The groups that have a member there: also the answer to who asks about any other one.
+   * The groups that have a member in the process. This is also the reply to a request about an unknown group.
    *
-   * @param names of the application's groups, sorted
-   * @param coordination the group behind singletons and leases; empty if it has none there
+   * @param names the sorted names of the application's groups
+   * @param coordination the name of the coordination group; empty if the process has no member of it
    */
   record Groups(List<String> names, String coordination) implements RemoteAnswer {
 
-    /** All of them. */
+    /** Returns all names, including that of the coordination group. */
     public List<String> all() {
       List<String> all = new ArrayList<>(names);
       if (!coordination.isEmpty()) {
@@ -33,9 +33,9 @@ public sealed interface RemoteAnswer {
   }
 
   /**
-   * What can be backed up from the process.
+   * The groups that can be backed up from the process.
    *
-   * @param partitions the groups that have to be backed up at one moment, wherever they are
+   * @param partitions all journal partitions, including those on other processes. They must be backed up at one point in time
    * @param processes the addresses of the other processes that it knows
    * @param idle the groups in its data directory whose members do not run
    */
@@ -64,25 +64,25 @@ public sealed interface RemoteAnswer {
   /**
    * The result of a {@link RemoteQuestion.Backup}.
    *
-   * @param index as the step says; for a read, 0 while the backup is still being written
+   * @param index the result, whose meaning depends on the step. For a read, 0 while the backup is still being written
    * @param failure empty if the step was done
    */
   record Backup(long index, Bytes bytes, String failure) implements RemoteAnswer {}
 
-  /** How the member is. */
+  /** The status of the member. */
   record Status(RaftStatus status) implements RemoteAnswer {}
 
-  /** Why it is so. */
+  /** The member's explanation of its status. */
   record Why(Explanation explanation) implements RemoteAnswer {}
 
-  /** Who the process is, and what its members of the groups in question could do. */
+  /** The identity of the process, and whether its members could form the requested groups. */
   record Founding(String cluster, NodeId node, boolean witness, Map<String, Founder> groups)
       implements RemoteAnswer {}
 
   /**
    * A member as a possible founder of its group.
    *
-   * @param remark why it cannot form the group; while it waits, a backup of an earlier history
+   * @param remark the reason for {@code CANNOT_FORM}. For {@code WAITS}, a description of any backup of an earlier history
    */
   record Founder(long incarnation, Stage stage, String remark) {
 
@@ -97,17 +97,17 @@ public sealed interface RemoteAnswer {
   /**
    * The result of {@link RemoteQuestion.Init}.
    *
-   * @param groups those that exist now or, if none was named, those that could be formed
-   * @param obstacles why other groups were not formed, or could not be
-   * @param backups of earlier histories of the groups that could be formed
+   * @param groups the requested groups that now exist or, if none was requested, the groups that could be formed
+   * @param obstacles the reasons why other groups were not formed, or could not be
+   * @param backups descriptions of any earlier backups of the groups that could be formed
    */
   record Init(
       List<String> founders, List<String> groups, List<String> obstacles, List<String> backups)
       implements RemoteAnswer {}
 
-  /** What became of the change. */
+  /** The outcome of a membership change. */
   record Changed(MembershipOutcome outcome) implements RemoteAnswer {}
 
-  /** What became of the transfer. */
+  /** The outcome of a leadership transfer. */
   record Transferred(TransferOutcome outcome) implements RemoteAnswer {}
 }

@@ -7,15 +7,14 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What a process may ask another one. */
+/** An administration request to another process. */
 public sealed interface RemoteQuestion {
 
-  /** Which groups have a member there? */
+  /** Requests the names of the groups that have a member in the process. */
   record Groups() implements RemoteQuestion {}
 
   /**
-   * What could be backed up from there? A process of release 0.3.0 or older takes this for {@link
-   * Groups}.
+   * Requests the groups that can be backed up. Releases up to 0.3.0 read this as {@link Groups}.
    */
   record Inventory() implements RemoteQuestion {}
 
@@ -23,19 +22,18 @@ public sealed interface RemoteQuestion {
    * One step of fetching a backup from the process.
    *
    * @param run a random number that all steps of one set have in common
-   * @param attempt counts the tries within the run. A step of an earlier one is ignored
-   * @param position see the steps
-   * @param length the bytes to read
+   * @param attempt the number of the attempt within the run. Steps of earlier attempts are ignored
+   * @param position an argument whose meaning depends on the step
+   * @param length the number of bytes to read
    */
   record Backup(Step step, long run, int attempt, String group, long position, int length)
       implements RemoteQuestion {
     /** The names are part of the wire format. */
     public enum Step {
-      /** The leader lets commands wait for a moment, and answers with its last index. */
+      /** Briefly pause ("hold") new commands on the leader, and answer with its last index. */
       HOLD,
       /**
-       * Begin a backup that has the entry at the position, or a possibly stale one for 0. The
-       * answer is its last index.
+       * Begin a backup that includes the entry whose index is the position, and answer with the backup's last index. Position 0 allows a stale backup.
        */
       BEGIN,
       /** Answer with the index of a linearizable read, and end the attempt's hold. */
@@ -46,13 +44,12 @@ public sealed interface RemoteQuestion {
       READ,
       /** The group's backup is no longer needed. */
       CLOSE,
-      /** The run goes on, so keep its backups. */
+      /** Keep the run's backups open. */
       KEEP,
       /** The run is over. */
       END,
       /**
-       * Answer with 1 if the application has deleted the group there, and otherwise 0. A position
-       * other than 0 limits that to so many seconds ago.
+       * Answer with 1 if the group was deleted in the process, and otherwise with 0. A nonzero position is the maximum age of the deletion, in seconds.
        */
       DELETED,
       /**
@@ -63,32 +60,32 @@ public sealed interface RemoteQuestion {
     }
   }
 
-  /** How is the group's member there? */
+  /** Requests the status of a group's member. */
   record Status(String group) implements RemoteQuestion {}
 
-  /** Why is it so? */
+  /** Requests a member's explanation of its status. */
   record Why(String group) implements RemoteQuestion {}
 
   /**
-   * Could the members there form these groups?
+   * Asks whether the process's members could form these groups, and delivers permissions to do so.
    *
-   * @param groups empty for all groups that are meant for all processes
-   * @param permitted the founders that may form a group from now on, by its name
+   * @param groups the group names; empty for every group that runs on all processes
+   * @param permitted the founders that may now form a group, by group name
    */
   record Founding(List<String> groups, Map<String, Configuration> permitted)
       implements RemoteQuestion {}
 
   /**
-   * Form these groups on the members that are listed there.
+   * Asks the process to form these groups on the members that its configuration lists.
    *
-   * @param groups empty to form none, and to ask which could be formed
+   * @param groups the group names; empty to only ask which groups could be formed
    */
   record Init(List<String> groups, Duration timeout) implements RemoteQuestion {}
 
-  /** As {@link io.pekkoraft.api.RaftGroup#changeMembers}. */
+  /** Calls {@link io.pekkoraft.api.RaftGroup#changeMembers}. */
   record Change(String group, Configuration expected, Configuration wanted, Duration timeout)
       implements RemoteQuestion {}
 
-  /** As {@link io.pekkoraft.api.RaftGroup#transferLeadership}. */
+  /** Calls {@link io.pekkoraft.api.RaftGroup#transferLeadership}. */
   record Transfer(String group, @Nullable NodeId to, Duration timeout) implements RemoteQuestion {}
 }

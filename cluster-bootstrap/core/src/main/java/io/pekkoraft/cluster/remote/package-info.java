@@ -1,6 +1,5 @@
 /**
- * Administration over Artery: the questions that a process without a member asks about the groups
- * of another one. Start at {@link io.pekkoraft.cluster.remote.RemoteAdmin}.
+ * Remote administration: requests about the groups of another process. The sender needs no member of its own. Start at {@link io.pekkoraft.cluster.remote.RemoteAdmin}.
  */
 @InternalApi
 @NullMarked

@@ -17,7 +17,7 @@ class IntroductionSerializerTest {
   private final IntroductionSerializer serializer = new IntroductionSerializer();
 
   @Test
-  void everything_comes_back_as_it_was() {
+  void introductions_survive_a_round_trip() {
     Introduction client = new Introduction("shop", null, 0, 9, "pekko://shop@h:1", false);
     for (Introduction introduction : List.of(MEMBER, client)) {
       byte[] bytes = serializer.toBinary(introduction);
@@ -28,7 +28,7 @@ class IntroductionSerializerTest {
   }
 
   @Test
-  void cut_and_changed_bytes_give_the_named_exception_and_nothing_else() {
+  void truncated_or_corrupted_bytes_are_rejected_as_malformed() {
     SplittableRandom random = new SplittableRandom(1);
     byte[] good = serializer.toBinary(MEMBER);
     for (int run = 0; run < 20_000; run++) {

@@ -19,7 +19,7 @@ class KnownMembersTest {
   }
 
   @Test
-  void a_member_is_where_it_says_itself() {
+  void a_member_confirms_its_address_by_introducing_itself() {
     Introduction b = of(B, 2, 20, "b:1");
     assertThat(known.hear(b)).isEqualTo(new Found.Member(b));
     assertThat(known.hear(b)).isEqualTo(new Found.Nothing());
@@ -29,7 +29,7 @@ class KnownMembersTest {
   }
 
   @Test
-  void who_is_known_stays_while_it_answers_and_is_replaced_when_it_is_silent() {
+  void a_known_process_is_kept_while_it_answers_and_replaced_when_it_is_silent() {
     Introduction b = of(B, 2, 20, "b:1");
     Introduction other = of(B, 9, 90, "b:9");
     known.hear(b);
@@ -44,14 +44,14 @@ class KnownMembersTest {
   }
 
   @Test
-  void a_restart_at_the_same_address_is_no_dispute() {
+  void a_restart_at_the_same_address_is_accepted_without_a_dispute() {
     known.hear(of(B, 2, 20, "b:1"));
     Introduction again = of(B, 2, 21, "b:1");
     assertThat(known.hear(again)).isEqualTo(new Found.Member(again));
   }
 
   @Test
-  void who_has_joined_the_group_is_a_member_though_it_is_not_listed() {
+  void an_admitted_node_is_accepted_even_if_it_is_not_listed() {
     Introduction d = of(NodeId.of("d"), 4, 40, "d:1");
     assertThat(known.hear(d)).isInstanceOf(Found.Stranger.class);
     known.admit(NodeId.of("d"), 4);
@@ -59,7 +59,7 @@ class KnownMembersTest {
   }
 
   @Test
-  void a_joining_node_asks_every_process_until_it_knows_a_group() {
+  void a_joining_node_accepts_unlisted_nodes_until_it_knows_a_group() {
     KnownMembers joining = new KnownMembers(self, Set.of(A), true);
     assertThat(joining.complete()).isFalse();
     Introduction b = of(B, 2, 20, "b:1");
@@ -70,7 +70,7 @@ class KnownMembersTest {
   }
 
   @Test
-  void only_the_data_directory_that_a_group_admits_is_a_member() {
+  void a_member_is_accepted_only_with_the_data_directory_that_its_group_admitted() {
     known.hear(of(B, 9, 90, "b:9"));
     known.admit(B, 2);
     assertThat(known.complete()).isFalse();
@@ -83,14 +83,14 @@ class KnownMembersTest {
   }
 
   @Test
-  void a_member_that_came_back_to_one_group_is_where_its_directory_is() {
+  void a_member_that_rejoined_one_group_is_still_recognized_by_its_data_directory() {
     known.admit(B, Incarnation.another(2, 0x1234_5678_0000_0009L));
     Introduction b = of(B, 2, 20, "b:1");
     assertThat(known.hear(b)).isEqualTo(new Found.Member(b));
   }
 
   @Test
-  void another_process_of_the_own_id_is_noticed_but_not_the_own_echo() {
+  void another_process_with_the_same_id_is_a_duplicate_but_the_node_itself_is_not() {
     assertThat(known.hear(self)).isEqualTo(new Found.Nothing());
     Introduction copy = of(A, 1, 11, "x:1");
     assertThat(known.hear(copy)).isEqualTo(new Found.DuplicateProcess(copy));
@@ -99,7 +99,7 @@ class KnownMembersTest {
   }
 
   @Test
-  void clients_and_strangers_are_no_members() {
+  void clients_unlisted_nodes_and_other_clusters_are_not_accepted_as_members() {
     assertThat(known.hear(new Introduction("shop", null, 0, 5, "pekko://s@x:1", true)))
         .isEqualTo(new Found.Nothing());
     assertThat(known.hear(of(NodeId.of("x"), 4, 40, "x:1")))

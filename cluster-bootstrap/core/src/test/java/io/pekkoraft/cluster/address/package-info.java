@@ -1,4 +1,4 @@
-/** How members are found: the rules, and what is said. */
+/** Tests of address discovery and its messages. */
 @NullMarked
 package io.pekkoraft.cluster.address;
 

@@ -27,14 +27,14 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A restore refuses a directory from which something is missing, and no other. */
+/** Tests how a restore detects missing backups, and that it raises no false alarms. */
 class IncompleteCopyTest {
   @TempDir Path backups;
   @TempDir Path elsewhere;
 
   /** A script that copies only *.backup leaves the files of incremental backups behind. */
   @Test
-  void a_restore_does_not_leave_that_group_out() throws IOException {
+  void a_restore_fails_if_an_incremental_backup_lacks_its_files() throws IOException {
     Path whole = backUp("kv");
     backUp("journal");
     Files.move(backups.resolve("journal.backup.files"), elsewhere.resolve("left"));
@@ -45,7 +45,7 @@ class IncompleteCopyTest {
   }
 
   @Test
-  void groups_that_are_numbered_from_one_are_not_taken_for_partitions() throws IOException {
+  void groups_that_are_numbered_from_one_are_not_treated_as_partitions() throws IOException {
     backUp("orders-1-of-2");
     backUp("orders-2-of-2");
 
@@ -53,7 +53,7 @@ class IncompleteCopyTest {
   }
 
   @Test
-  void a_group_whose_snapshot_is_a_stream_is_not_taken_for_a_partition() throws Exception {
+  void a_group_whose_snapshot_is_a_stream_is_not_treated_as_a_partition() throws Exception {
     byte[] state = new byte[9];
     String hash = HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(state));
     GroupIdentity group = new GroupIdentity("c", "orders-0-of-2", 1);
@@ -79,7 +79,7 @@ class IncompleteCopyTest {
   }
 
   @Test
-  void a_restore_does_not_go_back_to_an_earlier_epoch_by_itself() throws IOException {
+  void a_restore_does_not_silently_fall_back_to_an_earlier_epoch() throws IOException {
     backUp("kv");
     backUp(new GroupIdentity("c", "kv", (1L << 32) + 1), "later");
     Files.move(backups.resolve("later.backup.files"), elsewhere.resolve("left"));

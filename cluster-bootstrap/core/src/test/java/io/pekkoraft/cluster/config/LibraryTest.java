@@ -8,13 +8,13 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code OtherLibrariesIT} runs the checks with libraries that are really old. */
+/** Tests the version check with made-up requirements. {@code OtherLibrariesIT} uses real old jars. */
 class LibraryTest {
   private static final ClassLoader LOADER = LibraryTest.class.getClassLoader();
 
   @ParameterizedTest
   @CsvSource({"org.slf4j.LaterClass,", "org.slf4j.Logger, laterMethod"})
-  void a_version_without_what_is_needed_is_named_with_the_version_that_has_it(
+  void the_error_for_an_old_library_names_its_jar_and_the_required_version(
       String neededClass, @Nullable String method) {
     Library library = new Library("SLF4J", "9.0", "org.slf4j.Logger", neededClass, method);
 

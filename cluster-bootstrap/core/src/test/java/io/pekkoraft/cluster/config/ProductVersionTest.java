@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class ProductVersionTest {
   @Test
-  void the_version_is_that_of_the_pom() throws IOException {
+  void the_version_matches_the_pom() throws IOException {
     assertThat(Files.readAllLines(Checkout.file("pom.xml")))
         .filteredOn(line -> line.startsWith("  <version>"))
         .as("change ProductVersion together with the POMs")

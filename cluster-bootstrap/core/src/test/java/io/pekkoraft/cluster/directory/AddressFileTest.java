@@ -15,7 +15,7 @@ class AddressFileTest {
   @TempDir Path data;
 
   @Test
-  void what_was_written_last_is_read() throws IOException {
+  void read_returns_the_last_written_addresses() throws IOException {
     AddressFile file = new AddressFile(DirectoryStorage.open(data));
     assertThat(file.read()).isEmpty();
     file.write(Map.of(NodeId.of("a"), "pekko://s@h:1"));
@@ -27,7 +27,7 @@ class AddressFileTest {
   }
 
   @Test
-  void a_damaged_one_is_as_good_as_none() throws IOException {
+  void a_damaged_file_is_read_as_empty() throws IOException {
     AddressFile file = new AddressFile(DirectoryStorage.open(data));
     file.write(Map.of(NodeId.of("a"), "pekko://s@h:1"));
     Path path = data.resolve("ADDRESSES");

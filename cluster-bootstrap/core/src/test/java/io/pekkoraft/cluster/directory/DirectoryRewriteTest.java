@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A person is told to delete a directory only if it is unfinished work. */
+/** Tests the replacement of a data directory. Errors may advise deleting only unfinished directories. */
 @Tag("slow")
 class DirectoryRewriteTest {
   private static final DirectoryRewrite.Content NO_GROUP = (data, log) -> {};
@@ -29,7 +29,7 @@ class DirectoryRewriteTest {
   private Path target;
 
   @BeforeEach
-  void nameIt() {
+  void chooseTarget() {
     target = directory.resolve("target");
   }
 
@@ -38,7 +38,7 @@ class DirectoryRewriteTest {
   }
 
   @Test
-  void a_full_disk_is_told_with_the_directory_that_is_left() {
+  void the_error_for_a_full_disk_names_the_unfinished_directory() {
     DirectoryRewrite.Content full =
         (data, log) -> {
           throw new IOException("No space left on device");
@@ -49,7 +49,7 @@ class DirectoryRewriteTest {
   }
 
   @Test
-  void a_disk_without_room_is_refused_with_both_sizes() throws IOException {
+  void the_error_for_too_little_space_states_the_needed_and_the_free_bytes() throws IOException {
     long huge = Long.MAX_VALUE / 2;
     DirectoryRewrite.requireRoom(target.resolve("below"), 1);
     assertThatThrownBy(() -> DirectoryRewrite.requireRoom(target.resolve("below"), huge))
@@ -59,7 +59,7 @@ class DirectoryRewriteTest {
   }
 
   @Test
-  void a_refusal_half_way_is_told_with_the_directory_that_is_left() {
+  void an_operator_error_during_the_write_names_the_unfinished_directory() {
     DirectoryRewrite.Content refused =
         (data, log) -> {
           Files.createFile(target.resolve(DataDirectory.GROUP + "orders"));
@@ -71,7 +71,7 @@ class DirectoryRewriteTest {
   }
 
   @Test
-  void the_files_that_a_disk_which_was_full_already_has_left_are_not_in_the_way()
+  void files_left_by_an_attempt_on_a_full_disk_do_not_block_a_retry()
       throws IOException {
     Files.createDirectory(target);
     Files.createFile(target.resolve("lock"));
@@ -81,7 +81,7 @@ class DirectoryRewriteTest {
   }
 
   @Test
-  void a_directory_that_another_process_has_just_taken_is_not_to_be_deleted() throws IOException {
+  void the_error_for_a_locked_directory_does_not_advise_deleting_it() throws IOException {
     Storage taken = new DirectoryStorageProvider().open(target);
     try (taken) {
       assertThatThrownBy(() -> write(NO_GROUP))
@@ -92,7 +92,7 @@ class DirectoryRewriteTest {
   }
 
   @Test
-  void a_finished_directory_is_not_to_be_deleted() throws IOException {
+  void the_error_for_a_finished_directory_does_not_advise_deleting_it() throws IOException {
     write(NO_GROUP);
     assertThatThrownBy(() -> write(NO_GROUP))
         .hasMessageContaining("is not empty")
@@ -100,7 +100,7 @@ class DirectoryRewriteTest {
   }
 
   @Test
-  void one_that_was_finished_and_never_put_in_place_is_to_be_deleted() throws IOException {
+  void the_error_for_a_leftover_temporary_directory_advises_deleting_it() throws IOException {
     target = directory.resolve("a.anew");
     write(NO_GROUP);
     assertThatThrownBy(() -> new DirectoryRewrite(directory.resolve("a")).replace(into -> {}))
@@ -108,7 +108,7 @@ class DirectoryRewriteTest {
   }
 
   @Test
-  void a_finished_target_is_not_to_be_deleted_whatever_its_name() throws IOException {
+  void a_finished_target_with_a_temporary_name_is_not_treated_as_a_leftover() throws IOException {
     target = directory.resolve("mine.anew");
     write(NO_GROUP);
     assertThatThrownBy(() -> write(NO_GROUP))
@@ -128,7 +128,7 @@ class DirectoryRewriteTest {
   }
 
   @Test
-  void a_volume_gets_new_content_and_keeps_each_earlier_one_inside() throws IOException {
+  void replacing_the_content_of_a_volume_keeps_the_old_content_in_subdirectories() throws IOException {
     writeWith(target, "first");
     Files.createDirectory(target.resolve("lost+found"));
     DirectoryRewrite volume = new DirectoryRewrite(target, true);

@@ -54,7 +54,7 @@ class DiskSpaceTest {
   }
 
   @Test
-  void a_low_disk_has_room_again_only_at_a_quarter_more() {
+  void a_low_disk_recovers_only_when_it_exceeds_the_margin_by_a_quarter() {
     volume.total = 10_000 * MIB;
     assertThat(isLowWith(0)).isTrue();
 
@@ -68,7 +68,7 @@ class DiskSpaceTest {
     return space.isLow();
   }
 
-  /** Has a size, but no files. */
+  /** A storage stub with a size, but no files. */
   private static final class Volume implements Storage {
     long total;
     long free;

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A group that has grown from one member, whose settings still list only itself. */
+/** Tests data loss in a group that has grown from one founder, whose settings still list only that founder. */
 @Tag("slow")
 class GrownGroupTest {
   private final OperatedGroup group = new OperatedGroup(4, "");
@@ -113,7 +113,7 @@ class GrownGroupTest {
   }
 
   @Test
-  void a_further_group_that_has_lost_its_only_log_is_not_formed_again_until_it_is_deleted() {
+  void another_group_that_has_lost_its_only_log_is_not_formed_again_until_it_is_deleted() {
     GroupIdentity established = grow();
     startNewGroup();
     group.restartWithoutLog("a");
@@ -134,7 +134,7 @@ class GrownGroupTest {
   }
 
   @Test
-  void the_founder_on_an_empty_disk_confirms_nothing_until_it_is_back_in_its_group() {
+  void the_founder_on_an_empty_disk_confirms_no_write_until_it_has_rejoined() {
     GroupIdentity established = grow();
     group.restartOnEmptyDisk("a");
     group.await("a confirms a write", () -> group.confirmsWrite("a"));
@@ -143,7 +143,7 @@ class GrownGroupTest {
   }
 
   @Test
-  void a_second_group_that_was_formed_during_a_cut_ends_when_the_first_is_heard() {
+  void a_second_group_formed_during_a_network_partition_ends_when_the_network_heals() {
     GroupIdentity established = grow();
     group.cluster.isolate("a");
     group.restartOnEmptyDisk("a");
@@ -156,7 +156,7 @@ class GrownGroupTest {
   }
 
   @Test
-  void the_founder_comes_back_from_a_lost_log_however_long_the_others_are_silent() {
+  void a_founder_that_lost_its_log_waits_for_the_others_and_then_rejoins() {
     GroupIdentity established = grow();
     group.cluster.isolate("a");
     group.restartWithoutLog("a");
@@ -169,7 +169,7 @@ class GrownGroupTest {
   }
 
   @Test
-  void the_founder_comes_back_if_it_restarts_after_it_found_its_group_and_before_its_admission() {
+  void the_founder_rejoins_after_a_restart_between_finding_its_group_and_being_admitted() {
     GroupIdentity established = grow();
     group.cluster.cutOneWay("a", "b");
     group.cluster.cutOneWay("a", "c");
@@ -181,7 +181,7 @@ class GrownGroupTest {
   }
 
   @Test
-  void the_founder_comes_back_from_the_loss_of_its_identity_file() {
+  void the_founder_rejoins_after_losing_its_identity_file() {
     GroupIdentity established = grow();
     group.cluster.crash("a");
     group.cluster.machine("a").disk().lose("/data", DataDirectory.IDENTITY);
@@ -244,7 +244,7 @@ class GrownGroupTest {
   }
 
   @Test
-  void a_second_group_with_data_gives_way_once_a_majority_of_the_first_has_been_heard() {
+  void a_second_group_with_data_is_abandoned_once_a_majority_of_the_first_is_reachable() {
     GroupIdentity established = grow();
     group.cluster.crash("b");
     group.cluster.crash("c");
@@ -257,7 +257,7 @@ class GrownGroupTest {
   }
 
   @Test
-  void a_member_whose_volume_was_not_mounted_for_one_start_comes_back_on_that_volume() {
+  void a_member_that_was_started_once_without_its_volume_rejoins_when_the_volume_is_back() {
     GroupIdentity established = grow();
     for (String member : new String[] {"c", "a"}) {
       group.cluster.crash(member);

@@ -24,21 +24,21 @@ class SessionsFileTest {
   }
 
   @Test
-  void who_begins_outlives_those_that_began_before() {
+  void beginning_a_session_returns_the_earlier_sessions() {
     assertThat(file.begin(new SessionId(HERE, -5))).isEmpty();
     assertThat(file.begin(new SessionId(HERE, 7))).containsExactly(-5L);
     assertThat(file.begin(new SessionId(HERE, 3))).containsExactly(-5L, 7L);
   }
 
   @Test
-  void at_another_address_somebody_may_run_on_the_original_of_this_copy() {
+  void sessions_at_another_address_are_not_reported_as_ended() {
     file.begin(new SessionId(HERE, 1));
     assertThat(file.begin(new SessionId("pekko://s@elsewhere:1", 2))).isEmpty();
     assertThat(file.begin(new SessionId(HERE, 3))).containsExactly(1L);
   }
 
   @Test
-  void only_the_newest_are_kept() {
+  void only_the_newest_sessions_are_kept() {
     for (int bootId = 1; bootId <= 20; bootId++) {
       file.begin(new SessionId(HERE, bootId));
     }
@@ -46,7 +46,7 @@ class SessionsFileTest {
   }
 
   @Test
-  void a_damaged_one_says_nothing_and_is_replaced() throws IOException {
+  void a_damaged_file_is_ignored_and_replaced() throws IOException {
     file.begin(new SessionId(HERE, 1));
     Path path = data.resolve("SESSIONS");
     Files.writeString(path, Files.readString(path).replace("0001", "0002"));

@@ -18,8 +18,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A data directory on a volume that belongs to root and to a group, as Kubernetes mounts it for a
- * pod with {@code runAsUser} and {@code fsGroup}. Only root can become the users that this needs.
+ * Tests a data directory on a volume that is owned by root and a Unix group, as Kubernetes mounts it for a pod with {@code runAsUser} and {@code fsGroup}. The test switches users, so it runs only as root.
  */
 @EnabledIf("canBecomeAnotherUser")
 @Tag("extended")
@@ -38,7 +37,7 @@ class SharedVolumeTest {
     }
   }
 
-  /** Opens a data directory and one of its groups, as the user that this process belongs to. */
+  /** A child process that opens a data directory and one of its groups. */
   static final class Node {
     private Node() {}
 
@@ -55,7 +54,7 @@ class SharedVolumeTest {
     }
   }
 
-  /** May read all files, as the class path may be where only root can, but not write them. */
+  /** Returns the command prefix for running as a user. The process may read all files, because the class path may be readable only by root. */
   private static List<String> as(int user) {
     return List.of(
         "setpriv",
@@ -86,16 +85,16 @@ class SharedVolumeTest {
   }
 
   @Test
-  void it_serves_a_node_whose_group_may_write_also_after_a_change_of_its_user() throws Exception {
+  void a_group_writable_volume_is_accepted_even_after_the_user_changes() throws Exception {
     assertThat(open(1500, volume)).isEqualTo("opened");
-    // What Kubernetes does at each mount.
+    // Kubernetes does this at each mount.
     shell("chown -R :" + GROUP + " . && chmod -R g+rwX . && find . -type d -exec chmod g+s {} +");
     assertThat(open(1600, volume)).isEqualTo("opened");
     assertThat(open(1600, volume.resolve("node"))).isEqualTo("opened");
   }
 
   @Test
-  void it_is_refused_with_what_helps_if_others_can_read_or_write_it() throws Exception {
+  void a_volume_that_others_can_access_is_rejected_with_a_chmod_command() throws Exception {
     shell("chmod o+w .");
     String chmod = "as its owner 'root': chmod -R o-rwx '" + volume + "'.";
     assertThat(open(1500, volume)).contains("can change what is in it").endsWith(chmod);
@@ -109,7 +108,7 @@ class SharedVolumeTest {
   }
 
   @Test
-  void it_is_refused_with_what_helps_if_the_node_cannot_write_it() throws Exception {
+  void a_volume_that_the_node_cannot_write_is_rejected_with_a_chown_command() throws Exception {
     shell("chmod g-w .");
     assertThat(open(1500, volume))
         .contains("belongs to the user 'root'")

@@ -13,7 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An archive stands for Windows here, because it has no POSIX permissions either. */
+/** Uses a ZIP file system in place of Windows, because neither has POSIX permissions. */
 class WindowsDirectoryTest {
   @TempDir Path parent;
 

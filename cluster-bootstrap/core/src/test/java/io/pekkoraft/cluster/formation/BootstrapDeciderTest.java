@@ -28,14 +28,14 @@ class BootstrapDeciderTest {
   private static final FormationState STARTED = new FormationState(Step.STARTED, PROPOSAL);
 
   @Test
-  void the_coordinator_proposes_when_all_have_shown_the_same_list() {
+  void the_coordinator_proposes_when_all_nodes_have_reported_the_same_list() {
     assertThat(decide("a", NEW, says("b", NEW)))
         .isEqualTo(new KeepProbing(List.of("c at 127.0.0.1:2553 has not answered")));
     assertThat(decide("a", NEW, says("b", NEW), says("c", NEW))).isEqualTo(new Promise(PROPOSAL));
   }
 
   @Test
-  void nobody_else_proposes() {
+  void only_the_coordinator_proposes() {
     assertThat(decide("b", NEW, says("a", NEW), says("c", NEW)))
         .isEqualTo(new KeepProbing(List.of("'a' has not proposed to form the group yet")));
     assertThat(decide("b", NEW, says("c", PROMISED))).isInstanceOf(KeepProbing.class);
@@ -52,7 +52,7 @@ class BootstrapDeciderTest {
   }
 
   @Test
-  void different_lists_are_named_on_both_sides() {
+  void differences_between_member_lists_are_reported() {
     MemberList other =
         new MemberList(
             List.of(
@@ -71,7 +71,7 @@ class BootstrapDeciderTest {
   }
 
   @Test
-  void another_group_at_a_listed_address_is_named() {
+  void another_group_at_a_listed_address_is_reported() {
     Statement b =
         new Statement(new Identity("prod", "kv", NodeId.of("b"), 1), HERE, LIST, STARTED, false);
     assertThat(waiting(decide("a", NEW, b, says("c", NEW))))
@@ -109,7 +109,7 @@ class BootstrapDeciderTest {
   }
 
   @Test
-  void a_node_that_loses_its_disk_during_its_admission_comes_back() {
+  void a_node_that_loses_its_disk_during_its_admission_rejoins() {
     Configuration others = PROPOSAL.configuration().without(NodeId.of("c"));
     MembersReply reply = new MembersReply(identity("a", 1), PROPOSAL, others, true);
     BootstrapDecider c = new BootstrapDecider(identity("c", 3), LIST, 1);
@@ -130,7 +130,7 @@ class BootstrapDeciderTest {
   }
 
   @Test
-  void a_proposal_that_does_not_fit_is_not_promised() {
+  void a_proposal_with_a_wrong_incarnation_is_not_promised() {
     for (Proposal bad : List.of(proposal(99, 1, 1, 2), proposal(99, 2, 1, 1))) {
       Statement a =
           new Statement(
@@ -159,7 +159,7 @@ class BootstrapDeciderTest {
   }
 
   @Test
-  void events_are_kept_in_their_order_only() {
+  void events_in_an_invalid_order_are_rejected() {
     assertThatThrownBy(() -> NEW.apply(new FormationEvent.Formed(PROPOSAL)))
         .isInstanceOf(IllegalStateException.class);
     assertThatThrownBy(() -> PROMISED.apply(new FormationEvent.Promised(proposal(1, 1, 1, 1))))

@@ -17,11 +17,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Searches all that can happen to one, two or three founders and two later members. */
+/** Explores all reachable formation states of one to three founders and two members that join later. */
 class FormationExplorationTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
-  void with_join_one_init_gives_at_most_one_group_and_nothing_else_gives_any(int founders) {
+  void with_join_no_group_forms_without_init_and_at_most_one_forms_with_it(int founders) {
     assertThat(
             find(new Rules(founders, true, Wipes.ONE_BY_ONE, false), this::hasMoreGroupsThanInits))
         .isEmpty();
@@ -33,10 +33,10 @@ class FormationExplorationTest {
     assertThat(find(new Rules(2, false, Wipes.ONE_BY_ONE, true), this::runsTwoGroups)).isEmpty();
   }
 
-  /** Without {@code join}, three founders that lose their disks one by one have too many states. */
+  /** Without {@code join}, all founders are wiped together, because separate wipes give too many states. */
   @Test
   @Tag("sweep")
-  void both_hold_for_three_founders() {
+  void three_founders_form_no_second_group_with_or_without_join() {
     assertThat(find(new Rules(3, true, Wipes.ONE_BY_ONE, false), this::hasMoreGroupsThanInits))
         .isEmpty();
     assertThat(find(new Rules(3, false, Wipes.TOGETHER, true), this::runsTwoGroups)).isEmpty();
@@ -55,7 +55,7 @@ class FormationExplorationTest {
     assertThat(find(rules, isComplete)).isNotEmpty();
   }
 
-  /** These are the two limits of forming without {@code join}, which the manual names. */
+  /** The manual documents these two limitations of forming a group without {@code join}. */
   @Test
   @Tag("sweep")
   void without_join_a_sole_founder_and_founders_that_are_cut_off_can_form_a_second_group() {
@@ -64,7 +64,7 @@ class FormationExplorationTest {
         .isNotEmpty();
   }
 
-  /** Returns the shortest way to such a world, one line for each step; empty if there is none. */
+  /** Returns the shortest path to a matching state, one line per step; empty if there is none. */
   private static String find(Rules rules, Predicate<FormationWorld> wanted) {
     FormationWorld first = FormationWorld.empty(rules);
     Map<FormationWorld, FormationWorld> reachedFrom = new HashMap<>(Map.of(first, first));

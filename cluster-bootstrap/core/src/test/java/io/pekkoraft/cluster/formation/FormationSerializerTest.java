@@ -31,7 +31,7 @@ class FormationSerializerTest {
   private final FormationSerializer serializer = new FormationSerializer();
 
   @Test
-  void everything_comes_back_as_it_was() {
+  void all_messages_and_events_survive_a_round_trip() {
     Statement fresh =
         new Statement(
             STATEMENT.sender(),
@@ -59,7 +59,7 @@ class FormationSerializerTest {
   }
 
   @Test
-  void what_journals_keep_never_changes() {
+  void the_stored_format_is_stable() {
     assertThat(serializer.identifier()).isEqualTo(1_746_203_917);
     assertThat(serializer.manifest(new FormationEvent.Started())).isEqualTo("formation");
     byte[] promised = serializer.toBinary(new FormationEvent.Promised(PROPOSAL));
@@ -76,7 +76,7 @@ class FormationSerializerTest {
   }
 
   @Test
-  void cut_and_changed_bytes_give_the_named_exception_and_nothing_else() {
+  void truncated_or_corrupted_bytes_are_rejected_as_malformed() {
     SplittableRandom random = new SplittableRandom(1);
     byte[] good = serializer.toBinary(STATEMENT);
     for (int run = 0; run < 20_000; run++) {

@@ -19,16 +19,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The disks of all nodes of a group, and all that was ever said, as a value. What can happen next
- * is a set of other worlds, by the real {@link StartRule} and {@link BootstrapDecider}.
+ * One state in a model of group formation: the disks of all nodes, and all messages sent so far. Its successor states are computed with the real {@link StartRule} and {@link BootstrapDecider}.
  *
- * <p>Whatever was said once, a permission too, can be heard at any time, any number of times, or
- * never. At each step a node has any memory that it could have gathered since its last start. So
- * lost, late, repeated and reordered messages and crashes need no steps of their own.
+ * <p>Any message or permission that was sent can be received at any time, any number of times, or never. Each step considers every in-memory state that a node could have reached since its last start. So crashes and lost, delayed, duplicated or reordered messages need no steps of their own.
  *
  * @param nodes the founders, followed by the members that join later
- * @param permission of the one {@code raft init}; null before that
- * @param everFormed every group that a founder has stored, on disks that are wiped by now too
+ * @param permission the permission from the only {@code raft init}; null before that
+ * @param everFormed every group that a founder has stored, even if its disk was wiped later
  */
 record FormationWorld(
     Rules rules,
@@ -43,14 +40,14 @@ record FormationWorld(
   private static final List<String> LATER = List.of("d", "e");
 
   /**
-   * What stays the same in a search.
+   * The fixed parameters of a search.
    *
-   * @param joins whether the founders are set to join; the later members always are
-   * @param reaches whether a member that runs answers each founder that asks for the group
+   * @param joins whether the founders are configured with {@code join}; the later members always are
+   * @param reaches whether a running member always answers a founder that asks for the group
    */
   record Rules(int founders, boolean joins, Wipes wipes, boolean reaches) {}
 
-  /** How the founders lose their disks, each once. With them, later members may at any time. */
+  /** The order in which the founders lose their disks, at most once each. Except with NONE, later members may lose theirs at any time. */
   enum Wipes {
     NONE,
     TOGETHER,
@@ -67,7 +64,7 @@ record FormationWorld(
       return new Node(id, wasWiped, isReplacement, disk.apply(event));
     }
 
-    /** The group in which it votes; null if there is none. */
+    /** Returns the group in which this node is a voter, or null. */
     @Nullable Proposal runs() {
       return disk.step() == Step.FORMED || disk.step() == Step.JOINED ? disk.proposal() : null;
     }
@@ -99,7 +96,7 @@ record FormationWorld(
         .collect(Collectors.toSet());
   }
 
-  /** Every other world that is one step away. */
+  /** Returns all other states that are reachable in one step. */
   Set<FormationWorld> next() {
     Set<FormationWorld> next = new HashSet<>();
     for (int i = 0; i < nodes.size(); i++) {
@@ -127,7 +124,7 @@ record FormationWorld(
     return next;
   }
 
-  /** A later member's directories need not be told apart, because it promises nothing. */
+  /** Only founders get a new incarnation, because later members make no promises. */
   private Node wiped(Node node) {
     return new Node(node.id, isFounder(node), false, FormationState.INITIAL);
   }
@@ -145,7 +142,7 @@ record FormationWorld(
                 .toList()));
   }
 
-  /** What the node may have on its disk after one decision. */
+  /** Returns the possible states of a node after one decision. */
   private Set<Node> steps(Node node) {
     Set<Node> steps = new HashSet<>();
     if (mayForm(node)) {
@@ -193,7 +190,7 @@ record FormationWorld(
     return !LATER.contains(node.id.value());
   }
 
-  /** Those of a node that has just started. */
+  /** Returns the facts of a node that has just started. */
   private StartFacts facts(Node node) {
     return StartFacts.NONE
         .with(Fact.JOINS, rules.joins || !isFounder(node))
@@ -202,7 +199,7 @@ record FormationWorld(
         .with(node.disk, node.identity());
   }
 
-  /** Whether any memory that the node could have lets it help to form a group. */
+  /** Whether the node may form a group in any of its possible in-memory states. */
   private boolean mayForm(Node node) {
     StartFacts started = facts(node);
     return Stream.of(
@@ -219,7 +216,7 @@ record FormationWorld(
         .anyMatch(facts -> StartRule.decide(facts) == Start.FORM);
   }
 
-  /** Each choice of at most one statement from each other founder. */
+  /** Returns all combinations of at most one statement from each other founder. */
   private List<Map<NodeId, Statement>> allHeardBy(Node node) {
     List<Map<NodeId, Statement>> choices = new ArrayList<>(List.of(Map.of()));
     for (Statement statement : said) {
@@ -242,7 +239,7 @@ record FormationWorld(
             : List.of(LIST.entries().get(0), entry(node.id.value(), 2559)));
   }
 
-  /** Each data directory draws another incarnation for the group. */
+  /** Each data directory proposes a different incarnation for the group. */
   private BootstrapDecider decider(Node node) {
     return new BootstrapDecider(node.identity(), list(node), node.identity().incarnation());
   }
@@ -257,7 +254,7 @@ record FormationWorld(
     return new FormationWorld(rules, changed, said, permission, formed).withStatements();
   }
 
-  /** Each founder says at once all that it may say, which allows the most steps. */
+  /** Adds every statement that a founder may send now. Sending early only enables more steps. */
   private FormationWorld withStatements() {
     Set<Statement> all = new HashSet<>(said);
     for (Node node : nodes.subList(0, rules.founders)) {

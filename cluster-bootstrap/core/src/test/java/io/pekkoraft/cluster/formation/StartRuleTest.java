@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Each statement is checked for every possible input. */
+/** Checks each property of {@link StartRule} for every possible input. */
 class StartRuleTest {
   private static final List<StartFacts> ALL = all();
 
@@ -63,31 +63,31 @@ class StartRuleTest {
     return any(some).negate();
   }
 
-  /** It has stored nothing, and has no evidence of an earlier group. */
+  /** Matches members that have stored nothing, and have no evidence of an earlier group. */
   private static final Predicate<StartFacts> FRESH =
       at(Step.NEW).and(none(FOREIGN_PROMISE, HAS_RUN, IS_REPLACEMENT, HAD_MEMBER, WAS_TOLD));
 
   @Test
-  void every_start_is_reached() {
+  void every_kind_of_start_is_reachable() {
     assertThat(ALL).hasSize(Step.values().length << Fact.values().length);
     assertThat(startsOf(facts -> true)).containsExactlyInAnyOrder(Start.values());
   }
 
   @Test
-  void with_join_or_beside_backups_nothing_but_a_permission_leads_to_a_promise() {
+  void with_join_or_earlier_backups_forming_requires_a_permission() {
     assertThat(startsOf(at(Step.NEW).and(any(JOINS, BESIDE_BACKUPS)).and(none(IS_PERMITTED))))
         .contains(WAIT_FOR_PERMISSION)
         .doesNotContain(FORM, WAIT_FOR_ANSWERS, BEGIN, RESUME);
   }
 
   @Test
-  void a_member_with_evidence_of_its_group_forms_none_even_if_it_is_permitted_to() {
+  void a_member_with_evidence_of_an_existing_group_does_not_form_one_even_with_a_permission() {
     assertThat(startsOf(at(Step.NEW).and(any(WAS_TOLD, HAD_MEMBER, HAS_RUN))))
         .containsOnly(JOIN, RETURN, REFUSE_LOST_JOURNAL, REFUSE_FOREIGN_JOURNAL);
   }
 
   @Test
-  void only_a_sole_founder_without_join_promises_before_it_has_asked() {
+  void only_a_sole_founder_without_join_forms_a_group_without_asking_first() {
     assertThat(
             startsOf(at(Step.NEW).and(none(HAS_ASKED)).and(any(JOINS).or(none(LISTS_ONLY_ITSELF)))))
         .contains(WAIT_FOR_ANSWERS)
@@ -97,20 +97,20 @@ class StartRuleTest {
   }
 
   @Test
-  void a_first_start_forms_by_itself_with_only_a_list_and_otherwise_when_it_is_permitted() {
+  void a_new_member_forms_its_group_if_it_has_a_permission_or_needs_none() {
     Predicate<StartFacts> hasAsked = FRESH.and(any(HAS_ASKED));
     assertThat(startsOf(hasAsked.and(none(JOINS, BESIDE_BACKUPS)))).containsOnly(FORM);
     assertThat(startsOf(hasAsked.and(any(IS_PERMITTED)).and(none(LEARNS)))).containsOnly(FORM);
   }
 
   @Test
-  void a_learner_is_no_founder() {
+  void a_learner_never_forms_a_group() {
     assertThat(startsOf(FRESH.and(any(JOINS)).and(any(LEARNS)))).containsOnly(JOIN);
   }
 
-  /** A damaged log refuses a new group too, so a replacement alone is no evidence of a group. */
+  /** A damaged write-ahead log also causes replacements in new groups, so a replacement does not prove that the group exists. */
   @Test
-  void a_member_that_replaces_one_which_never_ran_can_be_a_founder_but_no_sole_one() {
+  void the_replacement_of_a_member_that_never_ran_may_form_a_group_but_not_alone() {
     Predicate<StartFacts> replacement =
         at(Step.NEW)
             .and(any(IS_REPLACEMENT))
@@ -133,7 +133,7 @@ class StartRuleTest {
   }
 
   @Test
-  void what_is_stored_decides_whatever_the_settings_and_the_others_say() {
+  void stored_progress_takes_precedence_over_settings_and_messages() {
     assertThat(startsOf(at(Step.PROMISED).and(none(FOREIGN_PROMISE)))).containsOnly(FORM);
     assertThat(
             startsOf(

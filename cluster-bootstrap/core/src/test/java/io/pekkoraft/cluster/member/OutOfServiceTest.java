@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Downing must not count on a member that cannot store, when it asks whom a group can spare. */
+/** A member that cannot store entries is out of service, so that downing does not count it towards a majority. */
 @Tag("slow")
 class OutOfServiceTest {
   private static final Duration SETTLES = Duration.ofSeconds(10);
@@ -24,7 +24,7 @@ class OutOfServiceTest {
           .start();
 
   @BeforeEach
-  void all_serve() {
+  void checkAllInService() {
     write();
     assertThat(outOfService()).isEmpty();
   }
@@ -56,15 +56,15 @@ class OutOfServiceTest {
   }
 
   @Test
-  void a_member_whose_disk_is_full() {
-    cluster.machine("c").disk().setCopiesOnWrite(true); // The segment has its space already.
+  void a_member_with_a_full_disk_is_out_of_service() {
+    cluster.machine("c").disk().setCopiesOnWrite(true); // Preallocation would hide a full disk.
     cluster.machine("c").disk().setUsable(0);
     write();
     assertThat(outOfService()).containsExactly("c");
   }
 
   @Test
-  void a_member_for_as_long_as_its_disk_hangs() {
+  void a_member_is_out_of_service_while_its_disk_hangs() {
     cluster.machine("c").hang(dispatcher -> true);
     write();
     assertThat(outOfService()).containsExactly("c");
@@ -75,7 +75,7 @@ class OutOfServiceTest {
   }
 
   @Test
-  void a_member_for_as_long_as_it_reads_its_log() {
+  void a_member_is_out_of_service_while_it_reads_its_log() {
     cluster.crash("c");
     cluster.machine("c").disk().setLatency(Duration.ofMillis(50), Duration.ofMillis(50));
     cluster.start("c");
@@ -91,7 +91,7 @@ class OutOfServiceTest {
   }
 
   @Test
-  void not_a_member_whose_state_machine_hangs() {
+  void a_member_whose_state_machine_hangs_stays_in_service() {
     cluster.machine("c").hangAny(dispatcher -> dispatcher.contains("state-machine"));
     write();
     assertThat(reasonOf("c")).contains("the state machine has applied nothing");

@@ -15,7 +15,7 @@ class PresentAddressesTest {
   private static final NodeId B = NodeId.of("b");
 
   @Test
-  void where_the_book_says_a_member_is_counts_and_else_where_it_was() {
+  void the_address_book_takes_precedence_over_the_stored_address() {
     Configuration remembered =
         new Configuration(
             List.of(new Member(A, 1, "pekko://s@h:1"), new Member(B, 2, "pekko://s@h:2")));

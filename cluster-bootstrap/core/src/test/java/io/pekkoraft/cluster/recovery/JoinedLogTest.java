@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which entries may follow a snapshot file that ends at entry 105, and has lost its descriptor. */
+/** Tests which entries may follow a snapshot file whose descriptor is lost. The snapshot ends at entry 105. */
 class JoinedLogTest {
   private static final LogEntry DEPOSED = entry(1, 106, 1);
   private static final LogEntry ELECTED = entry(2, 106, 2);
@@ -62,7 +62,7 @@ class JoinedLogTest {
   }
 
   @Test
-  void the_newest_log_follows_it_and_an_older_one_only_if_nobody_disputes_that()
+  void the_newest_log_may_follow_the_snapshot_but_an_older_log_only_without_conflicts()
       throws IOException {
     assertThat(joined(part(1, DEPOSED, ELECTED))).containsExactly(ELECTED);
     assertThat(joined(part(1, ELECTED, BEHIND_A_GAP))).containsExactly(ELECTED);
@@ -70,7 +70,7 @@ class JoinedLogTest {
   }
 
   @Test
-  void the_file_of_a_log_that_has_forgotten_its_group_counts_if_they_share_a_later_entry()
+  void a_snapshot_of_an_unidentified_group_is_used_if_its_log_shares_a_later_entry()
       throws IOException {
     Part sharing = part(0, ELECTED);
     Part strange = part(0, DEPOSED);
@@ -80,7 +80,7 @@ class JoinedLogTest {
   }
 
   @Test
-  void a_file_that_was_set_aside_may_be_of_the_group_before_a_recovery() throws IOException {
+  void a_set_aside_snapshot_is_not_used_for_a_group_that_was_recovered_before() throws IOException {
     LogEntry recovered = entry(2, 106, RecoveredGroup.TERMS + 1);
     assertThat(joined(part(1, recovered))).containsExactly(recovered);
 

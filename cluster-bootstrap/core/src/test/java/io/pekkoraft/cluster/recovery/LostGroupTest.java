@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code recover} concludes from the logs of the survivors. */
+/** Tests the recovery plan that is derived from the survivors' logs. */
 class LostGroupTest {
   private static final String WITNESS = "w";
 
@@ -33,7 +33,7 @@ class LostGroupTest {
         Stream.of(ids).map(id -> new Member(NodeId.of(id), 1, "", id.equals(WITNESS))).toList());
   }
 
-  /** A survivor whose log has so many commands, followed by these configurations. */
+  /** Creates a survivor whose log has the given number of commands, followed by the configurations. */
   private Part survivor(String id, Configuration founded, int commands, Configuration... changes)
       throws IOException {
     boolean isWitness = id.equals(WITNESS);

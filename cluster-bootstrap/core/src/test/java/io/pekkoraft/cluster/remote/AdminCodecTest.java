@@ -26,7 +26,7 @@ import java.util.SplittableRandom;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** The bytes of questions and answers. */
+/** Tests the encoding of administration requests and replies. */
 class AdminCodecTest {
   private static final NodeId A = NodeId.of("a");
   private static final Member FIRST = new Member(A, 7, "pekko://shop@h:1");
@@ -139,7 +139,7 @@ class AdminCodecTest {
           new RemoteAnswer.Transferred(new TransferOutcome.Aborted("too slow")));
 
   @Test
-  void all_comes_back_as_it_was() {
+  void questions_and_answers_survive_a_round_trip() {
     for (RemoteQuestion question : QUESTIONS) {
       assertThat(AdminCodec.question(AdminCodec.of(question))).isEqualTo(question);
     }
@@ -155,7 +155,7 @@ class AdminCodecTest {
   }
 
   @Test
-  void questions_and_answers_about_forming_come_back_and_survive_changed_bytes() {
+  void forming_messages_survive_a_round_trip_and_corruption_is_handled() {
     SplittableRandom random = new SplittableRandom(1);
     for (RemoteQuestion question : FORMING_QUESTIONS) {
       assertThat(AdminCodec.question(AdminCodec.of(question))).isEqualTo(question);
@@ -168,7 +168,7 @@ class AdminCodecTest {
   }
 
   @Test
-  void questions_and_answers_about_backups_come_back_and_survive_changed_bytes() {
+  void backup_messages_survive_a_round_trip_and_corruption_is_handled() {
     SplittableRandom random = new SplittableRandom(1);
     for (RemoteQuestion question : BACKUP_QUESTIONS) {
       assertThat(AdminCodec.question(AdminCodec.of(question))).isEqualTo(question);
@@ -181,13 +181,13 @@ class AdminCodecTest {
   }
 
   @Test
-  void an_older_release_takes_the_question_for_the_inventory_for_the_one_for_the_groups() {
+  void an_older_release_reads_an_inventory_request_as_a_request_for_the_groups() {
     assertThat(AdminCodec.of(new RemoteQuestion.Inventory()).array())
         .startsWith(AdminCodec.of(new RemoteQuestion.Groups()).array());
   }
 
   @Test
-  void a_long_reason_is_cut() {
+  void a_long_reason_is_truncated() {
     MembershipOutcome outcome = new MembershipOutcome.Unknown("ü".repeat(100_000));
     RemoteAnswer.Changed read =
         (RemoteAnswer.Changed) AdminCodec.answer(AdminCodec.of(new RemoteAnswer.Changed(outcome)));
@@ -195,7 +195,7 @@ class AdminCodecTest {
   }
 
   @Test
-  void changed_bytes_are_read_or_give_the_named_exception_and_nothing_else() {
+  void corrupted_bytes_are_either_decoded_or_rejected_as_malformed() {
     SplittableRandom random = new SplittableRandom(1);
     QUESTIONS.forEach(question -> mutate(AdminCodec.of(question), AdminCodec::question, random));
     ANSWERS.forEach(answer -> mutate(AdminCodec.of(answer), AdminCodec::answer, random));

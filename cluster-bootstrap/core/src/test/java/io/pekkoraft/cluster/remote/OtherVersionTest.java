@@ -18,7 +18,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Processes whose questions and answers have another layout are told so, by both sides. */
+/** Tests administration requests between processes with different format versions. */
 class OtherVersionTest {
   private static final int OTHER = AdminCodec.VERSION + 1;
   private static final Duration SOON = Duration.ofSeconds(20);
@@ -65,7 +65,7 @@ class OtherVersionTest {
   }
 
   @Test
-  void each_side_says_which_version_the_other_has() throws Exception {
+  void a_version_mismatch_is_reported_in_both_directions() throws Exception {
     RemoteAdmin questions = RemoteAdmin.of(ours);
     var unused =
         Transport.of(another)

@@ -1,4 +1,4 @@
-/** What processes ask each other: its bytes, and other versions of them. */
+/** Tests of the encoding and versioning of administration messages. */
 @NullMarked
 package io.pekkoraft.cluster.remote;
 
