@@ -131,7 +131,7 @@ public final class LostMajority implements AutoCloseable {
     }
     for (List<Part> ofGroup : parts.values()) {
       for (Survivor survivor : survivors) {
-        Part files = survivor.filesAlone(ofGroup, err);
+        Part files = survivor.snapshotsOnly(ofGroup, err);
         if (files != null) {
           ofGroup.add(files);
         }

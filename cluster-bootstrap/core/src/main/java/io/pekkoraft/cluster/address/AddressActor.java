@@ -213,18 +213,18 @@ public final class AddressActor extends AbstractBehavior<AddressActor.Command> {
     return this;
   }
 
-  private void handle(Found result) {
-    if (result instanceof Found.Member member) {
+  private void handle(IntroductionResult result) {
+    if (result instanceof IntroductionResult.Member member) {
       learn(member.who());
-    } else if (result instanceof Found.Disputed disputed) {
+    } else if (result instanceof IntroductionResult.Disputed disputed) {
       NodeId node = disputed.newcomer().node();
       if (node != null && !timers.isTimerActive(node)) {
         ask(disputed.present().address());
         timers.startSingleTimer(node, new DisputeOver(node), settings.askInterval());
       }
-    } else if (result instanceof Found.DuplicateProcess second) {
+    } else if (result instanceof IntroductionResult.DuplicateProcess second) {
       listener.duplicateProcess(second.other(), reportedBootIds.add(second.other().bootId()));
-    } else if (result instanceof Found.Stranger stranger
+    } else if (result instanceof IntroductionResult.Stranger stranger
         && reportedBootIds.add(stranger.who().bootId())) {
       LOG.warn("the process at {} {}", stranger.who().address(), stranger.why());
     }

@@ -39,25 +39,25 @@ public final class KnownMembers {
   }
 
   /** Checks and records a received introduction. */
-  public Found hear(Introduction who) {
+  public IntroductionResult hear(Introduction who) {
     NodeId node = who.node();
     if (!who.cluster().equals(self.cluster())) {
-      return new Found.Stranger(
+      return new IntroductionResult.Stranger(
           who, "belongs to the cluster '" + who.cluster() + "' (pekko-raft.node.cluster)");
     }
     if (node == null || who.sameProcess(self)) {
-      return new Found.Nothing();
+      return new IntroductionResult.Nothing();
     }
     if (node.equals(self.node())) {
-      return new Found.DuplicateProcess(who);
+      return new IntroductionResult.DuplicateProcess(who);
     }
     Long expected = admitted.get(node);
     if (expected == null && !listed.contains(node) && !(joins && admitted.isEmpty())) {
-      return new Found.Stranger(
+      return new IntroductionResult.Stranger(
           who, "is '" + node + "', which is neither a member nor in pekko-raft.node.members");
     }
     if (expected != null && !Incarnation.isSameDirectory(expected, who.incarnation())) {
-      return new Found.Stranger(
+      return new IntroductionResult.Stranger(
           who,
           "is '"
               + node
@@ -70,19 +70,19 @@ public final class KnownMembers {
     return place(node, who);
   }
 
-  private Found place(NodeId node, Introduction who) {
+  private IntroductionResult place(NodeId node, Introduction who) {
     Introduction present = confirmed.get(node);
     if (present == null || present.address().equals(who.address())) {
       confirmed.put(node, who);
       return present == null || !present.sameProcess(who)
-          ? new Found.Member(who)
-          : new Found.Nothing();
+          ? new IntroductionResult.Member(who)
+          : new IntroductionResult.Nothing();
     }
     if (present.sameProcess(who)) {
-      return new Found.Nothing();
+      return new IntroductionResult.Nothing();
     }
     disputing.put(node, who);
-    return new Found.Disputed(who, present);
+    return new IntroductionResult.Disputed(who, present);
   }
 
   /** Ends a dispute in favour of the known process, if the answer comes from that process. Returns the rejected process, or null if no dispute was ended. */

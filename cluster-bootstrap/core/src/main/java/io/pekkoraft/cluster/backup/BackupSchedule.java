@@ -172,7 +172,7 @@ public final class BackupSchedule {
         hasJournal
             ? new SetSchedule(system, self, settings, groups, listener, schedule)::look
             : schedule::look;
-    Duration between = betweenLooks(settings);
+    Duration between = checkInterval(settings);
     system.scheduler().scheduleWithFixedDelay(between, between, look, mayBlock);
   }
 
@@ -236,7 +236,7 @@ public final class BackupSchedule {
       return;
     }
     Pause before = pauses.get(group);
-    long micros = before == null ? micros(betweenLooks(settings)) : 2 * before.micros();
+    long micros = before == null ? micros(checkInterval(settings)) : 2 * before.micros();
     pauses.put(
         group, new Pause(timeOfDayMicros.getAsLong(), Math.min(micros, micros(settings.every()))));
   }
@@ -245,7 +245,7 @@ public final class BackupSchedule {
     return TimeUnit.MICROSECONDS.convert(time);
   }
 
-  static Duration betweenLooks(Settings settings) {
+  static Duration checkInterval(Settings settings) {
     Duration tenth = settings.every().dividedBy(10);
     return tenth.compareTo(MAX_CHECK_INTERVAL) < 0 ? tenth : MAX_CHECK_INTERVAL;
   }

@@ -199,7 +199,7 @@ final class SetSchedule {
   /** Backs off exponentially, because each attempt pauses writes and makes members write snapshots. */
   private void pauseLonger() {
     Duration longer =
-        pause.isZero() ? BackupSchedule.betweenLooks(settings) : pause.multipliedBy(2);
+        pause.isZero() ? BackupSchedule.checkInterval(settings) : pause.multipliedBy(2);
     pause = Collections.min(List.of(longer, settings.every().dividedBy(2)));
     pausedUntilNanos =
         TimeAndChance.of(system).monotonicNanos() + TimeUnit.NANOSECONDS.convert(pause);

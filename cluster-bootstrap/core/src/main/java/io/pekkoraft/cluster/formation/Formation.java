@@ -31,12 +31,12 @@ public final class Formation {
           Internal,
           Permission,
           TakeNoPart,
-          MembersAre,
+          MembersChanged,
           Committed,
-          SaidElsewhere,
-          Hears,
+          ReplyFromOtherAddress,
+          LeaderChanged,
           Answer,
-          HeardOther,
+          OtherGroupSeen,
           EventsLost,
           Restart {}
 
@@ -59,18 +59,18 @@ public final class Formation {
   record TakeNoPart(String reason) implements Command {}
 
   /** The latest configuration in the member's own log. */
-  record MembersAre(Configuration members) implements Command {}
+  record MembersChanged(Configuration members) implements Command {}
 
   /** This configuration is committed. */
   record Committed(Configuration members) implements Command {}
 
   /** A reply has arrived from an address other than its sender's known address. */
-  record SaidElsewhere(String process, MembersReply reply) implements Command {}
+  record ReplyFromOtherAddress(String process, MembersReply reply) implements Command {}
 
-  record Hears(@Nullable NodeId leader, long term) implements Command {}
+  record LeaderChanged(@Nullable NodeId leader, long term) implements Command {}
 
   /** A message has arrived from a member of another group, which this group may have replaced. */
-  record HeardOther(NodeId member, GroupIdentity group) implements Command {}
+  record OtherGroupSeen(NodeId member, GroupIdentity group) implements Command {}
 
   /** An answer to send to a node that wants to join. */
   record Answer(Member newcomer, String text, boolean isFinal) implements Command {}
@@ -157,7 +157,7 @@ public final class Formation {
       @Override
       public void saidBy(String process, FormationMessage message) {
         if (message instanceof MembersReply reply) {
-          tell(new SaidElsewhere(process, reply));
+          tell(new ReplyFromOtherAddress(process, reply));
         }
       }
     };
@@ -190,7 +190,7 @@ public final class Formation {
 
   /** Reports a new configuration in the member's own log. */
   public void membersAre(Configuration members) {
-    tell(new MembersAre(members));
+    tell(new MembersChanged(members));
   }
 
   /** Reports a committed configuration. */
@@ -204,7 +204,7 @@ public final class Formation {
    * @param leader null if no leader is known
    */
   public void hears(@Nullable NodeId leader, long term) {
-    tell(new Hears(leader, term));
+    tell(new LeaderChanged(leader, term));
   }
 
   /** Reports that the member is asleep. The absent members can start or stop without waking it. */
@@ -221,7 +221,7 @@ public final class Formation {
    * Reports a message from a member of another group with the same name. If this group has replaced that one, the sender is notified, because it would not ask while it has a leader.
    */
   public void heardOther(NodeId member, GroupIdentity group) {
-    tell(new HeardOther(member, group));
+    tell(new OtherGroupSeen(member, group));
   }
 
   /** Reports that the member was removed, so that it does not ask to join again. */

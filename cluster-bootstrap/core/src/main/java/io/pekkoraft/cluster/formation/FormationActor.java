@@ -10,11 +10,11 @@ import io.pekkoraft.cluster.formation.Formation.Answer;
 import io.pekkoraft.cluster.formation.Formation.Command;
 import io.pekkoraft.cluster.formation.Formation.Committed;
 import io.pekkoraft.cluster.formation.Formation.EventsLost;
-import io.pekkoraft.cluster.formation.Formation.HeardOther;
-import io.pekkoraft.cluster.formation.Formation.Hears;
+import io.pekkoraft.cluster.formation.Formation.OtherGroupSeen;
+import io.pekkoraft.cluster.formation.Formation.LeaderChanged;
 import io.pekkoraft.cluster.formation.Formation.Internal;
-import io.pekkoraft.cluster.formation.Formation.MembersAre;
-import io.pekkoraft.cluster.formation.Formation.SaidElsewhere;
+import io.pekkoraft.cluster.formation.Formation.MembersChanged;
+import io.pekkoraft.cluster.formation.Formation.ReplyFromOtherAddress;
 import io.pekkoraft.cluster.formation.Formation.Settings;
 import io.pekkoraft.cluster.formation.Formation.TakeNoPart;
 import io.pekkoraft.cluster.formation.FormationEvent.Formed;
@@ -202,13 +202,13 @@ public final class FormationActor
         .onCommand(TakeNoPart.class, this::onTakeNoPart)
         .onCommand(MembersRequest.class, withoutEvent(discovery::onMembersRequest))
         .onCommand(MembersReply.class, this::onMembersReply)
-        .onCommand(MembersAre.class, this::onMembersAre)
+        .onCommand(MembersChanged.class, this::onMembersChanged)
         .onCommand(Committed.class, this::onCommitted)
-        .onCommand(SaidElsewhere.class, this::onSaidElsewhere)
-        .onCommand(Hears.class, withoutEvent(discovery::onHears))
+        .onCommand(ReplyFromOtherAddress.class, this::onReplyFromOtherAddress)
+        .onCommand(LeaderChanged.class, withoutEvent(discovery::onLeaderChanged))
         .onCommand(JoinAnswer.class, this::onJoinAnswer)
         .onCommand(Answer.class, withoutEvent((state, answer) -> discovery.onAnswer(answer)))
-        .onCommand(HeardOther.class, withoutEvent(discovery::onHeardOther))
+        .onCommand(OtherGroupSeen.class, withoutEvent(discovery::onOtherGroupSeen))
         .onCommand(EventsLost.class, this::onEventsLost)
         .build();
   }
@@ -514,8 +514,8 @@ public final class FormationActor
   }
 
   /** Handles a reply from an unexpected address: its sender has moved, or is not known here yet. */
-  private Effect<FormationEvent, FormationState> onSaidElsewhere(
-      FormationState state, SaidElsewhere said) {
+  private Effect<FormationEvent, FormationState> onReplyFromOtherAddress(
+      FormationState state, ReplyFromOtherAddress said) {
     MembersReply reply = said.reply();
     if (conflicts.isReplaced(state, reply.teller(), reply.proposal())) {
       return Effect().none(); // a recovered member may run at another address
@@ -550,7 +550,7 @@ public final class FormationActor
       return Effect().none();
     }
     if (isLookingForGroup(state)) {
-      if (settings.former().areOfReplaced(reply.proposal())) {
+      if (settings.former().isReplacedGroup(reply.proposal())) {
         return Effect().none(); // the sender does not know yet that its group was replaced
       }
       if (reply.teller().sameGroup(settings.identity()) && !facts.has(Fact.WAS_TOLD)) {
@@ -591,8 +591,8 @@ public final class FormationActor
     return Effect().none();
   }
 
-  private Effect<FormationEvent, FormationState> onMembersAre(
-      FormationState state, MembersAre now) {
+  private Effect<FormationEvent, FormationState> onMembersChanged(
+      FormationState state, MembersChanged now) {
     Identity self = settings.identity();
     discovery.onMembersChanged(state, now.members());
     boolean isThere =

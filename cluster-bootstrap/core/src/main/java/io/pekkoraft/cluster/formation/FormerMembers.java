@@ -25,7 +25,7 @@ public final class FormerMembers {
   }
 
   /** Whether the given group is known to have been replaced. */
-  boolean areOfReplaced(Proposal group) {
+  boolean isReplacedGroup(Proposal group) {
     Proposal successor = repaired;
     return successor != null && group.isReplacedBy(successor);
   }

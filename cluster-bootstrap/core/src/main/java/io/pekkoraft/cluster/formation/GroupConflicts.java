@@ -15,7 +15,7 @@ final class GroupConflicts {
   private final FormationListener listener;
   private final FormationPhase phase;
   private final MemberDiscovery discovery;
-  private final LaterDirectory laterDirectory;
+  private final OutdatedDirectoryCheck directoryCheck;
   private boolean formedByThisProcess;
 
   GroupConflicts(
@@ -27,7 +27,7 @@ final class GroupConflicts {
     this.listener = listener;
     this.phase = phase;
     this.discovery = discovery;
-    this.laterDirectory = new LaterDirectory(settings.identity(), settings.address());
+    this.directoryCheck = new OutdatedDirectoryCheck(settings.identity(), settings.address());
   }
 
   /** Records that this process is forming the group, so any other group with its name is older. */
@@ -106,7 +106,7 @@ final class GroupConflicts {
   void checkReadmission(FormationState state, MembersReply reply) {
     Configuration own = discovery.members();
     boolean wasAdmitted = own != null && !state.step().isJoining() && !phase.isRefused();
-    if (own != null && wasAdmitted && laterDirectory.isProvenBy(reply, own)) {
+    if (own != null && wasAdmitted && directoryCheck.isProvenBy(reply, own)) {
       phase.refuse();
       listener.lost(
           settings.identity(),

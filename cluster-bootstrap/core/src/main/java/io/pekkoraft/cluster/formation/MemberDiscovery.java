@@ -2,8 +2,8 @@ package io.pekkoraft.cluster.formation;
 
 import io.pekkoraft.cluster.formation.Formation.Answer;
 import io.pekkoraft.cluster.formation.Formation.Command;
-import io.pekkoraft.cluster.formation.Formation.HeardOther;
-import io.pekkoraft.cluster.formation.Formation.Hears;
+import io.pekkoraft.cluster.formation.Formation.OtherGroupSeen;
+import io.pekkoraft.cluster.formation.Formation.LeaderChanged;
 import io.pekkoraft.cluster.formation.Formation.Internal;
 import io.pekkoraft.cluster.formation.Formation.Settings;
 import io.pekkoraft.log.Configuration;
@@ -30,7 +30,7 @@ final class MemberDiscovery {
   private final MemberSleep sleep;
   private final FormationSender sender;
   private final TimerScheduler<Command> timers;
-  private final Askers askers;
+  private final JoinRequests joinRequests;
   private final MemberAddresses addresses;
   private @Nullable Configuration members;
   private @Nullable NodeId leader;
@@ -50,7 +50,7 @@ final class MemberDiscovery {
     this.sleep = sleep;
     this.sender = sender;
     this.timers = timers;
-    this.askers = new Askers(settings.former(), logs);
+    this.joinRequests = new JoinRequests(settings.former(), logs);
     this.addresses =
         new MemberAddresses(settings.identity().node(), settings.list(), settings.book());
   }
@@ -218,7 +218,7 @@ final class MemberDiscovery {
     boolean isFirst = members == null;
     members = now;
     if (isFirst && settings.facts().has(StartFacts.Fact.HAS_RUN)) {
-      sender.askForMembers(state, addressesOfMembers()); // for LaterDirectory
+      sender.askForMembers(state, addressesOfMembers()); // for OutdatedDirectoryCheck
     }
     if (addresses.hasDoubts()
         || mayLackLeader()
@@ -226,10 +226,10 @@ final class MemberDiscovery {
         || !mayBeReplaced(state).isEmpty()) {
       keepRounds(state);
     }
-    askers.membersAre(now);
+    joinRequests.membersAre(now);
   }
 
-  void onHears(FormationState state, Hears now) {
+  void onLeaderChanged(FormationState state, LeaderChanged now) {
     leader = now.leader();
     // Only a recovery or restore raises the term that far.
     leadsRecoveredGroup =
@@ -251,7 +251,7 @@ final class MemberDiscovery {
     keepRounds(state, settings.askAgainAfter().dividedBy(2));
   }
 
-  void onHeardOther(FormationState state, HeardOther other) {
+  void onOtherGroupSeen(FormationState state, OtherGroupSeen other) {
     String address = settings.book().address(other.member());
     Proposal proposal = state.proposal();
     Configuration present = members;
@@ -277,7 +277,7 @@ final class MemberDiscovery {
   void onLateFounder(Identity asker) {
     Configuration present = members;
     if (present != null) {
-      askers.looksForGroup(asker, present);
+      joinRequests.looksForGroup(asker, present);
     }
   }
 
@@ -291,7 +291,7 @@ final class MemberDiscovery {
     }
     if (present != null && !phase.isLeftBehind() && isAdmitted() && asker.sameGroup(self)) {
       tellMembers(state, asker.node(), request.address());
-      askers.asks(request, present);
+      joinRequests.asks(request, present);
       if (request.joins()) {
         listener.asksToJoin(
             new Member(asker.node(), asker.incarnation(), request.address(), request.witness()),
@@ -307,7 +307,7 @@ final class MemberDiscovery {
     if (proposal != null && present != null) {
       sender.tell(
           address,
-          new MembersReply(settings.identity(), proposal, present, askers.isAwaited(to, present)));
+          new MembersReply(settings.identity(), proposal, present, joinRequests.isAwaited(to, present)));
     }
   }
 

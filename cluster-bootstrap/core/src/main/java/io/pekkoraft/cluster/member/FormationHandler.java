@@ -185,7 +185,7 @@ final class FormationHandler implements FormationListener {
               + " is formed of "
               + proposal.configuration().members().stream().map(Member::id).toList());
       GroupDirectory directory = membership.directory();
-      FoundedLog.await(
+      LogStartupWatch.await(
           here.system(),
           run,
           () -> lifecycle.isStopping() || lifecycle.state().run() != run,

@@ -89,7 +89,7 @@ public final class EmptiedGroup {
   private List<Long> epochsIn(Part table) throws IOException {
     List<byte[]> texts = new ArrayList<>();
     SnapshotDescriptor snapshot = table.state().snapshot();
-    LeftSnapshots.Intact found = snapshot == null ? null : table.snapshots().at(snapshot.index());
+    SurvivingSnapshots.Intact found = snapshot == null ? null : table.snapshots().at(snapshot.index());
     if (snapshot != null && snapshot.hasState() && found != null) {
       texts.add(Files.readAllBytes(found.directory().resolve(snapshot.file())));
     }

@@ -118,9 +118,9 @@ public final class KeptGroups {
         continue;
       }
       if (Files.isDirectory(child)) {
-        LeftStore.copyTree(child, to);
+        SurvivingStore.copyTree(child, to);
       } else {
-        LeftStore.copyFile(child, to);
+        SurvivingStore.copyFile(child, to);
       }
     }
   }

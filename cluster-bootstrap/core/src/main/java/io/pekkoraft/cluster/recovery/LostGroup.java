@@ -68,7 +68,7 @@ public final class LostGroup {
             .toList();
     Part best = ranked.stream().filter(part -> part.defect() == null).findFirst().orElse(null);
     boolean isDamaged = ranked.stream().anyMatch(part -> part.defect() != null);
-    Part joined = isDamaged ? JoinedLog.of(ranked, others, first) : null;
+    Part joined = isDamaged ? MergedLog.of(ranked, others, first) : null;
     if (joined != null && (best == null || joined.last().compareTo(best.last()) > 0)) {
       best = joined;
     }
@@ -268,7 +268,7 @@ public final class LostGroup {
                           .anyMatch(part -> part.snapshots().equals(best.snapshots())))
               .findFirst()
               .orElseThrow();
-      LeftStore.copy(holder.path(), best, directory);
+      SurvivingStore.copy(holder.path(), best, directory);
     }
   }
 

@@ -76,7 +76,7 @@ public final class Survivor implements AutoCloseable {
       Configuration founded,
       NodeState state,
       List<LogEntry> entries,
-      LeftSnapshots snapshots,
+      SurvivingSnapshots snapshots,
       boolean former,
       boolean whole,
       @Nullable String defect) {
@@ -231,7 +231,7 @@ public final class Survivor implements AutoCloseable {
     }
     Map<String, DeletionFile> deletions = DeletionFile.readAll(files);
     List<Part> parts = new ArrayList<>();
-    Map<String, LeftSnapshots> ofGroups = new HashMap<>();
+    Map<String, SurvivingSnapshots> ofGroups = new HashMap<>();
     for (StoredLog stored : logs) {
       Founded founded = stored.log().founded();
       String group = founded.group().group();
@@ -242,16 +242,16 @@ public final class Survivor implements AutoCloseable {
       }
       long own = founded.nodeIncarnation();
       boolean former = own != present && own != UNKNOWN && present != UNKNOWN;
-      LeftSnapshots snapshots = ofGroups.get(group);
+      SurvivingSnapshots snapshots = ofGroups.get(group);
       if (snapshots == null) {
-        snapshots = new LeftSnapshots(path, group, err);
+        snapshots = new SurvivingSnapshots(path, group, err);
         ofGroups.put(group, snapshots);
       }
       NodeState state =
           stored.whole() ? LogRecovery.recover(stored.log()) : withoutLog(stored.log());
       // A store may begin at a snapshot from before its member was admitted.
       String defect =
-          owner.witness() || (isOfWitness(stored.log()) && !LeftStore.exists(path, group, own))
+          owner.witness() || (isOfWitness(stored.log()) && !SurvivingStore.exists(path, group, own))
               ? NO_COMMANDS
               : stored.whole() ? defect(state, snapshots) : "its log is damaged";
       parts.add(
@@ -279,7 +279,7 @@ public final class Survivor implements AutoCloseable {
   boolean hasStoreOf(List<Part> ofGroup) {
     return ofGroup.stream()
         .filter(parts::contains)
-        .anyMatch(part -> LeftStore.exists(path, part.group().group(), part.incarnation()));
+        .anyMatch(part -> SurvivingStore.exists(path, part.group().group(), part.incarnation()));
   }
 
   /** Whether this directory has a store of the group. Only the journal keeps one there. Blocks. */
@@ -318,12 +318,12 @@ public final class Survivor implements AutoCloseable {
     return state;
   }
 
-  private static @Nullable String defect(NodeState state, LeftSnapshots snapshots) {
+  private static @Nullable String defect(NodeState state, SurvivingSnapshots snapshots) {
     SnapshotDescriptor snapshot = state.snapshot();
     if (snapshot == null || !snapshot.hasState()) {
       return null;
     }
-    LeftSnapshots.Intact found = snapshots.at(snapshot.index());
+    SurvivingSnapshots.Intact found = snapshots.at(snapshot.index());
     return found != null && found.file().contentHash().equals(snapshot.contentHash())
         ? null
         : "its snapshot " + snapshot.file() + " is damaged or lost";
@@ -335,7 +335,7 @@ public final class Survivor implements AutoCloseable {
    * @param ofAll all survivors' data of that group
    * @return null if this survivor has a log, or if no other log lists this directory as a member
    */
-  public @Nullable Part filesAlone(List<Part> ofAll, PrintStream err) throws IOException {
+  public @Nullable Part snapshotsOnly(List<Part> ofAll, PrintStream err) throws IOException {
     for (Part other : ofAll) {
       String name = other.group().group();
       Configuration members = other.state().configuration();
@@ -350,7 +350,7 @@ public final class Survivor implements AutoCloseable {
             other.founded(),
             new NodeState(members),
             List.of(),
-            new LeftSnapshots(path, name, err),
+            new SurvivingSnapshots(path, name, err),
             false,
             false,
             "its log is lost");

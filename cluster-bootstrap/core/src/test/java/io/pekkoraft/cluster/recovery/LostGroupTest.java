@@ -64,7 +64,7 @@ class LostGroupTest {
         founded,
         state,
         entries,
-        new LeftSnapshots(directory, "kv", System.err),
+        new SurvivingSnapshots(directory, "kv", System.err),
         false,
         true,
         isWitness ? "a witness has no commands" : null);

@@ -15,14 +15,14 @@ import java.util.stream.Stream;
 /**
  * Finds and copies a store in a survivor's data directory, such as that of the replicated journal. A recovered log that begins at a commit of the store is useless without that store.
  */
-final class LeftStore {
+final class SurvivingStore {
   /** RocksDB never changes a table file, so two directories can share it. */
   private static final String TABLE = ".sst";
 
   /** The name of a directory's lock file. */
   static final String LOCK = "lock";
 
-  private LeftStore() {}
+  private SurvivingStore() {}
 
   /**
    * Copies the member's store, if it is in the data directory. The original is not changed. Blocks.

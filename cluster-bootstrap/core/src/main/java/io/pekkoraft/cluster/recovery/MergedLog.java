@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A snapshot file records only the index of its last entry. Snapshots cover only committed entries, so the term and the chain hash can be taken from any member's descriptor for that index, or from the committed entry.
  */
-final class JoinedLog {
+final class MergedLog {
   private final List<Part> parts;
   private final List<Holder> holders = new ArrayList<>();
-  private final Set<LeftSnapshots> doubtful;
+  private final Set<SurvivingSnapshots> doubtful;
 
   /** Whether the group was recovered before. If so, a set-aside file may belong to its predecessor. */
   private final boolean wasRecovered;
@@ -56,7 +56,7 @@ final class JoinedLog {
    */
   private record Holder(Part part, long provenTo) {}
 
-  private JoinedLog(List<Part> parts, List<Part> others, LocalNode first) {
+  private MergedLog(List<Part> parts, List<Part> others, LocalNode first) {
     this.parts = parts;
     this.doubtful =
         others.stream().filter(Part::knowsGroup).map(Part::snapshots).collect(Collectors.toSet());
@@ -102,7 +102,7 @@ final class JoinedLog {
    * @param first the only node whose store is available
    */
   static @Nullable Part of(List<Part> parts, List<Part> others, LocalNode first) {
-    JoinedLog log = new JoinedLog(parts, others, first);
+    MergedLog log = new MergedLog(parts, others, first);
     List<LogEntry> newestFirst =
         commands(parts).sorted(Comparator.comparing(LogEntry::position).reversed()).toList();
     Base newest =
@@ -130,7 +130,7 @@ final class JoinedLog {
       LogPosition position, long chainHash, Configuration members, String contentHash) {
     for (Holder holder : holders) {
       Part part = holder.part();
-      LeftSnapshots.Intact found = part.snapshots().at(position.index());
+      SurvivingSnapshots.Intact found = part.snapshots().at(position.index());
       if (found == null) {
         continue;
       }

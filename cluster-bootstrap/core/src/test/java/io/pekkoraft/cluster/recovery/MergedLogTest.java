@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests which entries may follow a snapshot file whose descriptor is lost. The snapshot ends at entry 105. */
-class JoinedLogTest {
+class MergedLogTest {
   private static final LogEntry DEPOSED = entry(1, 106, 1);
   private static final LogEntry ELECTED = entry(2, 106, 2);
   private static final LogEntry BEHIND_A_GAP = entry(3, 200, 3);
@@ -50,14 +50,14 @@ class JoinedLogTest {
         members,
         new NodeState(members),
         List.of(entries),
-        new LeftSnapshots(directory.resolve(data), "kv", System.err),
+        new SurvivingSnapshots(directory.resolve(data), "kv", System.err),
         false,
         false,
         "its log is damaged");
   }
 
   private static List<LogEntry> joined(Part part, Part... others) {
-    Part joined = JoinedLog.of(List.of(part), List.of(others), part.owner());
+    Part joined = MergedLog.of(List.of(part), List.of(others), part.owner());
     return joined == null ? List.of() : joined.entries();
   }
 

@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /** Tracks the nodes that ask this member to join its group, or that try to form the group again. */
-final class Askers {
-  private static final Logger LOG = LoggerFactory.getLogger(Askers.class);
+final class JoinRequests {
+  private static final Logger LOG = LoggerFactory.getLogger(JoinRequests.class);
 
   /** The incarnations of non-members that have tried to form the group. */
   private final Map<NodeId, Long> strangers = new HashMap<>();
@@ -27,7 +27,7 @@ final class Askers {
   private final FormerMembers former;
   private final GroupLogs logs;
 
-  Askers(FormerMembers former, GroupLogs logs) {
+  JoinRequests(FormerMembers former, GroupLogs logs) {
     this.logs = logs;
     this.former = former;
   }

@@ -11,7 +11,7 @@ import java.util.Set;
  *
  * <p>A single member that reports another directory may just be lagging. A report from a majority is proof, because the admission of this directory was committed.
  */
-final class LaterDirectory {
+final class OutdatedDirectoryCheck {
   private final Identity self;
   private final String address;
   private final Set<NodeId> tellers = new HashSet<>();
@@ -19,7 +19,7 @@ final class LaterDirectory {
   /**
    * @param address the address of this process. A member with the same id at another address is treated as another machine
    */
-  LaterDirectory(Identity self, String address) {
+  OutdatedDirectoryCheck(Identity self, String address) {
     this.self = self;
     this.address = address;
   }

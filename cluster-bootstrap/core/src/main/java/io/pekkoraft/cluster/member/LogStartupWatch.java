@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /** Waits until a member has read its log. From then on, an empty log means that it was lost. */
-final class FoundedLog {
+final class LogStartupWatch {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   /** A member that is too busy to answer also appears failed, so a failure must be seen repeatedly. */
@@ -22,7 +22,7 @@ final class FoundedLog {
   private final Runnable founded;
   private final Consumer<String> failed;
 
-  private FoundedLog(
+  private LogStartupWatch(
       ActorSystem<?> system,
       RaftGroup member,
       BooleanSupplier isOver,
@@ -47,7 +47,7 @@ final class FoundedLog {
       BooleanSupplier isOver,
       Runnable founded,
       Consumer<String> failed) {
-    new FoundedLog(system, member, isOver, founded, failed).poll(0);
+    new LogStartupWatch(system, member, isOver, founded, failed).poll(0);
   }
 
   private void poll(int failedPolls) {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A survivor's snapshot files for one group, including set-aside ones. Files may be large, so each is verified only on first use.
  */
-final class LeftSnapshots {
+final class SurvivingSnapshots {
   private static final Pattern NAME =
       Pattern.compile("snapshot-([0-8]\\d{18})-[0-9a-f]{16}(?:\\.list)?");
 
@@ -45,7 +45,7 @@ final class LeftSnapshots {
   /**
    * @param err receives a line for each unusable file
    */
-  LeftSnapshots(Path data, String group, PrintStream err) throws IOException {
+  SurvivingSnapshots(Path data, String group, PrintStream err) throws IOException {
     this.present = data.resolve(DataDirectory.GROUP + group);
     this.err = err;
     List<String> directories = new ArrayList<>(List.of(DataDirectory.GROUP + group));
