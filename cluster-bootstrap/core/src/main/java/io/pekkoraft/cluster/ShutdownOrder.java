@@ -91,7 +91,7 @@ final class ShutdownOrder {
                           LOG,
                           Level.WARN,
                           group.identity().group(),
-                          "a member did not stop in order: " + slow);
+                          "a member did not stop cleanly: " + slow);
                       return Done.done();
                     }));
   }

@@ -262,7 +262,7 @@ final class GroupMeters implements NodeObserver {
   }
 
   private Counter drops(IdentityRule.Verdict verdict) {
-    return counter("messages.dropped", "Messages that were not let in", "verdict", lower(verdict));
+    return counter("messages.dropped", "Messages that were rejected", "verdict", lower(verdict));
   }
 
   private Counter roleChanges(RaftStatus.Role from, RaftStatus.Role to) {
@@ -282,7 +282,7 @@ final class GroupMeters implements NodeObserver {
   }
 
   private Counter alarms() {
-    return counter("alarms", "What needs an operator; the log says what");
+    return counter("alarms", "Problems that need an operator; details are logged");
   }
 
   @Override

@@ -178,19 +178,19 @@ public final class RaftMetrics {
         .register(registry);
     countQueue();
     count("pekko.raft.log.events", "Events written to the log", null, WalCounters::events);
-    count("pekko.raft.log.written", "What was written to the log", "bytes", WalCounters::bytes);
+    count("pekko.raft.log.written", "Bytes written to the log", "bytes", WalCounters::bytes);
   }
 
   private void countQueue() {
     Gauge.builder("pekko.raft.log.queued", this, metrics -> metrics.log().queuedBytes())
-        .description("What waits to be written to the log")
+        .description("Bytes waiting to be written to the log")
         .baseUnit("bytes")
         .tag(CLUSTER, cluster)
         .register(registry);
     Gauge.builder(
             "pekko.raft.log.queue.limit",
             () -> system.settings().config().getBytes(JOURNAL + ".max-queued-bytes"))
-        .description("What may wait before members are held up")
+        .description("Limit of queued bytes, above which members have to wait")
         .baseUnit("bytes")
         .tag(CLUSTER, cluster)
         .register(registry);

@@ -190,7 +190,7 @@ public final class AddressActor extends AbstractBehavior<AddressActor.Command> {
           .recipient(address, NAME)
           .tell(settings.self().asking(question));
     } catch (IllegalArgumentException malformed) {
-      LOG.debug("'{}' is no address: {}", address, malformed.toString());
+      LOG.debug("'{}' is not a valid address: {}", address, malformed.toString());
     }
   }
 
@@ -203,7 +203,7 @@ public final class AddressActor extends AbstractBehavior<AddressActor.Command> {
     Introduction refused = known.settle(who);
     if (refused != null && reportedBootIds.add(refused.bootId())) {
       LOG.error(
-          "two processes say that they are '{}': at {}, which is believed, and at {}, which is not."
+          "two processes say that they are '{}': the one at {} is used, the one at {} is ignored."
               + " Give each its own pekko-raft.node.id.",
           who.node(),
           who.address(),

@@ -383,7 +383,7 @@ public final class BackupSchedule {
         BackupFile.delete(old);
       }
     } catch (IOException failed) {
-      LOG.warn("{}: an old backup stays: {}", identity.group(), failed.toString());
+      LOG.warn("{}: an old backup could not be deleted: {}", identity.group(), failed.toString());
     }
   }
 }

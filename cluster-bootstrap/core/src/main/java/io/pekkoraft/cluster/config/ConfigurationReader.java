@@ -80,7 +80,7 @@ public final class ConfigurationReader {
           LEARNER
               + " is true, and "
               + JOIN
-              + " is not: a group is formed of voters, and only who joins it can be a learner.");
+              + " is not: all founders are voters, so only a joining node can be a learner.");
     }
     return new NodeConfiguration(
         id,
@@ -148,7 +148,7 @@ public final class ConfigurationReader {
       path = Path.of(text);
     } catch (InvalidPathException wrong) {
       throw new IllegalArgumentException(
-          "it can be no directory here: "
+          "it is not a valid path here: "
               + wrong.getReason()
               + ". If it has letters beyond ASCII, set LC_ALL to a locale that has them, such as"
               + " C.UTF-8",
@@ -156,7 +156,7 @@ public final class ConfigurationReader {
     }
     if (text.startsWith("~") && !Files.exists(path)) {
       throw new IllegalArgumentException(
-          "only a shell puts a home directory in the place of ~; write the whole path");
+          "only a shell expands ~ to a home directory; write the whole path");
     }
     if (TYPOGRAPHIC_QUOTES.indexOf(text.charAt(0)) >= 0 && !Files.exists(path)) {
       throw new IllegalArgumentException(

@@ -143,7 +143,7 @@ public record OwnAddress(String text) {
     }
     if (!configuration.members().isEmpty()) {
       LOG.info(
-          "this process is a client of the members {}, since pekko-raft.node.id is none of them",
+          "this process is a client of the members {}, since pekko-raft.node.id is not among them",
           configuration.members().stream().map(ListedMember::id).toList());
     }
   }

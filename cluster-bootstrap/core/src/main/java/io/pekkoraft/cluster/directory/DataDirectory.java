@@ -184,7 +184,7 @@ public final class DataDirectory implements AutoCloseable {
     if (found.hasReturned() && !found.isLater()) {
       // The first member must not run again. The new incarnation has no log, so it will rejoin.
       LOG.warn(
-          "the data directory {} has lost what {} said of '{}'", path, IncarnationsFile.NAME, name);
+          "the data directory {} has lost the {} entry of '{}'", path, IncarnationsFile.NAME, name);
       incarnations.put(name, anotherIncarnation());
       return part(name);
     }

@@ -157,7 +157,7 @@ public final class LocalDirectory {
         directory,
         "is not safe: "
             + danger
-            + ". Take that away, as root or as its owner '"
+            + ". Remove that permission, as root or as its owner '"
             + Files.getOwner(directory)
             + "': chmod -R o-rwx '"
             + directory

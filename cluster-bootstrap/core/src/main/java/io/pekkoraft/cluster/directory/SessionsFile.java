@@ -76,7 +76,7 @@ public final class SessionsFile {
           sessions.stream().map(one -> Line.ofHex(one.name(), one.life())).toList());
     } catch (IOException failed) {
       LOG.warn(
-          "this session cannot be remembered, so its leases have to run out if the process ends"
+          "this session cannot be stored, so its leases have to run out if the process ends"
               + " without giving them back: {}",
           failed.toString());
     }

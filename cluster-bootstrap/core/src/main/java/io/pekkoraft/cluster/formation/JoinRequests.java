@@ -43,7 +43,7 @@ final class JoinRequests {
           LOG,
           Level.INFO,
           asker.group(),
-          ("'%s' looks for the group '%s', and is no member of it with its data directory"
+          ("'%s' looks for the group '%s', but is not a member with its current data directory"
                   + " (incarnation %s). It was told that the group exists.")
               .formatted(asker.node(), asker.group(), Long.toHexString(asker.incarnation())));
     }

@@ -40,7 +40,7 @@ final class RejoinPreparation {
     List<String> setAside = data.setAside(group);
     if (!setAside.isEmpty()) {
       LOG.warn(
-          "{}: what the old member had is set aside in {}: {}. Delete it when the member votes"
+          "{}: the old member's data is set aside in {}: {}. Delete it when the member votes"
               + " again",
           group,
           data.path(),

@@ -110,7 +110,7 @@ public final class LostGroup {
     List<Part> known = parts.stream().filter(Part::knowsGroup).toList();
     if (known.isEmpty()) {
       throw OperatorException.refused(
-          "the group '%s' cannot go on from any of these: no log says any more how it was formed"
+          "the group '%s' cannot go on from any of these: the record of its formation is lost"
               .formatted(parts.get(0).group().group()));
     }
     List<Part> present = known.stream().filter(part -> !part.former()).toList();

@@ -190,7 +190,7 @@ public final class Survivor implements AutoCloseable {
     } catch (NoSuchFileException | IllegalArgumentException unreadable) {
       if (logs.isEmpty()) {
         throw OperatorException.configuration(
-            "%s is no data directory of a process: its file %s %s"
+            "%s is not a node's data directory: its file %s %s"
                 .formatted(
                     path,
                     DataDirectory.IDENTITY,
@@ -200,7 +200,7 @@ public final class Survivor implements AutoCloseable {
       }
       Founded founded = logs.get(0).log().founded();
       boolean isWitness = logs.stream().anyMatch(log -> isOfWitness(log.log()));
-      err.println(path + ": its log says whose it is, as " + DataDirectory.IDENTITY + " does not");
+      err.println(path + ": the owner is read from the log, as " + DataDirectory.IDENTITY + " is unusable");
       return new LocalNode(founded.group().cluster(), founded.node(), UNKNOWN, isWitness);
     }
   }

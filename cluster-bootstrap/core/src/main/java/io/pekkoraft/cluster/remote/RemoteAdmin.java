@@ -149,7 +149,7 @@ public final class RemoteAdmin implements Extension {
           answer(AdminCodec.question(sent.content()))
               .thenAccept(answer -> answer(sent.process(), sent.number(), AdminCodec.of(answer)));
     } catch (MalformedBytesException malformed) {
-      LOG.debug("{} asks what is no question: {}", sent.process(), malformed.toString());
+      LOG.debug("{} sent a malformed request: {}", sent.process(), malformed.toString());
     }
   }
 
@@ -213,7 +213,7 @@ public final class RemoteAdmin implements Extension {
     try {
       send(process, number, true, content);
     } catch (IllegalArgumentException unfit) {
-      LOG.debug("{} cannot be told: {}", process, unfit.toString());
+      LOG.debug("cannot send an answer to {}: {}", process, unfit.toString());
     }
   }
 
