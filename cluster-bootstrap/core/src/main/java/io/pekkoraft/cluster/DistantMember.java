@@ -158,7 +158,8 @@ public final class DistantMember {
    *
    * @throws CompletionException if the request failed for another reason
    */
-  private String timeoutMessage(String group, @Nullable RemoteAnswer answer, @Nullable Throwable failure) {
+  private String timeoutMessage(
+      String group, @Nullable RemoteAnswer answer, @Nullable Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     if (cause instanceof TimeoutException) {
       return String.valueOf(cause.getMessage());

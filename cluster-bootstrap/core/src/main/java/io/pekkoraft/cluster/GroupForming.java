@@ -130,7 +130,9 @@ final class GroupForming implements RemoteAdmin.Forming {
       return Duration.ofNanos(Math.max(0, deadline - scheduler.monotonicNanos()));
     }
 
-    /** Repeats a step until it reports no obstacles, or too little time is left for another attempt. */
+    /**
+     * Repeats a step until it reports no obstacles, or too little time is left for another attempt.
+     */
     CompletionStage<RemoteAnswer.Init> repeat(Supplier<CompletionStage<RemoteAnswer.Init>> step) {
       CompletableFuture<RemoteAnswer.Init> result = new CompletableFuture<>();
       scheduler.completeAfter(

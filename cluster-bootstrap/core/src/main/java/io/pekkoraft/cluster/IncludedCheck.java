@@ -10,7 +10,10 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * The health check that {@code pekko-raft-journal.conf} and {@code pekko-raft-cluster.conf} register with Pekko Management. Unlike {@link ReadinessCheck} and {@link LivenessCheck}, it passes without starting the extension if the application has disabled the features of those files.
+ * The health check that {@code pekko-raft-journal.conf} and {@code pekko-raft-cluster.conf}
+ * register with Pekko Management. Unlike {@link ReadinessCheck} and {@link LivenessCheck}, it
+ * passes without starting the extension if the application has disabled the features of those
+ * files.
  */
 @InternalApi
 public abstract class IncludedCheck implements Supplier<CompletionStage<Boolean>> {

@@ -124,7 +124,9 @@ public final class LocalGroups {
     }
   }
 
-  /** Returns the addresses at which a remote client should look for a group; none if it runs here. */
+  /**
+   * Returns the addresses at which a remote client should look for a group; none if it runs here.
+   */
   List<String> otherPlacesFor(String group) {
     LocalMember member = members.get(group);
     return member != null && !member.isStopped()
@@ -132,7 +134,10 @@ public final class LocalGroups {
         : List.copyOf(here.book().addresses().values());
   }
 
-  /** Rejects a reused state machine, because the log would be applied to it again. A durable state machine is exempt, because it knows which entries it has applied. */
+  /**
+   * Rejects a reused state machine, because the log would be applied to it again. A durable state
+   * machine is exempt, because it knows which entries it has applied.
+   */
   private void requireFresh(String group, StateMachine stateMachine) {
     LocalMember before = members.get(group);
     if (before != null && before.uses(stateMachine) && !(stateMachine instanceof DurableState)) {
@@ -226,7 +231,10 @@ public final class LocalGroups {
             + " group instead.");
   }
 
-  /** Keeps this process from forming, joining or starting groups, because another process has the same node id. Members that are already running detect duplicate processes themselves. */
+  /**
+   * Keeps this process from forming, joining or starting groups, because another process has the
+   * same node id. Members that are already running detect duplicate processes themselves.
+   */
   synchronized void refuseAsDuplicate(String reason) {
     duplicateProcess = reason;
     members.values().forEach(member -> member.takeNoPart(reason));

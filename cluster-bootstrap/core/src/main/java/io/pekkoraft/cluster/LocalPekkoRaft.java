@@ -224,7 +224,10 @@ final class LocalPekkoRaft extends PekkoRaft implements ShutdownOrder.Ending {
     }
   }
 
-  /** Unlocks the data directory at shutdown: after its write-ahead log is closed, and before the actor system reports that it has terminated. */
+  /**
+   * Unlocks the data directory at shutdown: after its write-ahead log is closed, and before the
+   * actor system reports that it has terminated.
+   */
   private static void releaseOnTermination(ActorSystem<?> system, DataDirectory data) {
     try {
       WalStores logs = WalStores.get(system.classicSystem());

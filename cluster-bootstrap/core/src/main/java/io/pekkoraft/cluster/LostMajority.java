@@ -32,7 +32,9 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recovers the groups of a process after they have lost their majority. Each group is rebuilt from its newest surviving log, with this process as its only member. It gets a new identity, so that the earlier members can never count towards its majority.
+ * Recovers the groups of a process after they have lost their majority. Each group is rebuilt from
+ * its newest surviving log, with this process as its only member. It gets a new identity, so that
+ * the earlier members can never count towards its majority.
  *
  * <p>The new data directory is written separately, and the files of the old one do not change.
  */
@@ -70,7 +72,8 @@ public final class LostMajority implements AutoCloseable {
   /**
    * Reads and verifies the surviving data. Blocks.
    *
-   * @param directories the data directories of stopped processes, or copies of them. The first belongs to the process that will be the only member
+   * @param directories the data directories of stopped processes, or copies of them. The first
+   *     belongs to the process that will be the only member
    * @param err receives a line about any data that cannot be used
    * @throws OperatorException if the groups cannot or need not be recovered
    */
@@ -160,7 +163,8 @@ public final class LostMajority implements AutoCloseable {
   }
 
   /**
-   * @param areNamed whether the operator selected the groups. If so, each must have lost its majority
+   * @param areNamed whether the operator selected the groups. If so, each must have lost its
+   *     majority
    */
   private static List<LostGroup> groups(
       Map<String, List<Part>> parts, List<Survivor> survivors, boolean areNamed) {
@@ -214,7 +218,10 @@ public final class LostMajority implements AutoCloseable {
     return lines;
   }
 
-  /** Returns the journal partitions that no survivor has. Application groups may be named like partitions, but have neither a store nor a placement group. */
+  /**
+   * Returns the journal partitions that no survivor has. Application groups may be named like
+   * partitions, but have neither a store nor a placement group.
+   */
   private List<String> missingPartitions(List<String> names) {
     Set<String> journals =
         names.stream()

@@ -171,7 +171,8 @@ public abstract class PekkoRaft implements Extension {
    *
    * @param founders the {@code pekko-raft.node.id} of each process. This process must know their
    *     addresses, from its settings or as members of its groups
-   * @return a stage that completes when one of the founders runs the group, even if the group already existed. It fails like that of {@link #form(Duration)}
+   * @return a stage that completes when one of the founders runs the group, even if the group
+   *     already existed. It fails like that of {@link #form(Duration)}
    * @throws IllegalArgumentException if there is no id, or if one is not valid or is given twice
    * @throws OperatorException if the name is not valid, or is that of one of the library's groups
    */
@@ -223,7 +224,8 @@ public abstract class PekkoRaft implements Extension {
   }
 
   /**
-   * Asks all member processes with a known address for the application's groups that they have started and not deleted.
+   * Asks all member processes with a known address for the application's groups that they have
+   * started and not deleted.
    *
    * @return a stage with the sorted names of the groups by {@code pekko-raft.node.id}. A process
    *     that has not answered within the timeout has no entry
@@ -298,7 +300,9 @@ public abstract class PekkoRaft implements Extension {
    * }</pre>
    *
    * @param id the member's {@code pekko-raft.node.id}
-   * @return a stage with the result in each group. It completes within {@code pekko-raft.request-timeout}, and never fails. If the change is not done in all groups, the call can safely be repeated
+   * @return a stage with the result in each group. It completes within {@code
+   *     pekko-raft.request-timeout}, and never fails. If the change is not done in all groups, the
+   *     call can safely be repeated
    * @throws IllegalArgumentException if no member can have this id
    */
   public final CompletionStage<MembershipReport> promoteMember(String id) {

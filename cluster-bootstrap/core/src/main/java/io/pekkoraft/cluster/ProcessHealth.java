@@ -52,7 +52,9 @@ final class ProcessHealth {
     return all.thenApply(done -> start.and(combined(answers)));
   }
 
-  /** Combines the results. If many groups are not ready, only a few are shown, failed ones first. */
+  /**
+   * Combines the results. If many groups are not ready, only a few are shown, failed ones first.
+   */
   private static RaftHealth combined(List<GroupHealth> all) {
     List<GroupHealth> unready = new ArrayList<>(all);
     unready.removeIf(group -> group.health().ready());
@@ -83,7 +85,9 @@ final class ProcessHealth {
   }
 
   /**
-   * Checks that all awaited groups have started. The application may not use a system group until the process is ready, so this method starts the system groups once no other group is missing. By then the application has bound its metrics.
+   * Checks that all awaited groups have started. The application may not use a system group until
+   * the process is ready, so this method starts the system groups once no other group is missing.
+   * By then the application has bound its metrics.
    */
   private RaftHealth startupHealth() {
     Set<String> started = groups.byName().keySet();

@@ -52,7 +52,9 @@ final class ProcessMembership {
   private final TimeAndChance time;
 
   /**
-   * Minimum timeout for an attempt that may wait for lagging members. The leader rejects such a change at its first heartbeat in the last tenth of the timeout. With two heartbeats in that tenth, the rejection arrives in time.
+   * Minimum timeout for an attempt that may wait for lagging members. The leader rejects such a
+   * change at its first heartbeat in the last tenth of the timeout. With two heartbeats in that
+   * tenth, the rejection arrives in time.
    */
   private final Duration shortestWaitForMembers;
 
@@ -150,7 +152,10 @@ final class ProcessMembership {
           : Deadlines.complete(here.system(), new CompletableFuture<>(), pause, () -> true);
     }
 
-    /** Returns the minimum time for a retry. A shorter retry would time out, and so replace a known reason for the failure with an unknown outcome. */
+    /**
+     * Returns the minimum time for a retry. A shorter retry would time out, and so replace a known
+     * reason for the failure with an unknown outcome.
+     */
     private Duration neededAfter(Outcome failure) {
       return Refusal.TIMED_OUT.isCauseOf(failure) ? shortestWaitForMembers : PAUSE;
     }

@@ -19,13 +19,14 @@ import scala.PartialFunction;
 import scala.runtime.BoxedUnit;
 
 /**
- * Pekko's SLF4J logger, adapted for actor systems that host members. Pekko creates it from {@code pekko.loggers}.
+ * Pekko's SLF4J logger, adapted for actor systems that host members. Pekko creates it from {@code
+ * pekko.loggers}.
  *
  * <ul>
- * <li>Remoting warnings that need no action are logged at INFO level.
- * <li>A handshake for a wrong address, or an untrusted certificate, causes only one warning.
- * <li>A tool that connects without knowing the name of this actor system is sent that name.
- * <li>An error about a missing serializer gets advice on how to fix it.
+ *   <li>Remoting warnings that need no action are logged at INFO level.
+ *   <li>A handshake for a wrong address, or an untrusted certificate, causes only one warning.
+ *   <li>A tool that connects without knowing the name of this actor system is sent that name.
+ *   <li>An error about a missing serializer gets advice on how to fix it.
  * </ul>
  */
 @InternalApi
@@ -62,7 +63,8 @@ public final class RemotingLogger extends Slf4jLogger {
   private final Set<String> reported = new HashSet<>();
 
   /**
-   * Gets the logger under SLF4J's initialization lock. Another actor may be initializing SLF4J right now, and SLF4J prints a warning if a logger is used during that time.
+   * Gets the logger under SLF4J's initialization lock. Another actor may be initializing SLF4J
+   * right now, and SLF4J prints a warning if a logger is used during that time.
    */
   @SuppressWarnings("LockOnNonEnclosingClassLiteral") // deliberately takes SLF4J's lock
   private static Logger logger() {

@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 public record ServiceContext(
     ProcessContext here, LocalGroups groups, @Nullable AwaitedGroups awaited) {
 
-  /** Like {@link DistantGroup#find}, but the caller chooses the accepted epochs and the routing of weak reads. */
+  /**
+   * Like {@link DistantGroup#find}, but the caller chooses the accepted epochs and the routing of
+   * weak reads.
+   */
   public RemoteClient findMembers(String group, WeakReads weakReads, KnownEpochs epochs) {
     ActorSystem<?> system = here.system();
     return DistantGroup.connect(

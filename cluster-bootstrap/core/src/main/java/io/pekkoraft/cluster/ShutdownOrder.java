@@ -16,7 +16,10 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Registers the tasks for Pekko's coordinated shutdown. Before the node leaves the Cluster, its leaders transfer their leadership, so that no group has to wait for an election. Before the actor system terminates, the members are stopped. The write-ahead log is closed last, after termination.
+ * Registers the tasks for Pekko's coordinated shutdown. Before the node leaves the Cluster, its
+ * leaders transfer their leadership, so that no group has to wait for an election. Before the actor
+ * system terminates, the members are stopped. The write-ahead log is closed last, after
+ * termination.
  */
 final class ShutdownOrder {
   private static final Logger LOG = LoggerFactory.getLogger(ShutdownOrder.class);
@@ -26,7 +29,9 @@ final class ShutdownOrder {
   /** The process that is being shut down. */
   interface Ending {
 
-    /** Rejects further starts of groups, and releases everything except leaderships. Never fails. */
+    /**
+     * Rejects further starts of groups, and releases everything except leaderships. Never fails.
+     */
     CompletionStage<Done> leave(Duration timeout);
 
     /** The members that run here. */
@@ -52,7 +57,9 @@ final class ShutdownOrder {
         last, "pekko-raft-stop", () -> stopAll(GroupLogs.of(system), ending.groups(), stop));
   }
 
-  /** Returns 90% of the phase's timeout, so that a task can log its own timeout within the phase. */
+  /**
+   * Returns 90% of the phase's timeout, so that a task can log its own timeout within the phase.
+   */
   private static Duration timeout(CoordinatedShutdown shutdown, String phase) {
     Duration whole = Duration.ofMillis(shutdown.timeout(phase).toMillis());
     return whole.minus(whole.dividedBy(10));

@@ -19,7 +19,8 @@ public interface SystemGroup {
   String description();
 
   /**
-   * Whether the group is hidden: remote clients cannot send it commands, and lists of the application's groups omit it. The wire format of those lists supports only one hidden group.
+   * Whether the group is hidden: remote clients cannot send it commands, and lists of the
+   * application's groups omit it. The wire format of those lists supports only one hidden group.
    */
   boolean isWithheld();
 
@@ -31,13 +32,16 @@ public interface SystemGroup {
     return true;
   }
 
-  /** Whether the group is a journal partition. All partitions are backed up at one point in time. */
+  /**
+   * Whether the group is a journal partition. All partitions are backed up at one point in time.
+   */
   default boolean isPartition() {
     return false;
   }
 
   /**
-   * Returns the reason why the local member cannot be backed up now, or an empty string if it can. The stage fails if that is unknown.
+   * Returns the reason why the local member cannot be backed up now, or an empty string if it can.
+   * The stage fails if that is unknown.
    */
   default CompletionStage<String> obstacleToBackup() {
     return CompletableFuture.completedFuture("");
@@ -51,6 +55,8 @@ public interface SystemGroup {
    */
   void start();
 
-  /** Releases anything that this process holds in the group, before the members stop. Never fails. */
+  /**
+   * Releases anything that this process holds in the group, before the members stop. Never fails.
+   */
   CompletionStage<Done> leave(Duration timeout);
 }

@@ -30,7 +30,8 @@ public interface SystemService {
     boolean isEnabled(Config config);
 
     /**
-     * Validates the settings before the data directory is opened. Returns a factory for the service, which is called once the directory is open.
+     * Validates the settings before the data directory is opened. Returns a factory for the
+     * service, which is called once the directory is open.
      *
      * @throws OperatorException naming the key that is wrong, or the library that is missing
      */
@@ -53,7 +54,8 @@ public interface SystemService {
   void start();
 
   /**
-   * @throws OperatorException if the service reserves this group name, even if the current settings do not use it
+   * @throws OperatorException if the service reserves this group name, even if the current settings
+   *     do not use it
    */
   void requireUnreserved(String group);
 
@@ -71,7 +73,10 @@ public interface SystemService {
   /** Returns the groups that this process depends on, whether or not it has members of them. */
   List<String> usedGroups();
 
-  /** Returns a function that fetches the explanation of a used group from its remote members. The result is empty if this process has a member of the group. */
+  /**
+   * Returns a function that fetches the explanation of a used group from its remote members. The
+   * result is empty if this process has a member of the group.
+   */
   Optional<Supplier<CompletionStage<Explanation>>> remoteExplanation(String group);
 
   /** Registers the meters that are specific to this service. */

@@ -38,7 +38,9 @@ public final class SystemServices {
   }
 
   /**
-   * Rejects an enabled journal when its jar is missing. Typesafe Config ignores an include that it cannot find, so {@code pekko-raft-journal.conf} is shipped in this jar to make the mistake detectable.
+   * Rejects an enabled journal when its jar is missing. Typesafe Config ignores an include that it
+   * cannot find, so {@code pekko-raft-journal.conf} is shipped in this jar to make the mistake
+   * detectable.
    */
   private static void refuseJournal(Config config) {
     if (config.hasPath(JOURNAL_ENABLED) && config.getBoolean(JOURNAL_ENABLED)) {

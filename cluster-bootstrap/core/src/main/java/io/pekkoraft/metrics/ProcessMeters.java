@@ -20,7 +20,9 @@ import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
 
-/** Registers the process-wide meters: version, disk space, backups, downing and certificate expiry. */
+/**
+ * Registers the process-wide meters: version, disk space, backups, downing and certificate expiry.
+ */
 @InternalApi
 public final class ProcessMeters {
   private ProcessMeters() {}

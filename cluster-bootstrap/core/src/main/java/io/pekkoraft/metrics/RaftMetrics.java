@@ -53,7 +53,9 @@ public final class RaftMetrics {
 
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-  /** The shared tag of all groups that have no meters of their own. It is not a valid group name. */
+  /**
+   * The shared tag of all groups that have no meters of their own. It is not a valid group name.
+   */
   private static final String OTHER_GROUPS = "(other)";
 
   /** Groups without their own meters are asked for their status only at every fifth poll. */
@@ -106,11 +108,13 @@ public final class RaftMetrics {
     var unused =
         system
             .scheduler()
-            .scheduleAtFixedRate(POLL_INTERVAL, POLL_INTERVAL, metrics::poll, system.executionContext());
+            .scheduleAtFixedRate(
+                POLL_INTERVAL, POLL_INTERVAL, metrics::poll, system.executionContext());
   }
 
   /**
-   * Returns the observer for a member. A member that rejoins, for example after a disk loss, keeps the same meters.
+   * Returns the observer for a member. A member that rejoins, for example after a disk loss, keeps
+   * the same meters.
    */
   private synchronized NodeObserver observe(GroupIdentity group, NodeId self) {
     String name = group.group();

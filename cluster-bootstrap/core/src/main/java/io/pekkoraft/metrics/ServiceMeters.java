@@ -38,7 +38,10 @@ record ServiceMeters(SystemService service, MeterRegistry registry, String clust
         .register(registry);
   }
 
-  /** Micrometer holds the counted object weakly, so it is given the long-lived service, not the lambda. */
+  /**
+   * Micrometer holds the counted object weakly, so it is given the long-lived service, not the
+   * lambda.
+   */
   @Override
   public void counter(
       String name, String description, Map<String, String> tags, LongSupplier count) {

@@ -22,7 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the address book up to date by exchanging {@link Introduction}s with the processes that may be members. Each process runs one such actor, at the same path.
+ * Keeps the address book up to date by exchanging {@link Introduction}s with the processes that may
+ * be members. Each process runs one such actor, at the same path.
  */
 public final class AddressActor extends AbstractBehavior<AddressActor.Command> {
   private static final Logger LOG = LoggerFactory.getLogger(AddressActor.class);
@@ -72,7 +73,8 @@ public final class AddressActor extends AbstractBehavior<AddressActor.Command> {
     void learnt(Map<NodeId, String> addresses);
 
     /**
-     * Called when another process has this node's id. It is called for every message from that process, because a local member may begin to rejoin at any time.
+     * Called when another process has this node's id. It is called for every message from that
+     * process, because a local member may begin to rejoin at any time.
      *
      * @param isNews true once for each start of that process
      */

@@ -9,7 +9,8 @@ import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.typed.Cluster;
 
 /**
- * Supplies the addresses of all Pekko Cluster nodes, whatever their status. A node that the Cluster considers unreachable may still be reachable from this process.
+ * Supplies the addresses of all Pekko Cluster nodes, whatever their status. A node that the Cluster
+ * considers unreachable may still be reachable from this process.
  */
 public final class ClusterCandidates implements Candidates {
   private final ActorSystem<?> system;

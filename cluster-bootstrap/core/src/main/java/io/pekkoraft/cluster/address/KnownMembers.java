@@ -8,7 +8,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which address to trust for each member. An address counts as confirmed only if the member itself has announced it since this process started. If two processes claim the same node id, the one that was known first is kept until it stops answering. Not thread-safe.
+ * Decides which address to trust for each member. An address counts as confirmed only if the member
+ * itself has announced it since this process started. If two processes claim the same node id, the
+ * one that was known first is kept until it stops answering. Not thread-safe.
  */
 public final class KnownMembers {
   private final Introduction self;
@@ -21,7 +23,8 @@ public final class KnownMembers {
   /**
    * @param self this process
    * @param listed the configured members
-   * @param joins true if this process joins existing groups. Until it knows the members of one, it also accepts unlisted nodes
+   * @param joins true if this process joins existing groups. Until it knows the members of one, it
+   *     also accepts unlisted nodes
    */
   public KnownMembers(Introduction self, Set<NodeId> listed, boolean joins) {
     this.self = self;
@@ -29,7 +32,9 @@ public final class KnownMembers {
     this.joins = joins;
   }
 
-  /** Records a member's incarnation. From now on, its id is rejected with any other data directory. */
+  /**
+   * Records a member's incarnation. From now on, its id is rejected with any other data directory.
+   */
   public void admit(NodeId member, long incarnation) {
     admitted.put(member, incarnation);
     Introduction known = confirmed.get(member);
@@ -85,7 +90,10 @@ public final class KnownMembers {
     return new IntroductionResult.Disputed(who, present);
   }
 
-  /** Ends a dispute in favour of the known process, if the answer comes from that process. Returns the rejected process, or null if no dispute was ended. */
+  /**
+   * Ends a dispute in favour of the known process, if the answer comes from that process. Returns
+   * the rejected process, or null if no dispute was ended.
+   */
   public @Nullable Introduction settle(Introduction answered) {
     NodeId node = answered.node();
     Introduction present = node == null ? null : confirmed.get(node);

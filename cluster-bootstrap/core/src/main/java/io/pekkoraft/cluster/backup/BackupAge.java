@@ -11,9 +11,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 
-/**
- * Tracks the age of the scheduled backups for which this process is responsible. Thread-safe.
- */
+/** Tracks the age of the scheduled backups for which this process is responsible. Thread-safe. */
 public final class BackupAge implements Extension {
   private static final Id ID = new Id();
 
@@ -45,7 +43,9 @@ public final class BackupAge implements Extension {
     times.putIfAbsent(name, now);
   }
 
-  /** Keeps only the matching names, because this process is no longer responsible for the others. */
+  /**
+   * Keeps only the matching names, because this process is no longer responsible for the others.
+   */
   void retain(Predicate<String> names) {
     times.keySet().removeIf(names.negate());
   }

@@ -45,7 +45,10 @@ public final class BackupDriver {
   public enum Tolerance {
     /** Only groups that the application has stopped may lack a current backup. */
     NONE,
-    /** The journal must be complete. Other groups may fall back, so that they cannot block its backup. */
+    /**
+     * The journal must be complete. Other groups may fall back, so that they cannot block its
+     * backup.
+     */
     OTHER_GROUPS,
     /** The set may be incomplete. */
     ALL_GROUPS
@@ -222,7 +225,8 @@ public final class BackupDriver {
   }
 
   /**
-   * Chooses the member to fetch from. Members have different files, so the source of the last set has the fewest new ones to send. That member may lag, so later attempts use the leader.
+   * Chooses the member to fetch from. Members have different files, so the source of the last set
+   * has the fewest new ones to send. That member may lag, so later attempts use the leader.
    */
   private Holder source(Holder leader, int attempt) {
     Optional<NodeId> before =
@@ -246,7 +250,10 @@ public final class BackupDriver {
 
   // --- fetching
 
-  /** Fetches all groups. The journal's state is already fixed, so it is fetched last, which keeps the other backups close to it in time. */
+  /**
+   * Fetches all groups. The journal's state is already fixed, so it is fetched last, which keeps
+   * the other backups close to it in time.
+   */
   private CompletionStage<Done> fetchAll() {
     Set<String> names = survey.groups();
     lastSet().ifPresent(set -> names.addAll(set.groups().keySet()));
@@ -324,7 +331,9 @@ public final class BackupDriver {
   }
 
   /**
-   * Handles a group that is in the last set but on no process. Its disks may be lost, so its last backup is carried over. The group is dropped only if it is known to be deleted, or if the last set belongs to a replaced history and is therefore kept anyway.
+   * Handles a group that is in the last set but on no process. Its disks may be lost, so its last
+   * backup is carried over. The group is dropped only if it is known to be deleted, or if the last
+   * set belongs to a replaced history and is therefore kept anyway.
    */
   private CompletionStage<Done> keepVanished(String group) {
     BackupSet last = lastSet().orElseThrow();
@@ -376,7 +385,10 @@ public final class BackupDriver {
         });
   }
 
-  /** Copies a group's last backup into the new set, so that it is not deleted with the old set. Returns a description of the result. */
+  /**
+   * Copies a group's last backup into the new set, so that it is not deleted with the old set.
+   * Returns a description of the result.
+   */
   private CompletionStage<String> carryOver(String group) {
     Entry entry = earlier(group).orElse(null);
     if (entry == null) {

@@ -87,7 +87,8 @@ final class BackupRun {
    * Whether the application has deleted a group since its last backup. An earlier deletion may only
    * have taken the group off one process.
    *
-   * @param source the node that supplied the last backup. A deletion there counts regardless of its time
+   * @param source the node that supplied the last backup. A deletion there counts regardless of its
+   *     time
    * @param age the time since the last set began
    */
   CompletionStage<Boolean> wasDeleted(

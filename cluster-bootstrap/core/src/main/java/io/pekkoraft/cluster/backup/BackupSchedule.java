@@ -39,7 +39,10 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Periodically backs up the groups that this process leads, as configured in {@code pekko-raft.backup}. The time of the last backup is read from the file names, so a new leader continues the schedule. Backups of another incarnation of a group are never deleted, because they may hold the only copy of lost writes.
+ * Periodically backs up the groups that this process leads, as configured in {@code
+ * pekko-raft.backup}. The time of the last backup is read from the file names, so a new leader
+ * continues the schedule. Backups of another incarnation of a group are never deleted, because they
+ * may hold the only copy of lost writes.
  *
  * <p>An application with the journal gets sets instead: see {@link SetSchedule}.
  */
@@ -229,7 +232,9 @@ public final class BackupSchedule {
     return passed >= 0 && passed < pause.micros(); // the clock may have been set back
   }
 
-  /** Backs off exponentially after failures, because each attempt makes the group write a snapshot. */
+  /**
+   * Backs off exponentially after failures, because each attempt makes the group write a snapshot.
+   */
   private void updateBackoff(String group, boolean written) {
     if (written) {
       pauses.remove(group);
@@ -310,7 +315,8 @@ public final class BackupSchedule {
   }
 
   /**
-   * Checks that all existing backups belong to this group or to a group that it has replaced. Otherwise a restore could confuse the backups of unrelated groups.
+   * Checks that all existing backups belong to this group or to a group that it has replaced.
+   * Otherwise a restore could confuse the backups of unrelated groups.
    *
    * @return a warning if there are backups of a replaced group
    * @throws IOException if there are backups of another group

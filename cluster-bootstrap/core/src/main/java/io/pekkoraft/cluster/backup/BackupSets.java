@@ -27,7 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A listing of the backup sets in a directory. Their names contain a sequence number, so their order does not depend on clocks. All methods block.
+ * A listing of the backup sets in a directory. Their names contain a sequence number, so their
+ * order does not depend on clocks. All methods block.
  */
 public final class BackupSets {
   private static final Logger LOG = LoggerFactory.getLogger(BackupSets.class);
@@ -115,7 +116,8 @@ public final class BackupSets {
   }
 
   /**
-   * Rejects a directory that holds backups of another cluster, of another journal, or of a later incarnation. A restore would mistake the new set for their successor.
+   * Rejects a directory that holds backups of another cluster, of another journal, or of a later
+   * incarnation. A restore would mistake the new set for their successor.
    *
    * @param present the running groups, by name
    * @param partitions the groups whose history must match; empty to check all groups
@@ -154,7 +156,9 @@ public final class BackupSets {
   }
 
   /**
-   * Deletes old sets of the same kind as the new one, manual or scheduled. Sets of other incarnations of the journal are kept. So is the last set with the old data of a group that was formed again.
+   * Deletes old sets of the same kind as the new one, manual or scheduled. Sets of other
+   * incarnations of the journal are kept. So is the last set with the old data of a group that was
+   * formed again.
    *
    * @param keep the number of complete sets to keep, and also the limit for newer incomplete sets
    * @return warnings for the operator
@@ -202,7 +206,8 @@ public final class BackupSets {
   /**
    * Deletes the unfinished sets of earlier runs of the same kind, manual or scheduled.
    *
-   * @param isWritten whether this run succeeded. If not, the newest unfinished set is kept, because its run may still succeed
+   * @param isWritten whether this run succeeded. If not, the newest unfinished set is kept, because
+   *     its run may still succeed
    */
   public void deleteUnfinished(Path own, boolean isWritten) {
     unfinished.stream()
@@ -213,7 +218,9 @@ public final class BackupSets {
         .forEach(BackupSets::delete);
   }
 
-  /** Deletes a set, manifest first, so that a crash leaves it unfinished. A failure is only logged. */
+  /**
+   * Deletes a set, manifest first, so that a crash leaves it unfinished. A failure is only logged.
+   */
   public static void delete(Path set) {
     try {
       if (Files.deleteIfExists(set.resolve(BackupSet.MANIFEST))) {

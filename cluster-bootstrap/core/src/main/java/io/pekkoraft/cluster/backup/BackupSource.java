@@ -34,7 +34,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the backups of this process's members to a local or remote {@link BackupDriver}. A driver may crash at any time, so paused writes resume after a timeout, and the backups of an idle run are closed.
+ * Serves the backups of this process's members to a local or remote {@link BackupDriver}. A driver
+ * may crash at any time, so paused writes resume after a timeout, and the backups of an idle run
+ * are closed.
  */
 public final class BackupSource implements RemoteAdmin.Source {
   /** The longest time for which one request can pause a group's writes. */
@@ -215,7 +217,8 @@ public final class BackupSource implements RemoteAdmin.Source {
   }
 
   /**
-   * Begins a backup and returns its index, or 0 if the member is busy and the driver has to wait. Fails on a follower that lacks the requested entry, because it may never receive that entry.
+   * Begins a backup and returns its index, or 0 if the member is busy and the driver has to wait.
+   * Fails on a follower that lacks the requested entry, because it may never receive that entry.
    */
   private CompletionStage<Long> whenBegun(RemoteQuestion.Backup asked) throws IOException {
     HostedMember member = member(asked);

@@ -44,7 +44,10 @@ public final class BackupSurvey {
     this.timeout = timeout;
   }
 
-  /** Asks one process and, transitively, all processes that it knows. Fails if the first does not answer. */
+  /**
+   * Asks one process and, transitively, all processes that it knows. Fails if the first does not
+   * answer.
+   */
   static CompletionStage<BackupSurvey> from(RemoteAdmin admin, String process) {
     return from(admin, process, TIMEOUT);
   }
@@ -185,7 +188,9 @@ public final class BackupSurvey {
     return all;
   }
 
-  /** Returns any reason why the journal cannot be backed up now, preferring the leaders' answers. */
+  /**
+   * Returns any reason why the journal cannot be backed up now, preferring the leaders' answers.
+   */
   Optional<String> obstacle() {
     return partitions.stream()
         .flatMap(group -> leader(group).or(() -> fullest(group)).stream())

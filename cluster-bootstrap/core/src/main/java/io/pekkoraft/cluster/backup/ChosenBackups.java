@@ -159,7 +159,9 @@ public final class ChosenBackups {
   }
 
   /**
-   * Whether a backup may belong to a journal with several partitions. Only a set's manifest records that. A backup outside a set qualifies if it is named like a partition and consists of a list of files.
+   * Whether a backup may belong to a journal with several partitions. Only a set's manifest records
+   * that. A backup outside a set qualifies if it is named like a partition and consists of a list
+   * of files.
    */
   private static boolean mayBePartition(StoredBackup backup) {
     String name = backup.group().group();

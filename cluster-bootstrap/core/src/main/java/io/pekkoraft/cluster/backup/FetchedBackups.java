@@ -58,7 +58,8 @@ public final class FetchedBackups implements Extension {
   }
 
   /**
-   * Returns the configured interval at which sets are fetched. It is not derived from past backups, because a job that has never succeeded must raise an alert too.
+   * Returns the configured interval at which sets are fetched. It is not derived from past backups,
+   * because a job that has never succeeded must raise an alert too.
    *
    * @throws OperatorException if the setting is wrong
    */
@@ -95,7 +96,8 @@ public final class FetchedBackups implements Extension {
   }
 
   /**
-   * Records the time of a fetched set. Clocks can be wrong, so the time always replaces the stored one, and is capped at the present: a future time would delay the alert. Blocks.
+   * Records the time of a fetched set. Clocks can be wrong, so the time always replaces the stored
+   * one, and is capped at the present: a future time would delay the alert. Blocks.
    */
   void fetched(Instant time) {
     Instant now = BackupDriver.now(system);

@@ -71,7 +71,8 @@ final class FileChoice {
   }
 
   /**
-   * Returns the backups of the latest incarnation. That incarnation must have replaced all others, and their backups must not be newer than its own.
+   * Returns the backups of the latest incarnation. That incarnation must have replaced all others,
+   * and their backups must not be newer than its own.
    *
    * @param ofName all backups with one group name, highest log position first
    */

@@ -13,11 +13,16 @@ import java.util.function.UnaryOperator;
 import org.apache.pekko.Done;
 
 /**
- * Begins a backup of each partition, so that together they form a consistent cut: if the backups contain a write, they contain all writes that were confirmed before that one was proposed.
+ * Begins a backup of each partition, so that together they form a consistent cut: if the backups
+ * contain a write, they contain all writes that were confirmed before that one was proposed.
  *
- * <p>First each partition begins a backup of committed entries. When all have answered, each is asked for the index of a linearizable read. The cut is valid only if that index is the last one in the partition's backup. Between the two rounds, each backup then had exactly the committed entries of its partition.
+ * <p>First each partition begins a backup of committed entries. When all have answered, each is
+ * asked for the index of a linearizable read. The cut is valid only if that index is the last one
+ * in the partition's backup. Between the two rounds, each backup then had exactly the committed
+ * entries of its partition.
  *
- * <p>Under load this check would always fail, so the leaders pause ("hold") their writes meanwhile. Consistency does not depend on the holds, on clocks, or on any process staying alive.
+ * <p>Under load this check would always fail, so the leaders pause ("hold") their writes meanwhile.
+ * Consistency does not depend on the holds, on clocks, or on any process staying alive.
  */
 final class JournalCut {
   private final BackupRun run;
@@ -75,7 +80,10 @@ final class JournalCut {
                             + " went on writing before all partitions had begun their backups"));
   }
 
-  /** Resumes the writes and waits for the begun snapshots, because a member writes only one at a time. */
+  /**
+   * Resumes the writes and waits for the begun snapshots, because a member writes only one at a
+   * time.
+   */
   private CompletionStage<Done> giveUp() {
     leaders.forEach(leader -> run.ask(Step.RELEASE, leader, attempt));
     return Steps.forAll(begun.values(), run::whenWritten).exceptionally(failure -> Done.done());

@@ -17,7 +17,9 @@ import java.util.function.Consumer;
 /** Selects and verifies the backup set to restore from a directory. All methods block. */
 public final class SetChoice {
   /**
-   * Sets that begin within this time may be numbered out of order, for example when the schedule moves to another process. The set with the higher number still has all writes from before it began.
+   * Sets that begin within this time may be numbered out of order, for example when the schedule
+   * moves to another process. The set with the higher number still has all writes from before it
+   * began.
    */
   private static final Duration OVERLAP = Duration.ofMinutes(1);
 
@@ -108,7 +110,8 @@ public final class SetChoice {
   /**
    * Returns the complete sets that have later writes, although their numbers are not higher.
    *
-   * @throws OperatorException if such a set has a lower number, and began more than {@link #OVERLAP} before or after the chosen one
+   * @throws OperatorException if such a set has a lower number, and began more than {@link
+   *     #OVERLAP} before or after the chosen one
    */
   private static List<BackupSet> fullerThan(BackupSet chosen, BackupSets sets) {
     long number = BackupSets.number(chosen.directory());

@@ -28,7 +28,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the scheduled backup sets of an application that uses the journal. One process writes them: the leader of the first partition that has a leader. The time of the last set is read from the backup directory. Each check also surveys the processes, to verify that this set belongs to the running journal.
+ * Writes the scheduled backup sets of an application that uses the journal. One process writes
+ * them: the leader of the first partition that has a leader. The time of the last set is read from
+ * the backup directory. Each check also surveys the processes, to verify that this set belongs to
+ * the running journal.
  */
 final class SetSchedule {
   private static final Logger LOG = LoggerFactory.getLogger(BackupSchedule.class);
@@ -100,7 +103,9 @@ final class SetSchedule {
     return BackupSurvey.from(RemoteAdmin.of(system), self).thenComposeAsync(this::act, mayBlock);
   }
 
-  /** Returns the scheduled sets of the running journal, but not those of other or replaced journals. */
+  /**
+   * Returns the scheduled sets of the running journal, but not those of other or replaced journals.
+   */
   private List<BackupSet> readSets(BackupSurvey survey) {
     try {
       return BackupSets.in(settings.directory()).finished().stream()
@@ -196,7 +201,9 @@ final class SetSchedule {
             });
   }
 
-  /** Backs off exponentially, because each attempt pauses writes and makes members write snapshots. */
+  /**
+   * Backs off exponentially, because each attempt pauses writes and makes members write snapshots.
+   */
   private void pauseLonger() {
     Duration longer =
         pause.isZero() ? BackupSchedule.checkInterval(settings) : pause.multipliedBy(2);

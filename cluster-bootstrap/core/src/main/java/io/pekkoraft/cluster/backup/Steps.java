@@ -58,7 +58,9 @@ final class Steps {
                 });
   }
 
-  /** Runs a step for all items concurrently. The stage waits for all, and fails if any step fails. */
+  /**
+   * Runs a step for all items concurrently. The stage waits for all, and fails if any step fails.
+   */
   static <T> CompletionStage<Done> forAll(
       Collection<T> items, Function<T, CompletionStage<?>> step) {
     return CompletableFuture.allOf(
@@ -82,7 +84,9 @@ final class Steps {
     return failure instanceof CompletionException && cause != null ? cause(cause) : failure;
   }
 
-  /** Describes a failure. File errors include their type, because their message may be only a path. */
+  /**
+   * Describes a failure. File errors include their type, because their message may be only a path.
+   */
   static String text(Throwable failure) {
     Throwable cause = cause(failure);
     String message = cause.getMessage();

@@ -25,7 +25,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and validates a {@link NodeConfiguration}. An invalid setting causes an {@link OperatorException} that names the key.
+ * Reads and validates a {@link NodeConfiguration}. An invalid setting causes an {@link
+ * OperatorException} that names the key.
  */
 public final class ConfigurationReader {
   private static final String ROOT = "pekko-raft";
@@ -55,7 +56,10 @@ public final class ConfigurationReader {
     }
   }
 
-  /** The packaged defaults. They are read with the library's class loader, because the context class loader of the first caller may differ. */
+  /**
+   * The packaged defaults. They are read with the library's class loader, because the context class
+   * loader of the first caller may differ.
+   */
   private static final class Packaged {
     private static final ClassLoader LOADER = ConfigurationReader.class.getClassLoader();
 
@@ -101,14 +105,20 @@ public final class ConfigurationReader {
         config.getBoolean(LEARNER));
   }
 
-  /** Caps the retry interval at the election timeout, because a founder that has lost its disk must learn of its existing group within that time. */
+  /**
+   * Caps the retry interval at the election timeout, because a founder that has lost its disk must
+   * learn of its existing group within that time.
+   */
   private Duration askAgainAfter() {
     Duration wanted = config.getDuration("pekko-raft.formation.ask-again-after");
     Duration longest = config.getDuration("pekko-raft.election-timeout");
     return wanted.compareTo(longest) < 0 ? wanted : longest;
   }
 
-  /** An unlisted process with a data directory is probably a member with a misspelled id. As a client it would be ready, while its groups lacked a voter. */
+  /**
+   * An unlisted process with a data directory is probably a member with a misspelled id. As a
+   * client it would be ready, while its groups lacked a voter.
+   */
   private static OperatorException notListed(String id, List<ListedMember> members) {
     return OperatorException.configuration(
         ID
@@ -307,7 +317,8 @@ public final class ConfigurationReader {
     if (entry.hasPath("http-port")) {
       port(entry, "http-port");
     }
-    // If addresses are discovered, the listed ones are dropped, so that founders do not compare them.
+    // If addresses are discovered, the listed ones are dropped, so that founders do not compare
+    // them.
     boolean witness = entry.hasPath("witness") && entry.getBoolean("witness");
     return from == From.CONFIGURATION
         ? new ListedMember(id, host(entry), port(entry, "port"), witness)

@@ -62,7 +62,10 @@ public final class CoreLibraries {
     warnOfMixedNetty(loader);
   }
 
-  /** Warns of mixed versions, because Netty's modules call each other's internals. Many combinations work, so this is not an error. */
+  /**
+   * Warns of mixed versions, because Netty's modules call each other's internals. Many combinations
+   * work, so this is not an error.
+   */
   private static void warnOfMixedNetty(ClassLoader loader) {
     Map<String, String> versions = new TreeMap<>();
     for (Map.Entry<String, String> module : NETTY_MODULES) {

@@ -40,7 +40,9 @@ public final class Development {
     accept(directory);
   }
 
-  /** Allows a data directory on a file system without POSIX support, as on Windows, with a warning. */
+  /**
+   * Allows a data directory on a file system without POSIX support, as on Windows, with a warning.
+   */
   public static void accept(Path directory) {
     if (!PosixSupport.isPresent(directory)) {
       PosixSupport.waive(directory.getFileSystem());

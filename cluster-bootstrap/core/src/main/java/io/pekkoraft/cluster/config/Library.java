@@ -7,7 +7,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks that a library on the class path is new enough. The check looks for a required class or method, because a shaded jar has no version information. It initializes no class, and uses only the API of SLF4J 1.7. A library that is missing altogether passes.
+ * Checks that a library on the class path is new enough. The check looks for a required class or
+ * method, because a shaded jar has no version information. It initializes no class, and uses only
+ * the API of SLF4J 1.7. A library that is missing altogether passes.
  *
  * @param name the library's name in build files
  * @param lowestVersion the first version that has the needed class or method
@@ -69,7 +71,9 @@ public record Library(
     }
   }
 
-  /** Returns the jar's file name, which usually has the version. A nested jar's URL ends in "!/". */
+  /**
+   * Returns the jar's file name, which usually has the version. A nested jar's URL ends in "!/".
+   */
   private static String jarOf(Class<?> type) {
     CodeSource source = type.getProtectionDomain().getCodeSource();
     if (source == null || source.getLocation() == null) {

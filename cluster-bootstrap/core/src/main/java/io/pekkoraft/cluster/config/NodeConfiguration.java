@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param askAgainAfter the interval at which unanswered formation requests are resent
  * @param coordinationGroup the name of the group behind singletons and leases
  * @param coordinationAtOnce true if that group starts with the extension, rather than on first use
- * @param readmitsItself true if a member that has lost its data automatically rejoins as a new member
+ * @param readmitsItself true if a member that has lost its data automatically rejoins as a new
+ *     member
  * @param learner true if this node remains a learner in the groups that it joins
  */
 public record NodeConfiguration(

@@ -22,7 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The Artery address of this process. The addresses of the listed members are built with the same system name.
+ * The Artery address of this process. The addresses of the listed members are built with the same
+ * system name.
  *
  * @param text the address, as {@code pekko://system@host:port}
  */
@@ -49,7 +50,8 @@ public record OwnAddress(String text) {
   }
 
   /**
-   * Returns an error message if Pekko cannot send to this host, and null otherwise. Pekko parses addresses with {@link URI}, which does not accept a host such as {@code my_host}.
+   * Returns an error message if Pekko cannot send to this host, and null otherwise. Pekko parses
+   * addresses with {@link URI}, which does not accept a host such as {@code my_host}.
    */
   static @Nullable String whyUnfit(String host) {
     try {
@@ -102,7 +104,8 @@ public record OwnAddress(String text) {
   }
 
   /**
-   * Checks this process's address against the member list. If addresses are configured, this is the first check that detects two processes with one id.
+   * Checks this process's address against the member list. If addresses are configured, this is the
+   * first check that detects two processes with one id.
    *
    * @throws OperatorException if the id and the address of this process do not match the list
    */

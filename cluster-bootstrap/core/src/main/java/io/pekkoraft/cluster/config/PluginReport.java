@@ -8,7 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs the active persistence plugins and downing provider. Warns if an application includes one of our configuration files, but overrides the plugins that the file selects.
+ * Logs the active persistence plugins and downing provider. Warns if an application includes one of
+ * our configuration files, but overrides the plugins that the file selects.
  */
 public final class PluginReport {
   private static final Logger LOG = LoggerFactory.getLogger(PluginReport.class);

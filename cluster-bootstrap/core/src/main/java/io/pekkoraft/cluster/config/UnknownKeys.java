@@ -14,7 +14,8 @@ import java.util.Map;
  */
 final class UnknownKeys {
   /**
-   * Sections that are not checked, because they also accept Pekko's settings for dispatchers or plugins.
+   * Sections that are not checked, because they also accept Pekko's settings for dispatchers or
+   * plugins.
    */
   private static final List<String> OPEN_SECTIONS =
       List.of(

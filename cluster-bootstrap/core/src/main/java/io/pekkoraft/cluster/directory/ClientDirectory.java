@@ -8,7 +8,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Checks the data directory of a client. A client may have one because it shares the members' settings. */
+/**
+ * Checks the data directory of a client. A client may have one because it shares the members'
+ * settings.
+ */
 public final class ClientDirectory {
   private ClientDirectory() {}
 

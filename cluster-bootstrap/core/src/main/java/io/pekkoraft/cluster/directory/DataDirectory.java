@@ -25,9 +25,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The directory that holds a node's identity and the durable state of all its groups. Only one process can have it open at a time.
+ * The directory that holds a node's identity and the durable state of all its groups. Only one
+ * process can have it open at a time.
  *
- * <p>A new directory gets a random number, its <em>incarnation</em>. A node that loses its directory therefore restarts with a different identity.
+ * <p>A new directory gets a random number, its <em>incarnation</em>. A node that loses its
+ * directory therefore restarts with a different identity.
  */
 public final class DataDirectory implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
@@ -40,7 +42,9 @@ public final class DataDirectory implements AutoCloseable {
   /** Prefix of a replaced member's directory. The group name and the incarnation follow. */
   static final String SET_ASIDE = "set-aside-";
 
-  /** Limits the set-aside directories of a group, so that repeated data loss cannot fill the disk. */
+  /**
+   * Limits the set-aside directories of a group, so that repeated data loss cannot fill the disk.
+   */
   private static final int MOST_SET_ASIDE = 3;
 
   /** Limits the size of the INCARNATIONS file, which keeps a line for each deleted group name. */
@@ -60,7 +64,9 @@ public final class DataDirectory implements AutoCloseable {
 
   private final Map<String, DeletionFile> deletions;
 
-  /** By group name, a callback that closes the files which stay open after the member has stopped. */
+  /**
+   * By group name, a callback that closes the files which stay open after the member has stopped.
+   */
   private final Map<String, Runnable> releases = new TreeMap<>();
 
   /** Caches the names of all set-aside directories. Null if they have to be listed again. */
@@ -90,7 +96,8 @@ public final class DataDirectory implements AutoCloseable {
    *
    * @param provider opens the directory and its subdirectories
    * @param random supplies the incarnation of a new directory, and of each new member of a group
-   * @throws OperatorException if the directory belongs to another node, is in use, or cannot be used
+   * @throws OperatorException if the directory belongs to another node, is in use, or cannot be
+   *     used
    */
   static DataDirectory open(
       StorageProvider provider, Path path, String cluster, NodeId node, LongSupplier random) {
@@ -251,7 +258,9 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Prepares this node to rejoin a group as a new member, with an empty subdirectory. The old member's files are {@linkplain #setAside(String) set aside}. After a crash during this call, the next start finds the old member unusable and replaces it again. Blocks.
+   * Prepares this node to rejoin a group as a new member, with an empty subdirectory. The old
+   * member's files are {@linkplain #setAside(String) set aside}. After a crash during this call,
+   * the next start finds the old member unusable and replaces it again. Blocks.
    *
    * @return the new member's subdirectory
    * @throws OperatorException if the group already has too many set-aside directories
@@ -319,9 +328,12 @@ public final class DataDirectory implements AutoCloseable {
   // --- deleting a group
 
   /**
-   * Marks a stopped group as deleted, in one durable step. From now on, its name refers to a new member without data. The caller then calls {@link #removeDeletedFiles} and {@link #logsErased}. Blocks.
+   * Marks a stopped group as deleted, in one durable step. From now on, its name refers to a new
+   * member without data. The caller then calls {@link #removeDeletedFiles} and {@link #logsErased}.
+   * Blocks.
    *
-   * @throws OperatorException if too many names were deleted, or if the name differs only in case from that of another group
+   * @throws OperatorException if too many names were deleted, or if the name differs only in case
+   *     from that of another group
    */
   public synchronized void markDeleted(String name) throws IOException {
     requireOpen();
@@ -342,7 +354,8 @@ public final class DataDirectory implements AutoCloseable {
       members.add(Long.parseUnsignedLong(kept.substring(kept.lastIndexOf('-') + 1), 16));
     }
     DeletionFile deletion = new DeletionFile(anotherIncarnation(), true, List.copyOf(members));
-    // Update memory first: a failed write may still reach the disk, so the deletion must be finished.
+    // Update memory first: a failed write may still reach the disk, so the deletion must be
+    // finished.
     deletions.put(name, deletion);
     deletion.write(files, name);
   }
@@ -454,7 +467,10 @@ public final class DataDirectory implements AutoCloseable {
     files.close();
   }
 
-  /** A deletion or a rejoin may outlive its actor system, and must not write after the lock is released. */
+  /**
+   * A deletion or a rejoin may outlive its actor system, and must not write after the lock is
+   * released.
+   */
   private void requireOpen() throws IOException {
     if (isClosed) {
       throw new IOException("the data directory was closed, because the actor system has ended");

@@ -14,7 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file DELETED-NAME.txt of a data directory. A group counts as deleted once this file is written. The file lists the remaining steps, so that a deletion can be finished after a crash. It is kept permanently, because the persistence ids of deleted members must never be reused.
+ * The file DELETED-NAME.txt of a data directory. A group counts as deleted once this file is
+ * written. The file lists the remaining steps, so that a deletion can be finished after a crash. It
+ * is kept permanently, because the persistence ids of deleted members must never be reused.
  *
  * <pre>
  * pekko-raft deleted group, format 1
@@ -69,7 +71,8 @@ public record DeletionFile(long successor, boolean filesLeft, List<Long> logsLef
   }
 
   /**
-   * Whether a log with this group's name certainly belongs to a deleted member. Such a log remains after an unfinished deletion, or in a damaged write-ahead log that was set aside.
+   * Whether a log with this group's name certainly belongs to a deleted member. Such a log remains
+   * after an unfinished deletion, or in a damaged write-ahead log that was set aside.
    *
    * @param present incarnation of the group's present member in this directory
    */

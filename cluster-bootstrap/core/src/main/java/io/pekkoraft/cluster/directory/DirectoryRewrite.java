@@ -16,13 +16,17 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * Replaces a data directory with a new one, which cannot be used until it is complete. The old directory is kept next to the new one. If it cannot be renamed, its content is kept in a subdirectory.
+ * Replaces a data directory with a new one, which cannot be used until it is complete. The old
+ * directory is kept next to the new one. If it cannot be renamed, its content is kept in a
+ * subdirectory.
  */
 public final class DirectoryRewrite {
   private static final String UNFINISHED = ".anew";
   private static final String KEPT = ".kept-";
 
-  /** A marker file that exists until writing is complete, because a partial log would look valid. */
+  /**
+   * A marker file that exists until writing is complete, because a partial log would look valid.
+   */
   private static final String MARK = "UNFINISHED";
 
   private final Path directory;
@@ -47,7 +51,10 @@ public final class DirectoryRewrite {
     this.isVolume = isVolume;
   }
 
-  /** Whether the directory cannot be renamed, because it is a mount point or its parent is not writable. */
+  /**
+   * Whether the directory cannot be renamed, because it is a mount point or its parent is not
+   * writable.
+   */
   private static boolean isVolume(Path directory) throws IOException {
     Path parent = Objects.requireNonNullElse(directory.getParent(), directory);
     return Files.exists(directory)

@@ -15,7 +15,8 @@ public final class DirectoryTree {
   private DirectoryTree() {}
 
   /**
-   * Deletes a directory if it exists. The directory must not be open, and the caller must sync its parent. Blocks.
+   * Deletes a directory if it exists. The directory must not be open, and the caller must sync its
+   * parent. Blocks.
    */
   static void delete(StorageProvider provider, Path directory) throws IOException {
     if (provider instanceof DirectoryStorageProvider) {

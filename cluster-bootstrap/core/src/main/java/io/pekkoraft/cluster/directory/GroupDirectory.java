@@ -6,7 +6,10 @@ import io.pekkoraft.persistence.file.StorageProvider;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** One group's subdirectory of the data directory. The group's log is not here, but in the shared write-ahead log. */
+/**
+ * One group's subdirectory of the data directory. The group's log is not here, but in the shared
+ * write-ahead log.
+ */
 public final class GroupDirectory {
   static final String STARTED = "STARTED";
   private static final String RETURNED = "RETURNED";
@@ -102,7 +105,8 @@ public final class GroupDirectory {
   }
 
   /**
-   * Whether the member's log was ever initialized, so that an empty log means data loss. The evidence is a marker file or a snapshot, because a lost log looks like a new one.
+   * Whether the member's log was ever initialized, so that an empty log means data loss. The
+   * evidence is a marker file or a snapshot, because a lost log looks like a new one.
    */
   public boolean wasStarted() {
     return started;

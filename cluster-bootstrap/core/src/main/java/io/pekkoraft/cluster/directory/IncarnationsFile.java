@@ -10,7 +10,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The INCARNATIONS file of a data directory. It stores the current incarnation for each group in which this node's first member was replaced or deleted.
+ * The INCARNATIONS file of a data directory. It stores the current incarnation for each group in
+ * which this node's first member was replaced or deleted.
  *
  * <pre>
  * pekko-raft incarnations, format 1

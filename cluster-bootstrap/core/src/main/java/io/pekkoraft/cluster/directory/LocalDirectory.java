@@ -20,7 +20,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that a data directory on the local file system has no symbolic links or unrelated files, and that other users have no access to it.
+ * Checks that a data directory on the local file system has no symbolic links or unrelated files,
+ * and that other users have no access to it.
  */
 public final class LocalDirectory {
   private static final String IDENTITY_NEW = DataDirectory.IDENTITY + ".new";
@@ -97,7 +98,9 @@ public final class LocalDirectory {
   }
 
   /**
-   * Restricts the directory to its owner. That fails if another user owns it, as with a volume shared through a Unix group. Such a directory is accepted if users outside the group cannot read or change its content.
+   * Restricts the directory to its owner. That fails if another user owns it, as with a volume
+   * shared through a Unix group. Such a directory is accepted if users outside the group cannot
+   * read or change its content.
    */
   private static void restrictPermissions(Path directory) throws IOException {
     try {
@@ -114,7 +117,10 @@ public final class LocalDirectory {
     }
   }
 
-  /** Also checks the error text, because for a bind mount Java reports the flags of the whole file system. */
+  /**
+   * Also checks the error text, because for a bind mount Java reports the flags of the whole file
+   * system.
+   */
   private static boolean isReadOnly(Path directory, FileSystemException refused)
       throws IOException {
     return Files.getFileStore(directory).isReadOnly()
@@ -152,7 +158,8 @@ public final class LocalDirectory {
     }
   }
 
-  private static OperatorException unsafePermissions(Path directory, String danger) throws IOException {
+  private static OperatorException unsafePermissions(Path directory, String danger)
+      throws IOException {
     return DataDirectory.refuse(
         directory,
         "is not safe: "
@@ -167,7 +174,8 @@ public final class LocalDirectory {
   /**
    * Returns the absolute, normalized path.
    *
-   * @throws OperatorException if {@code ..} follows a symbolic link, because normalizing could then yield a different directory than the operating system would open
+   * @throws OperatorException if {@code ..} follows a symbolic link, because normalizing could then
+   *     yield a different directory than the operating system would open
    */
   public static Path requireUnambiguous(Path configured) {
     Path walked = configured.toAbsolutePath();

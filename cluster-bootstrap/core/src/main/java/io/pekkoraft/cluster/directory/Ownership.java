@@ -26,9 +26,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The owner of a data directory and the incarnations of its members, as read from the files IDENTITY and INCARNATIONS.
+ * The owner of a data directory and the incarnations of its members, as read from the files
+ * IDENTITY and INCARNATIONS.
  *
- * <p>If either file is damaged or lost, each group gets a new incarnation, which has no log. Each member then detects the missing log, and rejoins its group like any member that has lost its data.
+ * <p>If either file is damaged or lost, each group gets a new incarnation, which has no log. Each
+ * member then detects the missing log, and rejoins its group like any member that has lost its
+ * data.
  *
  * @param incarnations the current incarnation in each group whose first local member was replaced
  */
@@ -106,7 +109,10 @@ public record Ownership(LocalNode owner, Map<String, Long> incarnations) {
           .toList();
     }
 
-    /** Returns null if the file is damaged. A file that has a valid checksum but cannot be parsed is assumed to come from a newer version. */
+    /**
+     * Returns null if the file is damaged. A file that has a valid checksum but cannot be parsed is
+     * assumed to come from a newer version.
+     */
     private <T> @Nullable T parse(String file, Function<String, T> parser) throws IOException {
       String text;
       try {
@@ -186,7 +192,8 @@ public record Ownership(LocalNode owner, Map<String, Long> incarnations) {
     }
 
     /**
-     * Checks the owner of a directory without a valid IDENTITY file. The owner is read from the write-ahead log or, if that is unavailable, from the remains of the file.
+     * Checks the owner of a directory without a valid IDENTITY file. The owner is read from the
+     * write-ahead log or, if that is unavailable, from the remains of the file.
      */
     private void requireOwnRemains() throws IOException {
       List<LogOwner> owners = ownersOfLog();

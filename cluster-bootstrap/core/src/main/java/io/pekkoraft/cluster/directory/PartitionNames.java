@@ -7,7 +7,8 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * The group names of a partitioned state, such as the journal. Recovery and restore parse these names from the data directory and from backups.
+ * The group names of a partitioned state, such as the journal. Recovery and restore parse these
+ * names from the data directory and from backups.
  *
  * @param whole the base name, which is also the group name if there is only one partition
  */
@@ -23,7 +24,8 @@ public record PartitionNames(String whole, int count) {
   }
 
   /**
-   * Returns the partitions that are missing from the given groups, although a sibling is present. Partitions are numbered from 0, so a series that includes {@code NAME-N-of-N} is ignored.
+   * Returns the partitions that are missing from the given groups, although a sibling is present.
+   * Partitions are numbered from 0, so a series that includes {@code NAME-N-of-N} is ignored.
    */
   public static List<String> missingBeside(Collection<String> groups) {
     return groups.stream()

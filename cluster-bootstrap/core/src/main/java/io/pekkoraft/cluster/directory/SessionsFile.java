@@ -18,7 +18,9 @@ import org.slf4j.LoggerFactory;
  * pekko://shop@10.0.0.1:2551 = 5f3c1d0a77e2b941
  * </pre>
  *
- * <p>Only one process at a time can hold the directory and the address. So when a session begins, all earlier sessions with the same address have ended, and their leases can be released before they expire. A session with another address may still be running on a copy of the directory.
+ * <p>Only one process at a time can hold the directory and the address. So when a session begins,
+ * all earlier sessions with the same address have ended, and their leases can be released before
+ * they expire. A session with another address may still be running on a copy of the directory.
  */
 public final class SessionsFile {
   private static final Logger LOG = LoggerFactory.getLogger(SessionsFile.class);

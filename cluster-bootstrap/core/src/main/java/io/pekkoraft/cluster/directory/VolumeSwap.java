@@ -11,9 +11,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Replaces the content of a data directory that cannot be renamed, such as a mount point. The new content comes from the subdirectory {@link #NEW}, and the old content is moved to another subdirectory.
+ * Replaces the content of a data directory that cannot be renamed, such as a mount point. The new
+ * content comes from the subdirectory {@link #NEW}, and the old content is moved to another
+ * subdirectory.
  *
- * <p>Creating {@link #LEAVING} commits the exchange. Each later step is a rename, and the existing names show which step is next. A node or tool that opens the directory finishes an interrupted exchange first, so it never sees a mix of old and new files. All methods block.
+ * <p>Creating {@link #LEAVING} commits the exchange. Each later step is a rename, and the existing
+ * names show which step is next. A node or tool that opens the directory finishes an interrupted
+ * exchange first, so it never sees a mix of old and new files. All methods block.
  */
 public final class VolumeSwap {
   static final String NEW = "anew";
@@ -29,13 +33,18 @@ public final class VolumeSwap {
 
   private VolumeSwap() {}
 
-  /** Whether an exchange leaves this file in place, like the lock file and its own subdirectories. */
+  /**
+   * Whether an exchange leaves this file in place, like the lock file and its own subdirectories.
+   */
   public static boolean isBesideContent(Path file) {
     return OWN.matcher(String.valueOf(file.getFileName())).matches()
         || LocalDirectory.mayPrecedeIdentity(file);
   }
 
-  /** Performs the exchange. The caller must hold the directory's lock, and {@link #NEW} must be complete. */
+  /**
+   * Performs the exchange. The caller must hold the directory's lock, and {@link #NEW} must be
+   * complete.
+   */
   static void exchange(Path directory) throws IOException {
     DirectoryStorage.createDirectory(directory.resolve(LEAVING));
     finish(directory);
@@ -55,7 +64,10 @@ public final class VolumeSwap {
     }
   }
 
-  /** Finishes the exchange. It is already committed, so an error must not suggest that nothing changed. */
+  /**
+   * Finishes the exchange. It is already committed, so an error must not suggest that nothing
+   * changed.
+   */
   private static void finish(Path directory) throws IOException {
     try {
       takeRemainingSteps(directory);

@@ -22,9 +22,14 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules for forming a group, as a pure function of a node's stored state and the statements that it has received.
+ * The rules for forming a group, as a pure function of a node's stored state and the statements
+ * that it has received.
  *
- * <p>The coordinator makes a proposal once all listed nodes have reported the same member list. Each node durably accepts ("promises") at most one proposal. The group exists when all its members have promised. So overlapping lists can never form two groups, despite restarts and lost, duplicated or delayed messages. A majority would not suffice, because a node with a wiped disk could then help to form a second group.
+ * <p>The coordinator makes a proposal once all listed nodes have reported the same member list.
+ * Each node durably accepts ("promises") at most one proposal. The group exists when all its
+ * members have promised. So overlapping lists can never form two groups, despite restarts and lost,
+ * duplicated or delayed messages. A majority would not suffice, because a node with a wiped disk
+ * could then help to form a second group.
  */
 @InternalApi
 public final class BootstrapDecider {
@@ -35,7 +40,8 @@ public final class BootstrapDecider {
   /**
    * @param self this node
    * @param list the configured list; contains {@code self}
-   * @param drawnIncarnation a random number that becomes the group's incarnation if this node proposes
+   * @param drawnIncarnation a random number that becomes the group's incarnation if this node
+   *     proposes
    * @throws IllegalArgumentException if the list lacks the node itself
    */
   public BootstrapDecider(Identity self, MemberList list, long drawnIncarnation) {
@@ -111,7 +117,9 @@ public final class BootstrapDecider {
   }
 
   /**
-   * Handles a node that has promised a different group than the existing one. A founder that has lost its disk can do so before the founders learn of their old group. It has not voted yet, so it can rejoin like any member that has lost its data.
+   * Handles a node that has promised a different group than the existing one. A founder that has
+   * lost its disk can do so before the founders learn of their old group. It has not voted yet, so
+   * it can rejoin like any member that has lost its data.
    */
   private Refuse promisedAnother(Proposal own, Proposal formed, NodeId teller) {
     String promised =
@@ -261,7 +269,8 @@ public final class BootstrapDecider {
   }
 
   /**
-   * Returns the reason why this node cannot form a group with the given node, or null if it can. Applies only before this node has promised.
+   * Returns the reason why this node cannot form a group with the given node, or null if it can.
+   * Applies only before this node has promised.
    */
   private @Nullable String obstacle(NodeId id, @Nullable Statement statement) {
     if (statement == null) {

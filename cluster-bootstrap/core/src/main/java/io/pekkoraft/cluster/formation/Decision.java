@@ -33,7 +33,8 @@ public sealed interface Decision {
    * This node cannot take part in its current state, and retrying would not help.
    *
    * @param reason a message that tells the operator what is wrong and what to do
-   * @param hasLost true if the node was a member and has lost its data, so that it can rejoin as a new member
+   * @param hasLost true if the node was a member and has lost its data, so that it can rejoin as a
+   *     new member
    */
   record Refuse(String reason, boolean hasLost) implements Decision {
     Refuse(String reason) {

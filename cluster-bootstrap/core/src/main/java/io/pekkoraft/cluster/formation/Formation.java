@@ -20,7 +20,8 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The handle of a member's formation actor, which forms or finds the group and answers other nodes' questions about it. Calls made before {@link #start} are delivered once the actor runs.
+ * The handle of a member's formation actor, which forms or finds the group and answers other nodes'
+ * questions about it. Calls made before {@link #start} are delivered once the actor runs.
  */
 @InternalApi
 public final class Formation {
@@ -92,9 +93,12 @@ public final class Formation {
    * @param facts the facts that are known before the stored events are replayed
    * @param journalPlugin the configuration path of the plugin that also stores the member's log
    * @param askAgainAfter the interval between two rounds of requests
-   * @param hasOwnIds true if the persistence id contains the incarnation, because an earlier member of this name has used the journal
-   * @param hasNamedFounders true if the list comes from the application, so that the address book may lack a founder
-   * @param takesTurns true if the group's starts and requests are paced together with those of other groups
+   * @param hasOwnIds true if the persistence id contains the incarnation, because an earlier member
+   *     of this name has used the journal
+   * @param hasNamedFounders true if the list comes from the application, so that the address book
+   *     may lack a founder
+   * @param takesTurns true if the group's starts and requests are paced together with those of
+   *     other groups
    * @param autopilot decides whether a joining node becomes a voter
    * @param former the removed members that this process knows of
    */
@@ -164,7 +168,8 @@ public final class Formation {
   }
 
   /**
-   * Restarts the formation with a new member identity, after the node has lost data and has set aside the remaining files.
+   * Restarts the formation with a new member identity, after the node has lost data and has set
+   * aside the remaining files.
    */
   public void restart(Settings settings) {
     tell(new Restart(settings));
@@ -199,7 +204,8 @@ public final class Formation {
   }
 
   /**
-   * Reports a new leader, or the loss of the leader. The leader may have joined while this member was cut off, in which case its address has to be found.
+   * Reports a new leader, or the loss of the leader. The leader may have joined while this member
+   * was cut off, in which case its address has to be found.
    *
    * @param leader null if no leader is known
    */
@@ -218,7 +224,8 @@ public final class Formation {
   }
 
   /**
-   * Reports a message from a member of another group with the same name. If this group has replaced that one, the sender is notified, because it would not ask while it has a leader.
+   * Reports a message from a member of another group with the same name. If this group has replaced
+   * that one, the sender is notified, because it would not ask while it has a leader.
    */
   public void heardOther(NodeId member, GroupIdentity group) {
     tell(new OtherGroupSeen(member, group));

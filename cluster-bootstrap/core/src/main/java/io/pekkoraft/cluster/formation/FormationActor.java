@@ -10,10 +10,10 @@ import io.pekkoraft.cluster.formation.Formation.Answer;
 import io.pekkoraft.cluster.formation.Formation.Command;
 import io.pekkoraft.cluster.formation.Formation.Committed;
 import io.pekkoraft.cluster.formation.Formation.EventsLost;
-import io.pekkoraft.cluster.formation.Formation.OtherGroupSeen;
-import io.pekkoraft.cluster.formation.Formation.LeaderChanged;
 import io.pekkoraft.cluster.formation.Formation.Internal;
+import io.pekkoraft.cluster.formation.Formation.LeaderChanged;
 import io.pekkoraft.cluster.formation.Formation.MembersChanged;
+import io.pekkoraft.cluster.formation.Formation.OtherGroupSeen;
 import io.pekkoraft.cluster.formation.Formation.ReplyFromOtherAddress;
 import io.pekkoraft.cluster.formation.Formation.Settings;
 import io.pekkoraft.cluster.formation.Formation.TakeNoPart;
@@ -71,7 +71,9 @@ public final class FormationActor
 
   private static final String FORMATION = "|formation";
 
-  /** Limits the statements kept from unlisted nodes, which are only needed for the status message. */
+  /**
+   * Limits the statements kept from unlisted nodes, which are only needed for the status message.
+   */
   private static final int MAX_UNLISTED = 16;
 
   private final Settings settings;
@@ -163,7 +165,10 @@ public final class FormationActor
     return id.startsWith("pekko-raft|") && id.endsWith(FORMATION);
   }
 
-  /** Given the persistence id of a log, returns its formation's ids with and without the incarnation. */
+  /**
+   * Given the persistence id of a log, returns its formation's ids with and without the
+   * incarnation.
+   */
   public static List<String> persistenceIdsBeside(String log) {
     return List.of(log + FORMATION, log.replaceFirst("#.*", "") + FORMATION);
   }
@@ -237,7 +242,8 @@ public final class FormationActor
   }
 
   /**
-   * Watches for damage to the stored events. A formed group writes no more of them, so their loss would otherwise go unnoticed until a restart, which would unexpectedly cost the group a voter.
+   * Watches for damage to the stored events. A formed group writes no more of them, so their loss
+   * would otherwise go unnoticed until a restart, which would unexpectedly cost the group a voter.
    */
   private void watchJournal() {
     ActorRef<Command> self = context.getSelf();
@@ -392,7 +398,10 @@ public final class FormationActor
     timers.startSingleTimer(Internal.ANSWERS_DUE, settings.askAgainAfter());
   }
 
-  /** A founder waits two rounds for reports of an existing group, and longer if a newly connected process has not had a full round to answer. */
+  /**
+   * A founder waits two rounds for reports of an existing group, and longer if a newly connected
+   * process has not had a full round to answer.
+   */
   private Effect<FormationEvent, FormationState> onAnswersDue(FormationState state) {
     if (sender.haveAllHadTimeToAnswer()) {
       facts = facts.with(Fact.HAS_ASKED, true);
@@ -414,7 +423,9 @@ public final class FormationActor
     return decide(state);
   }
 
-  /** Returns the founders. A permission is lost in a restart, but the stored promise names them too. */
+  /**
+   * Returns the founders. A permission is lost in a restart, but the stored promise names them too.
+   */
   private MemberList founders(FormationState state) {
     if (permitted != null) {
       return permitted;
@@ -603,7 +614,8 @@ public final class FormationActor
     if (votes || (isThere && learns)) {
       listener.isMember();
     }
-    // A promotion is final once the configuration is no longer joint, as the joint one is committed.
+    // A promotion is final once the configuration is no longer joint, as the joint one is
+    // committed.
     return votes && state.step().isJoining() ? Effect().persist(new Joined()) : Effect().none();
   }
 

@@ -23,8 +23,6 @@ public sealed interface FormationEvent {
    */
   record Joins(Proposal proposal, Step as) implements FormationEvent {}
 
-  /**
-   * The node was admitted or removed. In either case, it never asks to join again.
-   */
+  /** The node was admitted or removed. In either case, it never asks to join again. */
   record Joined() implements FormationEvent {}
 }

@@ -8,7 +8,8 @@ import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Receives the progress of a group's formation. It is called in the formation actor, and must not block.
+ * Receives the progress of a group's formation. It is called in the formation actor, and must not
+ * block.
  */
 @InternalApi
 public interface FormationListener {
@@ -55,7 +56,8 @@ public interface FormationListener {
   void replaced(String reason);
 
   /**
-   * Called if this node lists only itself, but another group with the same name has it as a member. The call is repeated for each report from that group.
+   * Called if this node lists only itself, but another group with the same name has it as a member.
+   * The call is repeated for each report from that group.
    *
    * @param members the other group's configuration, according to the sender
    * @param formedByThisProcess true if this node's own group did not exist when the process started
@@ -76,7 +78,8 @@ public interface FormationListener {
   void failed(String reason);
 
   /**
-   * Called if the formation actor stops unexpectedly, as it does when it cannot store an event. After {@link #formed}, this is the only report of such a failure.
+   * Called if the formation actor stops unexpectedly, as it does when it cannot store an event.
+   * After {@link #formed}, this is the only report of such a failure.
    */
   void ended();
 }

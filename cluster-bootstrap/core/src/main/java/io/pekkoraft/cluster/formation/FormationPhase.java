@@ -1,7 +1,8 @@
 package io.pekkoraft.cluster.formation;
 
 /**
- * The progress of one {@link FormationActor} since it started. Unlike {@link FormationState}, the phase is not stored. It only moves forward.
+ * The progress of one {@link FormationActor} since it started. Unlike {@link FormationState}, the
+ * phase is not stored. It only moves forward.
  */
 final class FormationPhase {
   private enum Phase {

@@ -24,7 +24,9 @@ final class FormationSender {
   /** The connected processes outside the address book that have been asked for the group. */
   private Set<String> askedStrangers = Set.of();
 
-  /** The value of {@link #askedStrangers} at the last {@link #beginTimeToAnswer}; initially null. */
+  /**
+   * The value of {@link #askedStrangers} at the last {@link #beginTimeToAnswer}; initially null.
+   */
   private @Nullable Set<String> awaitedStrangers;
 
   FormationSender(ActorSystem<?> system, Settings settings, ActorRef<Formation.Command> self) {
@@ -41,7 +43,8 @@ final class FormationSender {
   }
 
   /**
-   * Whether the pacer allows a round of requests now. If not, the pacer notifies the actor later. The first round is always allowed, because the group's start was already paced.
+   * Whether the pacer allows a round of requests now. If not, the pacer notifies the actor later.
+   * The first round is always allowed, because the group's start was already paced.
    *
    * @param enters true if this node is forming or joining the group
    */
@@ -86,7 +89,10 @@ final class FormationSender {
     return new Statement(settings.identity(), settings.address(), founders, state, question);
   }
 
-  /** Asks for the group's members. A node requests admission only once it has found the group and decided that it may join. */
+  /**
+   * Asks for the group's members. A node requests admission only once it has found the group and
+   * decided that it may join.
+   */
   void askForMembers(FormationState state) {
     askForMembers(state, settings.book().addresses().values());
     if (state.step() == FormationState.Step.NEW || state.step().isJoining()) {
@@ -95,7 +101,9 @@ final class FormationSender {
   }
 
   /**
-   * Asks the connected processes that are not in the address book. The members of an existing group connect to this process even if its settings do not list them. But such processes could belong to another cluster, so this request never asks for admission.
+   * Asks the connected processes that are not in the address book. The members of an existing group
+   * connect to this process even if its settings do not list them. But such processes could belong
+   * to another cluster, so this request never asks for admission.
    */
   private void askStrangers() {
     askedStrangers = strangers();
@@ -139,7 +147,9 @@ final class FormationSender {
   }
 
   /**
-   * Returns the address from which a message must come to be accepted. That is normally the sender's entry in the address book. Unknown nodes may send from their own address, so that they can be told why they are not members.
+   * Returns the address from which a message must come to be accepted. That is normally the
+   * sender's entry in the address book. Unknown nodes may send from their own address, so that they
+   * can be told why they are not members.
    */
   static @Nullable String speaker(FormationMessage message, Settings settings) {
     if (message instanceof MembersRequest request) {

@@ -20,7 +20,9 @@ import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Serializes {@link FormationMessage}s and {@link FormationEvent}s. Each is a {@link Frame} with magic {@code 'F'} and version 1, whose body starts with a type byte. The serializer's identifier and manifest are stored in journals, and must never change.
+ * Serializes {@link FormationMessage}s and {@link FormationEvent}s. Each is a {@link Frame} with
+ * magic {@code 'F'} and version 1, whose body starts with a type byte. The serializer's identifier
+ * and manifest are stored in journals, and must never change.
  */
 @InternalApi
 public final class FormationSerializer extends FrameSerializer {

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 public record FormationState(Step step, @Nullable Proposal proposal) {
 
   /**
-   * The steps of forming a group, followed by those of joining one. The codes are part of the wire format.
+   * The steps of forming a group, followed by those of joining one. The codes are part of the wire
+   * format.
    */
   public enum Step {
     NEW(0),
@@ -84,7 +85,8 @@ public record FormationState(Step step, @Nullable Proposal proposal) {
   }
 
   /**
-   * @throws IllegalStateException if the event is invalid in this state. A node promises only once, and forms only the group that it has promised
+   * @throws IllegalStateException if the event is invalid in this state. A node promises only once,
+   *     and forms only the group that it has promised
    */
   public FormationState apply(FormationEvent event) {
     if (event instanceof Promised promised && step == Step.NEW) {

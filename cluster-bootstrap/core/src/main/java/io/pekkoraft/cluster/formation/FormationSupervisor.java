@@ -19,7 +19,10 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parent of the {@link FormationActor}. It runs at the well-known path and forwards messages to its child. When the node rejoins as a new member, it starts a new child with another persistence id. It reports a child that stops unexpectedly, for example after a failed write. The {@link Pacer} for starts may delay the first child.
+ * The parent of the {@link FormationActor}. It runs at the well-known path and forwards messages to
+ * its child. When the node rejoins as a new member, it starts a new child with another persistence
+ * id. It reports a child that stops unexpectedly, for example after a failed write. The {@link
+ * Pacer} for starts may delay the first child.
  */
 final class FormationSupervisor extends AbstractBehavior<Command> {
   private final FormationListener listener;

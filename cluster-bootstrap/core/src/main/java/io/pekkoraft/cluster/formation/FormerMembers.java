@@ -30,7 +30,9 @@ public final class FormerMembers {
     return successor != null && group.isReplacedBy(successor);
   }
 
-  /** Records committed members only, so that a truncated admission is not mistaken for a removal. */
+  /**
+   * Records committed members only, so that a truncated admission is not mistaken for a removal.
+   */
   public void committed(Configuration members) {
     members.members().forEach(one -> admitted.add(new Directory(one.id(), one.incarnation())));
   }

@@ -76,7 +76,8 @@ final class GroupConflicts {
   }
 
   /**
-   * Whether a reply from an unknown process is about this node's group. Another cluster may use the same names and ids, so the sender's group must have, or have had, a member at this address.
+   * Whether a reply from an unknown process is about this node's group. Another cluster may use the
+   * same names and ids, so the sender's group must have, or have had, a member at this address.
    */
   boolean claimsThisProcess(MembersReply reply) {
     return claimsLoneNode(reply)

@@ -75,7 +75,8 @@ final class MemberAddresses {
   /**
    * Records that a node has just sent a message from this address.
    *
-   * @param joins whether the node asks to join. If so, its data directory is new, and no copy of it can be running elsewhere
+   * @param joins whether the node asks to join. If so, its data directory is new, and no copy of it
+   *     can be running elsewhere
    */
   void heard(Identity speaker, String address, boolean joins) {
     NodeId id = speaker.node();
@@ -110,7 +111,10 @@ final class MemberAddresses {
     doubted.remove(id);
   }
 
-  /** Drops the other nodes' configurations, because a leader will now bring the local log up to date. */
+  /**
+   * Drops the other nodes' configurations, because a leader will now bring the local log up to
+   * date.
+   */
   void forgetOtherLogs() {
     views.keySet().removeIf(teller -> !teller.equals(self));
   }
@@ -134,7 +138,10 @@ final class MemberAddresses {
     return addresses;
   }
 
-  /** Returns the entries for a member in the logs of other nodes. Its own log is ignored, because the member may not know that it was replaced. */
+  /**
+   * Returns the entries for a member in the logs of other nodes. Its own log is ignored, because
+   * the member may not know that it was replaced.
+   */
   private Stream<Member> logged(NodeId id) {
     return views.entrySet().stream()
         .filter(view -> !view.getKey().equals(id))

@@ -2,9 +2,9 @@ package io.pekkoraft.cluster.formation;
 
 import io.pekkoraft.cluster.formation.Formation.Answer;
 import io.pekkoraft.cluster.formation.Formation.Command;
-import io.pekkoraft.cluster.formation.Formation.OtherGroupSeen;
-import io.pekkoraft.cluster.formation.Formation.LeaderChanged;
 import io.pekkoraft.cluster.formation.Formation.Internal;
+import io.pekkoraft.cluster.formation.Formation.LeaderChanged;
+import io.pekkoraft.cluster.formation.Formation.OtherGroupSeen;
 import io.pekkoraft.cluster.formation.Formation.Settings;
 import io.pekkoraft.log.Configuration;
 import io.pekkoraft.log.GroupIdentity;
@@ -21,7 +21,9 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Discovers the members of an existing group and their addresses. It sends periodic requests while the node is joining, has no leader or doubts an address, and it answers such requests from other nodes. Runs in the {@link FormationActor}.
+ * Discovers the members of an existing group and their addresses. It sends periodic requests while
+ * the node is joining, has no leader or doubts an address, and it answers such requests from other
+ * nodes. Runs in the {@link FormationActor}.
  */
 final class MemberDiscovery {
   private final Settings settings;
@@ -144,7 +146,10 @@ final class MemberDiscovery {
   }
 
   /**
-   * If this member leads a recovered group, returns the addresses of the listed or invited nodes that are not in it. They must be notified: they may still have a majority of the replaced group, and would then never ask. Other addresses are not notified, so that a trial restore with its own member list cannot stop the original group.
+   * If this member leads a recovered group, returns the addresses of the listed or invited nodes
+   * that are not in it. They must be notified: they may still have a majority of the replaced
+   * group, and would then never ask. Other addresses are not notified, so that a trial restore with
+   * its own member list cannot stop the original group.
    */
   private Map<NodeId, String> mayBeReplaced(FormationState state) {
     Configuration present = members;
@@ -166,7 +171,9 @@ final class MemberDiscovery {
   }
 
   /**
-   * Announces the group to a sole founder, bypassing the pacer. A founder that has lost its disk forms a second group. It must learn of this one within an election timeout, or it confirms writes that are later lost.
+   * Announces the group to a sole founder, bypassing the pacer. A founder that has lost its disk
+   * forms a second group. It must learn of this one within an election timeout, or it confirms
+   * writes that are later lost.
    */
   private void tellSoleFounder(FormationState state) {
     for (NodeId founder : foundersToTell(state)) {
@@ -178,7 +185,9 @@ final class MemberDiscovery {
   }
 
   /**
-   * Whether this member may have lost its leader unnoticed. A learner or a witness starts no election, so the loss is not reported to the formation. Such a member is known to have a leader only while it sleeps.
+   * Whether this member may have lost its leader unnoticed. A learner or a witness starts no
+   * election, so the loss is not reported to the formation. Such a member is known to have a leader
+   * only while it sleeps.
    */
   private boolean mayLackLeader() {
     NodeId self = settings.identity().node();
@@ -196,7 +205,10 @@ final class MemberDiscovery {
   }
 
   /**
-   * Returns the other members whose settings may list only themselves. After a disk loss they have no node to ask, so the group is announced to them periodically. They are the sole founder and, after the repair of a single group, all invited nodes, which keep their settings. While this member sleeps, it skips any member whose failure would wake it.
+   * Returns the other members whose settings may list only themselves. After a disk loss they have
+   * no node to ask, so the group is announced to them periodically. They are the sole founder and,
+   * after the repair of a single group, all invited nodes, which keep their settings. While this
+   * member sleeps, it skips any member whose failure would wake it.
    */
   private List<NodeId> foundersToTell(FormationState state) {
     Proposal proposal = state.proposal();
@@ -245,7 +257,9 @@ final class MemberDiscovery {
   }
 
   /**
-   * Resumes the rounds after half the usual interval, which is soon enough for a founder that has lost its disk. With the default settings, a group that has woken only for its regular heartbeats is asleep again by then.
+   * Resumes the rounds after half the usual interval, which is soon enough for a founder that has
+   * lost its disk. With the default settings, a group that has woken only for its regular
+   * heartbeats is asleep again by then.
    */
   void onWoken(FormationState state) {
     keepRounds(state, settings.askAgainAfter().dividedBy(2));
@@ -307,7 +321,8 @@ final class MemberDiscovery {
     if (proposal != null && present != null) {
       sender.tell(
           address,
-          new MembersReply(settings.identity(), proposal, present, joinRequests.isAwaited(to, present)));
+          new MembersReply(
+              settings.identity(), proposal, present, joinRequests.isAwaited(to, present)));
     }
   }
 

@@ -22,7 +22,8 @@ public record MemberList(List<Entry> entries) {
   /**
    * One listed node.
    *
-   * @param address the node's address, as {@code pekko://system@host:port}; empty if it is not configured
+   * @param address the node's address, as {@code pekko://system@host:port}; empty if it is not
+   *     configured
    * @param witness true if the node stores neither commands nor state
    */
   public record Entry(NodeId id, String address, boolean witness) {

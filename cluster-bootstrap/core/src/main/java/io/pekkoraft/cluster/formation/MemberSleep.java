@@ -5,12 +5,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks whether the local member is asleep. The member's actor updates the state, and {@link MemberDiscovery} reads it to pause its periodic requests. Most groups send no such requests, so a wake-up is reported only if the state was read during the sleep. Thread-safe.
+ * Tracks whether the local member is asleep. The member's actor updates the state, and {@link
+ * MemberDiscovery} reads it to pause its periodic requests. Most groups send no such requests, so a
+ * wake-up is reported only if the state was read during the sleep. Thread-safe.
  */
 final class MemberSleep {
   private final Runnable tellWoken;
 
-  /** The members that can start or stop without waking this one. Null while this member is awake. */
+  /**
+   * The members that can start or stop without waking this one. Null while this member is awake.
+   */
   private @Nullable List<NodeId> absent;
 
   private boolean wasSeenAsleep;
@@ -32,7 +36,9 @@ final class MemberSleep {
   }
 
   /**
-   * Returns whether both the local member and the given member are asleep. If either stops sleeping, the local member wakes. Calling this method during a sleep also requests a notification of the wake-up.
+   * Returns whether both the local member and the given member are asleep. If either stops
+   * sleeping, the local member wakes. Calling this method during a sleep also requests a
+   * notification of the wake-up.
    */
   synchronized boolean watchSleepWith(NodeId member) {
     wasSeenAsleep |= absent != null;

@@ -9,7 +9,8 @@ import org.apache.pekko.annotation.InternalApi;
  * @param teller the sender
  * @param proposal the group as it was formed
  * @param members the latest configuration that the sender knows
- * @param awaited true if, as far as the sender knows, a node with the receiver's id was about to become a voter
+ * @param awaited true if, as far as the sender knows, a node with the receiver's id was about to
+ *     become a voter
  */
 @InternalApi
 public record MembersReply(

@@ -7,9 +7,11 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Detects that this data directory is outdated, because the group has since readmitted the node with another directory. That happens if the node was once started without its volume.
+ * Detects that this data directory is outdated, because the group has since readmitted the node
+ * with another directory. That happens if the node was once started without its volume.
  *
- * <p>A single member that reports another directory may just be lagging. A report from a majority is proof, because the admission of this directory was committed.
+ * <p>A single member that reports another directory may just be lagging. A report from a majority
+ * is proof, because the admission of this directory was committed.
  */
 final class OutdatedDirectoryCheck {
   private final Identity self;
@@ -17,7 +19,8 @@ final class OutdatedDirectoryCheck {
   private final Set<NodeId> tellers = new HashSet<>();
 
   /**
-   * @param address the address of this process. A member with the same id at another address is treated as another machine
+   * @param address the address of this process. A member with the same id at another address is
+   *     treated as another machine
    */
   OutdatedDirectoryCheck(Identity self, String address) {
     this.self = self;

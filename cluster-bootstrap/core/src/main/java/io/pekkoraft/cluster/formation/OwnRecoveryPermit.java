@@ -8,7 +8,10 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** Applies {@link RecoveryPermits} to a typed actor. It delivers the first permit and drops later ones. */
+/**
+ * Applies {@link RecoveryPermits} to a typed actor. It delivers the first permit and drops later
+ * ones.
+ */
 final class OwnRecoveryPermit extends BehaviorInterceptor<Object, Object> {
   private boolean isGranted;
 

@@ -8,7 +8,8 @@ import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * The identity and initial members of a group. The group exists once all those members have promised to form it.
+ * The identity and initial members of a group. The group exists once all those members have
+ * promised to form it.
  *
  * @param group the group's names and random incarnation
  * @param configuration the first members, with the incarnations of their data directories. A group
@@ -24,7 +25,8 @@ public record Proposal(GroupIdentity group, Configuration configuration) {
   }
 
   /**
-   * Whether the node should automatically set aside its data of the replaced group and join this one. Nodes are invited if a repair has left their other groups unchanged.
+   * Whether the node should automatically set aside its data of the replaced group and join this
+   * one. Nodes are invited if a repair has left their other groups unchanged.
    */
   public boolean invites(NodeId id) {
     return admits(id, 0);

@@ -8,7 +8,8 @@ import java.util.TreeSet;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * The complete input of {@link StartRule}: facts from a member's settings, its data directory and the memory of its process.
+ * The complete input of {@link StartRule}: facts from a member's settings, its data directory and
+ * the memory of its process.
  *
  * @param step the last stored step of the member's formation
  */
@@ -20,7 +21,9 @@ public record StartFacts(Step step, Set<Fact> facts) {
 
   /** A condition that can hold for a member. */
   public enum Fact {
-    /** Settings: {@code join = true} or {@code joining()} forbids forming the group automatically. */
+    /**
+     * Settings: {@code join = true} or {@code joining()} forbids forming the group automatically.
+     */
     JOINS,
     /** Settings: the member remains a learner in a group that it joins. */
     LEARNS,

@@ -17,11 +17,22 @@ import org.apache.pekko.annotation.InternalApi;
 /**
  * Decides how a member starts, as a pure function of its {@link StartFacts}.
  *
- * <p><b>Guarantee.</b> If all members are configured with {@code join}, a group forms only with a {@link Permission}, and each permission forms at most one group. So a loss of disks never starts a second history.
+ * <p><b>Guarantee.</b> If all members are configured with {@code join}, a group forms only with a
+ * {@link Permission}, and each permission forms at most one group. So a loss of disks never starts
+ * a second history.
  *
- * <p><b>Proof.</b> A group exists only when each founder has stored a promise to form it, and a data directory holds at most one promise ({@link BootstrapDecider}). A member promises only while this rule returns {@link Start#FORM}. With {@code join}, that requires a permission, which names the incarnation of the data directory and is kept only in memory. A wiped directory has a new incarnation, so neither a restart nor a delayed message can renew the permission.
+ * <p><b>Proof.</b> A group exists only when each founder has stored a promise to form it, and a
+ * data directory holds at most one promise ({@link BootstrapDecider}). A member promises only while
+ * this rule returns {@link Start#FORM}. With {@code join}, that requires a permission, which names
+ * the incarnation of the data directory and is kept only in memory. A wiped directory has a new
+ * incarnation, so neither a restart nor a delayed message can renew the permission.
  *
- * <p><b>Without {@code join}</b>, a node with an empty disk cannot tell a first start from data loss. The rule therefore looks for evidence of an earlier group: in the data directory, among the backups, and by asking the reachable processes. A founder that finds evidence never promises, which blocks the formation. If no founder finds any, a second group can form. A founder that lists only itself forms the group without asking. It abandons that group when the members of the earlier one contact it.
+ * <p><b>Without {@code join}</b>, a node with an empty disk cannot tell a first start from data
+ * loss. The rule therefore looks for evidence of an earlier group: in the data directory, among the
+ * backups, and by asking the reachable processes. A founder that finds evidence never promises,
+ * which blocks the formation. If no founder finds any, a second group can form. A founder that
+ * lists only itself forms the group without asking. It abandons that group when the members of the
+ * earlier one contact it.
  */
 @InternalApi
 public final class StartRule {
@@ -64,7 +75,8 @@ public final class StartRule {
   }
 
   /**
-   * Whether the member may join a group whose configuration lacks its id. A member that has lost its data rejoins only if the group still lists it, so that a removed member stays out.
+   * Whether the member may join a group whose configuration lacks its id. A member that has lost
+   * its data rejoins only if the group still lists it, so that a removed member stays out.
    */
   static boolean mayBeNewcomer(StartFacts member) {
     return member.has(JOINS) && !(member.has(IS_REPLACEMENT) && member.has(HAD_MEMBER));

@@ -4,7 +4,8 @@ import io.pekkoraft.cluster.formation.FormationState.Step;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * The message that founders exchange to form a group. It reports the sender's durable state, which only moves forward, so it can safely be lost, duplicated or delayed.
+ * The message that founders exchange to form a group. It reports the sender's durable state, which
+ * only moves forward, so it can safely be lost, duplicated or delayed.
  *
  * @param sender the sender's identity
  * @param address the sender's Artery address, to which replies are sent

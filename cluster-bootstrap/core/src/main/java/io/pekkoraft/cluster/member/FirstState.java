@@ -11,7 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves the initial state of a state machine. The state machine is reset to it when the node rejoins as a new member without a restart of the process.
+ * Saves the initial state of a state machine. The state machine is reset to it when the node
+ * rejoins as a new member without a restart of the process.
  */
 final class FirstState {
   private static final Logger LOG = LoggerFactory.getLogger(FirstState.class);

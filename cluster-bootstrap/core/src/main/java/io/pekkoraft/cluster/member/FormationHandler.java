@@ -25,7 +25,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Reacts to the formation's progress. It reports why the member is waiting, starts the member's actors once the group exists, and stops them if the member turns out not to belong to the group.
+ * Reacts to the formation's progress. It reports why the member is waiting, starts the member's
+ * actors once the group exists, and stops them if the member turns out not to belong to the group.
  */
 final class FormationHandler implements FormationListener {
   private static final Logger LOG = LoggerFactory.getLogger(LocalMember.class);

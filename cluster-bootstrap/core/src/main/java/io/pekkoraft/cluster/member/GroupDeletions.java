@@ -37,7 +37,8 @@ import org.slf4j.event.Level;
 /**
  * Deletes this process's data of stopped groups, one group at a time. A deletion first checks that
  * no other process runs the group with this member, then marks the group as deleted in the data
- * directory, removes its files, and erases its logs. The steps after the mark are idempotent, and are repeated after a crash. Thread-safe.
+ * directory, removes its files, and erases its logs. The steps after the mark are idempotent, and
+ * are repeated after a crash. Thread-safe.
  */
 public final class GroupDeletions {
   private static final Logger LOG = LoggerFactory.getLogger(GroupDeletions.class);
@@ -79,7 +80,8 @@ public final class GroupDeletions {
   /**
    * Deletes a stopped group. The caller must not start the group until the result is complete.
    *
-   * @param ranHere whether the group has run in this process, so that its members' addresses are known
+   * @param ranHere whether the group has run in this process, so that its members' addresses are
+   *     known
    * @param marked called as soon as the group counts as deleted, on a thread that may block
    */
   public CompletionStage<Done> delete(String group, boolean ranHere, Runnable marked) {
@@ -100,7 +102,9 @@ public final class GroupDeletions {
                     }));
   }
 
-  /** Whether the group was deleted within the given time. Deletions before a restart do not count. */
+  /**
+   * Whether the group was deleted within the given time. Deletions before a restart do not count.
+   */
   public boolean hasDeletedWithin(String group, Duration time) {
     Long at = deletedAtNanos.get(group);
     return at != null && Duration.ofNanos(nowNanos() - at).compareTo(time) <= 0;
@@ -112,7 +116,10 @@ public final class GroupDeletions {
 
   // --- the other processes
 
-  /** Fails if another process runs the group with this member. A process that does not answer is ignored, because it may be gone permanently. */
+  /**
+   * Fails if another process runs the group with this member. A process that does not answer is
+   * ignored, because it may be gone permanently.
+   */
   private CompletionStage<?> requireNotInUse(Identity member, Set<String> others) {
     RemoteAdmin admin = RemoteAdmin.of(here.system());
     RemoteQuestion question = new RemoteQuestion.Status(member.group());
@@ -140,7 +147,10 @@ public final class GroupDeletions {
     return Done.done();
   }
 
-  /** Rejects the deletion if a sole founder's group has other members, which only its log names. Blocks. */
+  /**
+   * Rejects the deletion if a sole founder's group has other members, which only its log names.
+   * Blocks.
+   */
   private void requireNotGrown(String group) {
     if (new GrowthMark(data.files(), group).isSet()) {
       throw new IllegalStateException(
@@ -188,7 +198,9 @@ public final class GroupDeletions {
         });
   }
 
-  /** Returns all persistence ids that the deleted members may have used. Their successor uses none. */
+  /**
+   * Returns all persistence ids that the deleted members may have used. Their successor uses none.
+   */
   private static Set<String> persistenceIds(Identity node, List<Long> incarnations) {
     String founder =
         JournalSettings.persistenceId(
@@ -214,7 +226,10 @@ public final class GroupDeletions {
     return erased;
   }
 
-  /** Declares the next member's persistence ids as unused. This step is not repeated after a crash, because the ids may be in use by then. */
+  /**
+   * Declares the next member's persistence ids as unused. This step is not repeated after a crash,
+   * because the ids may be in use by then.
+   */
   private CompletionStage<Done> prepareSuccessor(String group) {
     String journal = here.configuration().journalPlugin();
     return RejoinPreparation.declareUnused(here.system(), journal, data.identity(group))

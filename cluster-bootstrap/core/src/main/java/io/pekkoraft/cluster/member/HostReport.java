@@ -9,8 +9,8 @@ import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Lets the hosting program add its own limits and problems to {@link RaftMember#why}.
- * From there they reach the metrics, the status page and other processes. They do not reach {@link
+ * Lets the hosting program add its own limits and problems to {@link RaftMember#why}. From there
+ * they reach the metrics, the status page and other processes. They do not reach {@link
  * RaftMember#status}, so they never affect readiness.
  */
 @InternalApi

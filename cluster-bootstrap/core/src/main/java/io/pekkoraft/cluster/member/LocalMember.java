@@ -47,7 +47,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * This process's member of a group, from one start until it is stopped. This class is the handle
- * that the application holds, and connects the parts: {@link MemberLifecycle} has the {@link MemberState}, {@link FormationHandler} starts the member's actors (a <em>run</em>) when the group is formed, {@link RunObserver} receives their events, and {@link Rejoin} replaces a member that has lost its data.
+ * that the application holds, and connects the parts: {@link MemberLifecycle} has the {@link
+ * MemberState}, {@link FormationHandler} starts the member's actors (a <em>run</em>) when the group
+ * is formed, {@link RunObserver} receives their events, and {@link Rejoin} replaces a member that
+ * has lost its data.
  */
 public final class LocalMember extends MemberRequests {
   /** The time within which all processes are expected to start. Longer waits cause a warning. */
@@ -94,7 +97,8 @@ public final class LocalMember extends MemberRequests {
    * Starts a member, without waiting for its group to form.
    *
    * @param stateMachine a new, empty state machine, which the member owns from now on
-   * @param onFailure called at most once, on any thread, if the member later finds that it cannot take part
+   * @param onFailure called at most once, on any thread, if the member later finds that it cannot
+   *     take part
    */
   public static LocalMember start(
       ProcessContext here,
@@ -266,7 +270,8 @@ public final class LocalMember extends MemberRequests {
   }
 
   /**
-   * Whether this member cannot store entries or still has to join its group. False for a member that was stopped on purpose.
+   * Whether this member cannot store entries or still has to join its group. False for a member
+   * that was stopped on purpose.
    */
   public boolean isOutOfService() {
     RunObserver run = latestRun;
@@ -319,7 +324,10 @@ public final class LocalMember extends MemberRequests {
     return status.withReason(joined(Stream.of(status.reason(), remarks)));
   }
 
-  /** Sets a source of additional problems for {@link #why}. The supplier may be called on any thread. */
+  /**
+   * Sets a source of additional problems for {@link #why}. The supplier may be called on any
+   * thread.
+   */
   public void remarkBy(Supplier<String> problemOrEmpty) {
     remark = problemOrEmpty;
   }

@@ -30,7 +30,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * This node's view of its own membership in one group, based on its settings, its data directory and the log. It builds the settings for the formation and for the member's actors. Thread-safe.
+ * This node's view of its own membership in one group, based on its settings, its data directory
+ * and the log. It builds the settings for the formation and for the member's actors. Thread-safe.
  */
 final class LocalMembership {
   private static final Logger LOG = LoggerFactory.getLogger(LocalMember.class);
@@ -50,7 +51,10 @@ final class LocalMembership {
   /** The start decision for the current member; null until it is made. */
   private volatile @Nullable Start start;
 
-  /** Whether the group is known to exist. Kept across a rejoin, so that the new member does not form it. */
+  /**
+   * Whether the group is known to exist. Kept across a rejoin, so that the new member does not form
+   * it.
+   */
   private volatile boolean knowsOfGroup;
 
   /** Empty until the log is read. */
@@ -129,7 +133,10 @@ final class LocalMembership {
     }
   }
 
-  /** Whether this member is the only voter. Until the log is read, the answer is based on the settings. */
+  /**
+   * Whether this member is the only voter. Until the log is read, the answer is based on the
+   * settings.
+   */
   boolean isAlone() {
     return isAlone;
   }

@@ -13,7 +13,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
 final class LogStartupWatch {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-  /** A member that is too busy to answer also appears failed, so a failure must be seen repeatedly. */
+  /**
+   * A member that is too busy to answer also appears failed, so a failure must be seen repeatedly.
+   */
   private static final int MAX_FAILED_POLLS = 20;
 
   private final ActorSystem<?> system;
@@ -67,9 +69,7 @@ final class LogStartupWatch {
       failed.accept(status.reason());
     } else if (hasFailed || status.role() == Role.RECOVERING) {
       int polls = hasFailed ? failedPolls + 1 : 0;
-      system
-          .scheduler()
-          .scheduleOnce(POLL_INTERVAL, () -> poll(polls), system.executionContext());
+      system.scheduler().scheduleOnce(POLL_INTERVAL, () -> poll(polls), system.executionContext());
     } else {
       founded.run();
     }

@@ -55,7 +55,9 @@ final class MemberLifecycle {
 
   private volatile MemberState state;
 
-  /** Completes when the last run that {@link #endRun} has stopped is over; fails after a timeout. */
+  /**
+   * Completes when the last run that {@link #endRun} has stopped is over; fails after a timeout.
+   */
   private CompletionStage<Done> runStopped = NOTHING;
 
   /** Completes when the latest run or rejoin preparation no longer uses the member's files. */
@@ -81,7 +83,10 @@ final class MemberLifecycle {
     return state;
   }
 
-  /** Whether the member is stopped or about to be, so that the termination of its actors is expected. */
+  /**
+   * Whether the member is stopped or about to be, so that the termination of its actors is
+   * expected.
+   */
   boolean isStopping() {
     return state instanceof Stopped || here.isEnding().getAsBoolean();
   }
@@ -116,7 +121,9 @@ final class MemberLifecycle {
     return run;
   }
 
-  /** Runs a write to the member's files, unless the member has stopped and the files may be deleted. */
+  /**
+   * Runs a write to the member's files, unless the member has stopped and the files may be deleted.
+   */
   synchronized void unlessStopped(Runnable write) {
     if (!(state instanceof Stopped)) {
       write.run();
@@ -165,7 +172,9 @@ final class MemberLifecycle {
     return true;
   }
 
-  /** Stops the run, and then fails. Ignored during a rejoin, where the failure concerns the old run. */
+  /**
+   * Stops the run, and then fails. Ignored during a rejoin, where the failure concerns the old run.
+   */
   void endRunAndFail(String reason) {
     Suspended suspended = new Suspended(reason);
     endRun(

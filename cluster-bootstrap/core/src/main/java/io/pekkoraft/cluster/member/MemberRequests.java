@@ -24,7 +24,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forwards requests to the running local member. While no member runs, requests are rejected immediately with the reason.
+ * Forwards requests to the running local member. While no member runs, requests are rejected
+ * immediately with the reason.
  */
 public abstract class MemberRequests implements RaftMember {
 

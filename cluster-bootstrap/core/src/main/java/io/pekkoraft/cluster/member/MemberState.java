@@ -51,7 +51,9 @@ sealed interface MemberState {
   /** The run is stopping or has stopped, and the next state is not decided yet. */
   record Suspended(String reason) implements MemberState {}
 
-  /** The run is stopping, or its data is being set aside, so that the node can join as a new member. */
+  /**
+   * The run is stopping, or its data is being set aside, so that the node can join as a new member.
+   */
   record Rejoining(String reason) implements MemberState {}
 
   /** The member cannot take part until an operator acts. */

@@ -22,14 +22,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admits the nodes that ask to join while this member is the leader. A newcomer resends its request to all members until it has joined, and does not wait for other newcomers to catch up. If the group has enough voters, the newcomer may become a standby.
+ * Admits the nodes that ask to join while this member is the leader. A newcomer resends its request
+ * to all members until it has joined, and does not wait for other newcomers to catch up. If the
+ * group has enough voters, the newcomer may become a standby.
  */
 final class Newcomers {
 
   /** Minimum timeout of an admission. A newcomer that has not caught up by then asks again. */
   private static final Duration MIN_TIMEOUT = Duration.ofSeconds(5);
 
-  /** An admission gets several election timeouts, because detecting that the previous member with the same id is gone already takes one. */
+  /**
+   * An admission gets several election timeouts, because detecting that the previous member with
+   * the same id is gone already takes one.
+   */
   private static final int ELECTION_TIMEOUTS = 4;
 
   private static final String REMOVED =
@@ -47,7 +52,8 @@ final class Newcomers {
   interface Listener {
 
     /**
-     * @param isFinal true if it will never be admitted, because a member with the same id is running
+     * @param isFinal true if it will never be admitted, because a member with the same id is
+     *     running
      */
     void answered(Member newcomer, String why, boolean isFinal);
   }

@@ -7,9 +7,11 @@ import java.util.List;
 public sealed interface Participation {
 
   /**
-   * The process follows the settings below {@code pekko-raft.node}. The group runs on all processes.
+   * The process follows the settings below {@code pekko-raft.node}. The group runs on all
+   * processes.
    *
-   * @param earlierBackup a description of a backup of the group's earlier history; empty if none is known
+   * @param earlierBackup a description of a backup of the group's earlier history; empty if none is
+   *     known
    */
   record Configured(String earlierBackup) implements Participation {}
 

@@ -19,7 +19,9 @@ final class PresentAddresses {
     return remembered.withAddresses(member -> address(member, book, log));
   }
 
-  /** Updates the addresses in a status, because the log keeps those with which the members joined. */
+  /**
+   * Updates the addresses in a status, because the log keeps those with which the members joined.
+   */
   static RaftStatus in(RaftStatus status, AddressBook book) {
     Configuration present =
         status

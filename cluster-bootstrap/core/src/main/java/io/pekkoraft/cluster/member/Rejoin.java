@@ -19,7 +19,10 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.slf4j.event.Level;
 
 /**
- * Replaces a member that has lost durable data with a new member, without restarting the process. The new member has another incarnation, because the old one's votes and acknowledgements are unknown. The rejoin fails if the settings forbid it, if no other voter can readmit the node, or after too many attempts. Thread-safe.
+ * Replaces a member that has lost durable data with a new member, without restarting the process.
+ * The new member has another incarnation, because the old one's votes and acknowledgements are
+ * unknown. The rejoin fails if the settings forbid it, if no other voter can readmit the node, or
+ * after too many attempts. Thread-safe.
  */
 final class Rejoin {
 
@@ -63,7 +66,9 @@ final class Rejoin {
     this.firstState = new FirstState(stateMachine);
   }
 
-  /** Saves the state machine's initial state, which a new member needs. Call this before each run. */
+  /**
+   * Saves the state machine's initial state, which a new member needs. Call this before each run.
+   */
   void beforeRun() {
     if (here.configuration().readmitsItself()) {
       firstState.keep();
@@ -75,7 +80,9 @@ final class Rejoin {
     attempts.set(0);
   }
 
-  /** Handles data loss that the formation has detected. Stops the run, even if no rejoin follows. */
+  /**
+   * Handles data loss that the formation has detected. Stops the run, even if no rejoin follows.
+   */
   void afterLoss(String reason) {
     if (formsNewGroupAfterAll(reason)) {
       return;
@@ -92,7 +99,10 @@ final class Rejoin {
   }
 
   /**
-   * Lets a sole founder form a new group despite earlier damage to the write-ahead log. If that log cannot tell which groups have lost events, it rejects all groups that it does not know. But a group without a directory has lost nothing. Members of larger groups simply rejoin, which is always safe, whereas a sole founder has no other member to readmit it.
+   * Lets a sole founder form a new group despite earlier damage to the write-ahead log. If that log
+   * cannot tell which groups have lost events, it rejects all groups that it does not know. But a
+   * group without a directory has lost nothing. Members of larger groups simply rejoin, which is
+   * always safe, whereas a sole founder has no other member to readmit it.
    */
   private boolean formsNewGroupAfterAll(String reason) {
     GroupDirectory directory = membership.directory();
@@ -125,7 +135,8 @@ final class Rejoin {
   }
 
   /**
-   * Begins a rejoin, because the member must no longer vote or acknowledge entries under its current identity.
+   * Begins a rejoin, because the member must no longer vote or acknowledge entries under its
+   * current identity.
    *
    * @param from the states in which the rejoin may begin
    * @param advice appended to the error message if the member cannot rejoin automatically

@@ -51,14 +51,17 @@ final class RejoinPreparation {
     Identity member = directory.identity();
     List<String> ids = new ArrayList<>(persistenceIds(member, true));
     // If the group is new, this member becomes a founder, whose log has an id without a suffix.
-    // Declare that id first: after a crash, this is repeated only if the formation's id is rejected.
+    // Declare that id first: after a crash, this is repeated only if the formation's id is
+    // rejected.
     if (directory.mayBeFirst() && stores.isOnlySuspected(journal, logId(member))) {
       ids.add(0, logId(member));
     }
     return declareUnused(system, journal, ids).thenApply(done -> directory);
   }
 
-  /** Declares a new member's ids as unused, because a damaged write-ahead log rejects unknown ids. */
+  /**
+   * Declares a new member's ids as unused, because a damaged write-ahead log rejects unknown ids.
+   */
   static CompletionStage<?> declareUnused(ActorSystem<?> system, String journal, Identity now) {
     return declareUnused(system, journal, persistenceIds(now, true));
   }

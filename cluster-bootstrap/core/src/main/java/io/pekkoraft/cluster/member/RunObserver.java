@@ -21,7 +21,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /**
- * Observes one run of a member, and is called in the member's actor. It forwards changes of membership, leader and sleep to the formation, and turns failures into a rejoin or a report to the application.
+ * Observes one run of a member, and is called in the member's actor. It forwards changes of
+ * membership, leader and sleep to the formation, and turns failures into a rejoin or a report to
+ * the application.
  */
 final class RunObserver implements NodeObserver {
 
@@ -56,7 +58,9 @@ final class RunObserver implements NodeObserver {
     this.rejoin = rejoin;
   }
 
-  /** Whether the member has read its log, has not failed, and has a responsive disk. Thread-safe. */
+  /**
+   * Whether the member has read its log, has not failed, and has a responsive disk. Thread-safe.
+   */
   boolean canStore() {
     Role present = role;
     return present != Role.RECOVERING && present != Role.FAILED && !isDiskHanging;
@@ -139,7 +143,8 @@ final class RunObserver implements NodeObserver {
             || (cause instanceof JournalRefusedException refused
                 && refused.reason() == JournalRefusedException.Reason.NEEDS_READMISSION);
     String what = MemberLifecycle.TAKES_NO_PART + reason;
-    lifecycle.report(isPermanent ? OperatorException.refused(what) : OperatorException.failed(what));
+    lifecycle.report(
+        isPermanent ? OperatorException.refused(what) : OperatorException.failed(what));
   }
 
   @Override

@@ -17,7 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Resolves the conflict when a node that lists only itself is also a member of another group with the same name. Such a node cannot tell a lost disk from a first start, so one of the two groups was formed by mistake. Thread-safe.
+ * Resolves the conflict when a node that lists only itself is also a member of another group with
+ * the same name. Such a node cannot tell a lost disk from a first start, so one of the two groups
+ * was formed by mistake. Thread-safe.
  */
 final class SecondGroup {
   private static final Logger LOG = LoggerFactory.getLogger(SecondGroup.class);
@@ -25,7 +27,9 @@ final class SecondGroup {
   /** The number of rounds without a message from the other group after which the warning ends. */
   private static final int SILENT_ROUNDS = 10;
 
-  /** The members of another group that have contacted this node, and whether they are a majority. */
+  /**
+   * The members of another group that have contacted this node, and whether they are a majority.
+   */
   private record Heard(Set<NodeId> tellers, CompletableFuture<Boolean> majority) {}
 
   private final Map<GroupIdentity, Heard> others = new ConcurrentHashMap<>();
@@ -40,7 +44,9 @@ final class SecondGroup {
   }
 
   /**
-   * Whether this node's own group is the one that was formed by mistake. That is the case if this process formed it, because the other group is then older, or if no other node has joined it. A recovered or restored group never counts as a mistake.
+   * Whether this node's own group is the one that was formed by mistake. That is the case if this
+   * process formed it, because the other group is then older, or if no other node has joined it. A
+   * recovered or restored group never counts as a mistake.
    *
    * @param own the status of the local member, which has read its log
    */
@@ -60,7 +66,8 @@ final class SecondGroup {
 
   /**
    * Lets this node give up its data: at once if its group never had a leader, otherwise when a
-   * majority of the other group has contacted it. A minority may be left over from an abandoned group, which could never readmit this node.
+   * majority of the other group has contacted it. A minority may be left over from an abandoned
+   * group, which could never readmit this node.
    */
   void whenSafe(RaftStatus own, GroupIdentity other, Runnable giveWay) {
     if (own.term() == 0) {
@@ -105,7 +112,9 @@ final class SecondGroup {
     }
   }
 
-  /** Returns the warning for the status, or an empty string if the other group has fallen silent. */
+  /**
+   * Returns the warning for the status, or an empty string if the other group has fallen silent.
+   */
   synchronized String warning() {
     return Objects.requireNonNullElse(presentWarning(), "");
   }

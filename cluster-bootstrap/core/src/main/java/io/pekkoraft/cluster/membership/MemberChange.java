@@ -27,7 +27,8 @@ public final class MemberChange {
   }
 
   /**
-   * @param edit derives the new configuration from the current one; may throw {@link IllegalArgumentException}
+   * @param edit derives the new configuration from the current one; may throw {@link
+   *     IllegalArgumentException}
    * @param group sends the change to the group, given the current and the new configuration
    * @param done creates the response for a successful change
    */

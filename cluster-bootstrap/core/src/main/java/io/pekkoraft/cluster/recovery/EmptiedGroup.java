@@ -35,7 +35,8 @@ public final class EmptiedGroup {
 
   /**
    * @param parts the surviving data, by group name
-   * @throws OperatorException if no such group has existed, or if the data belongs to two independently formed groups
+   * @throws OperatorException if no such group has existed, or if the data belongs to two
+   *     independently formed groups
    */
   public EmptiedGroup(String cluster, String name, Map<String, List<Part>> parts)
       throws IOException {
@@ -57,7 +58,10 @@ public final class EmptiedGroup {
     }
   }
 
-  /** Rejects data of an independently formed group. Its members would not accept the replacement, and that group may even be intact. */
+  /**
+   * Rejects data of an independently formed group. Its members would not accept the replacement,
+   * and that group may even be intact.
+   */
   private void requireOneFormation(GroupIdentity newest) {
     for (Part part : left) {
       boolean givesWay = part.group().equals(newest) || part.group().isReplacedBy(newest);
@@ -84,12 +88,14 @@ public final class EmptiedGroup {
   }
 
   /**
-   * Returns this partition's epochs in all surviving versions of the placement table. The table is text, and each command contains the whole table ({@code docs/format.md}).
+   * Returns this partition's epochs in all surviving versions of the placement table. The table is
+   * text, and each command contains the whole table ({@code docs/format.md}).
    */
   private List<Long> epochsIn(Part table) throws IOException {
     List<byte[]> texts = new ArrayList<>();
     SnapshotDescriptor snapshot = table.state().snapshot();
-    SurvivingSnapshots.Intact found = snapshot == null ? null : table.snapshots().at(snapshot.index());
+    SurvivingSnapshots.Intact found =
+        snapshot == null ? null : table.snapshots().at(snapshot.index());
     if (snapshot != null && snapshot.hasState() && found != null) {
       texts.add(Files.readAllBytes(found.directory().resolve(snapshot.file())));
     }

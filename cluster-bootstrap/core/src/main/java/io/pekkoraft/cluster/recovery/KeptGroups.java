@@ -28,7 +28,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Preserves a node's other groups when only some groups are restored or recovered. All groups share one write-ahead log, so the whole data directory is rewritten, under the same identity. Immutable files are hard-linked, and take no extra space. All methods block.
+ * Preserves a node's other groups when only some groups are restored or recovered. All groups share
+ * one write-ahead log, so the whole data directory is rewritten, under the same identity. Immutable
+ * files are hard-linked, and take no extra space. All methods block.
  */
 public final class KeptGroups {
   private final Survivor node;

@@ -83,7 +83,9 @@ public final class LostGroup {
   }
 
   /**
-   * Plans the recovery with the store that yields the newest log. In a tie, the survivor that is listed first wins. A store outside the data directories is assumed to belong to the first survivor.
+   * Plans the recovery with the store that yields the newest log. In a tie, the survivor that is
+   * listed first wins. A store outside the data directories is assumed to belong to the first
+   * survivor.
    *
    * @throws OperatorException if the group cannot be recovered with any store
    */
@@ -104,7 +106,8 @@ public final class LostGroup {
   }
 
   /**
-   * @throws OperatorException if the current members belong to different groups, or if no log identifies the group
+   * @throws OperatorException if the current members belong to different groups, or if no log
+   *     identifies the group
    */
   private static GroupIdentity identity(List<Part> parts) {
     List<Part> known = parts.stream().filter(Part::knowsGroup).toList();
@@ -139,7 +142,9 @@ public final class LostGroup {
   }
 
   /**
-   * Returns whether the survivors can elect a leader, so that no recovery is needed. A majority is not enough: a witness cannot lead, and does not vote for a candidate whose log is behind its own.
+   * Returns whether the survivors can elect a leader, so that no recovery is needed. A majority is
+   * not enough: a witness cannot lead, and does not vote for a candidate whose log is behind its
+   * own.
    */
   public boolean canElect() {
     return usableMembers(members)
@@ -152,13 +157,16 @@ public final class LostGroup {
         .anyMatch(part -> part.id().equals(voter) && part.last().compareTo(candidate.last()) <= 0);
   }
 
-  /** Returns the survivors that would count as members of this configuration if they were started. */
+  /**
+   * Returns the survivors that would count as members of this configuration if they were started.
+   */
   private Stream<Part> usableMembers(Configuration of) {
     return ranked.stream().filter(part -> part.whole() && of.has(part.id(), part.incarnation()));
   }
 
   /**
-   * Returns whether the lost members could have committed writes without any survivor. Unless the newest configuration is known to be committed, they may have continued under the previous one.
+   * Returns whether the lost members could have committed writes without any survivor. Unless the
+   * newest configuration is known to be committed, they may have continued under the previous one.
    */
   private boolean othersMayHaveGoneOn() {
     long changed = latest.configurationPosition().index();
@@ -171,7 +179,10 @@ public final class LostGroup {
     return of.isMajority(voter -> usableMembers(of).noneMatch(part -> part.id().equals(voter)));
   }
 
-  /** Returns the new group's first term, which is above any term that a lost member can have reached. */
+  /**
+   * Returns the new group's first term, which is above any term that a lost member can have
+   * reached.
+   */
   long term() {
     long newest = ranked.stream().mapToLong(part -> part.state().term()).max().orElse(0);
     return RecoveredGroup.termAfter(Math.max(newest, best.last().term()));
@@ -254,9 +265,7 @@ public final class LostGroup {
         invited);
   }
 
-  /**
-   * Copies the store on which the recovered log depends, if it is in a data directory.
-   */
+  /** Copies the store on which the recovered log depends, if it is in a data directory. */
   public void keepStore(List<Survivor> survivors, GroupDirectory directory) throws IOException {
     if (best.needsStore()) {
       // A merged log belongs to no survivor, so the store's owner is found by the snapshot files.
@@ -282,7 +291,9 @@ public final class LostGroup {
     }
   }
 
-  /** Hard-links a file into another directory to save space and time, or copies it if that fails. */
+  /**
+   * Hard-links a file into another directory to save space and time, or copies it if that fails.
+   */
   public static void keep(Path from, Path into, String file) throws IOException {
     Path to = into.resolve(file);
     try {

@@ -22,16 +22,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges the damaged logs of several members into one log. An entry's chain hash covers all earlier entries, so entries from different members can safely be linked by their hashes.
+ * Merges the damaged logs of several members into one log. An entry's chain hash covers all earlier
+ * entries, so entries from different members can safely be linked by their hashes.
  *
- * <p>A snapshot file records only the index of its last entry. Snapshots cover only committed entries, so the term and the chain hash can be taken from any member's descriptor for that index, or from the committed entry.
+ * <p>A snapshot file records only the index of its last entry. Snapshots cover only committed
+ * entries, so the term and the chain hash can be taken from any member's descriptor for that index,
+ * or from the committed entry.
  */
 final class MergedLog {
   private final List<Part> parts;
   private final List<Holder> holders = new ArrayList<>();
   private final Set<SurvivingSnapshots> doubtful;
 
-  /** Whether the group was recovered before. If so, a set-aside file may belong to its predecessor. */
+  /**
+   * Whether the group was recovered before. If so, a set-aside file may belong to its predecessor.
+   */
   private final boolean wasRecovered;
 
   private final Map<Long, LogEntry> entries = new HashMap<>();
@@ -52,7 +57,8 @@ final class MergedLog {
   private record Base(Part holder, SnapshotDescriptor snapshot) {}
 
   /**
-   * @param provenTo the index up to which this part's log and snapshots are known to belong to the group
+   * @param provenTo the index up to which this part's log and snapshots are known to belong to the
+   *     group
    */
   private record Holder(Part part, long provenTo) {}
 
@@ -71,7 +77,11 @@ final class MergedLog {
       Base base =
           descriptor == null
               ? null
-              : base(descriptor.position(), descriptor.chainHash(), descriptor.configuration(), descriptor.contentHash());
+              : base(
+                  descriptor.position(),
+                  descriptor.chainHash(),
+                  descriptor.configuration(),
+                  descriptor.contentHash());
       if (base != null) {
         snapshots.put(base.snapshot().chainHash(), base);
       } else if (descriptor != null && part.needsStore() && part.owner().equals(first)) {
@@ -98,7 +108,8 @@ final class MergedLog {
    * Returns the newest log without gaps, or null if there is none.
    *
    * @param parts the data of one group, newest log first
-   * @param others data that may belong to another group. It only fills gaps, where a hash proves that it fits
+   * @param others data that may belong to another group. It only fills gaps, where a hash proves
+   *     that it fits
    * @param first the only node whose store is available
    */
   static @Nullable Part of(List<Part> parts, List<Part> others, LocalNode first) {
@@ -124,7 +135,8 @@ final class MergedLog {
   /**
    * Finds a snapshot file for this position among all survivors. Returns null if there is none.
    *
-   * @param contentHash identifies the file even in a directory that another group has used; may be empty
+   * @param contentHash identifies the file even in a directory that another group has used; may be
+   *     empty
    */
   private @Nullable Base base(
       LogPosition position, long chainHash, Configuration members, String contentHash) {
@@ -145,7 +157,9 @@ final class MergedLog {
     return null;
   }
 
-  /** Follows the chain back from an entry to a snapshot or the first entry. Returns null at a gap. */
+  /**
+   * Follows the chain back from an entry to a snapshot or the first entry. Returns null at a gap.
+   */
   private @Nullable Part upTo(LogEntry last, boolean isNewest) {
     Deque<LogEntry> run = new ArrayDeque<>();
     LogEntry entry = last;
@@ -162,14 +176,17 @@ final class MergedLog {
   }
 
   /**
-   * Builds a log from a run of consecutive entries and a snapshot file whose descriptor is lost. Returns null if no snapshot ends within the run or just before it.
+   * Builds a log from a run of consecutive entries and a snapshot file whose descriptor is lost.
+   * Returns null if no snapshot ends within the run or just before it.
    *
-   * @param isNewest whether the run is the end of the newest log, which has all committed entries (Raft 5.4.1). Other runs may come from a deposed leader
+   * @param isNewest whether the run is the end of the newest log, which has all committed entries
+   *     (Raft 5.4.1). Other runs may come from a deposed leader
    */
   private @Nullable Part fromFileAlone(List<LogEntry> run, boolean isNewest) {
     Configuration members = parts.get(0).state().configuration();
     for (int covered = run.size(); covered >= 0; covered--) {
-      // A snapshot just before the run gets the run's first term. That is harmless, because no log of
+      // A snapshot just before the run gets the run's first term. That is harmless, because no log
+      // of
       // the new group contains that index.
       LogEntry near = run.get(Math.max(0, covered - 1));
       long index = covered == 0 ? near.index() - 1 : near.index();

@@ -32,7 +32,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Writes the data of a one-member group that replaces an earlier group. */
 public final class RecoveredGroup {
   /**
-   * The new group's first term is the next multiple of this number. Each term needs an election of about half a second, so the members of the old group would need years to reach that term.
+   * The new group's first term is the next multiple of this number. Each term needs an election of
+   * about half a second, so the members of the old group would need years to reach that term.
    */
   public static final long TERMS = GroupIdentity.TERMS;
 

@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Finds and copies a store in a survivor's data directory, such as that of the replicated journal. A recovered log that begins at a commit of the store is useless without that store.
+ * Finds and copies a store in a survivor's data directory, such as that of the replicated journal.
+ * A recovered log that begins at a commit of the store is useless without that store.
  */
 final class SurvivingStore {
   /** RocksDB never changes a table file, so two directories can share it. */

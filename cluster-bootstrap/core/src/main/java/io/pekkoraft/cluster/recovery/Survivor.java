@@ -45,7 +45,8 @@ import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A read-only view of the groups in a stopped node's data directory, or in a copy of it. The directory is locked until this object is closed.
+ * A read-only view of the groups in a stopped node's data directory, or in a copy of it. The
+ * directory is locked until this object is closed.
  */
 public final class Survivor implements AutoCloseable {
   /** Stands for an incarnation that cannot be read from any file. */
@@ -66,7 +67,8 @@ public final class Survivor implements AutoCloseable {
    * @param founded the group's initial configuration
    * @param entries all readable entries. For a damaged log, they may include truncated ones
    * @param former true if the member has been replaced by another in this directory
-   * @param whole false if the data is damaged or lacks acknowledged entries, so that the member could not take part if it were started
+   * @param whole false if the data is damaged or lacks acknowledged entries, so that the member
+   *     could not take part if it were started
    * @param defect the reason why the group cannot be recovered from this data alone, or null
    */
   public record Part(
@@ -80,7 +82,10 @@ public final class Survivor implements AutoCloseable {
       boolean former,
       boolean whole,
       @Nullable String defect) {
-    /** Whether the group's incarnation is known. If not, the data may belong to any group of this name. */
+    /**
+     * Whether the group's incarnation is known. If not, the data may belong to any group of this
+     * name.
+     */
     boolean knowsGroup() {
       return group.incarnation() != UNKNOWN;
     }
@@ -94,7 +99,9 @@ public final class Survivor implements AutoCloseable {
               .reduce(last(), BinaryOperator.maxBy(LogPosition::compareTo));
     }
 
-    /** Whether the log begins at a state in the member's own store, rather than at a snapshot file. */
+    /**
+     * Whether the log begins at a state in the member's own store, rather than at a snapshot file.
+     */
     boolean needsStore() {
       SnapshotDescriptor snapshot = state.snapshot();
       if (snapshot == null || snapshot.hasState()) {
@@ -164,9 +171,7 @@ public final class Survivor implements AutoCloseable {
     }
   }
 
-  /**
-   * Reconstructs a log's lost {@code Founded} record from the member's formation events.
-   */
+  /** Reconstructs a log's lost {@code Founded} record from the member's formation events. */
   private static Founded founded(String id, LogInspection log) throws IOException {
     LogOwner owner = LogOwner.of(id);
     NodeId node = NodeId.of(owner.node());
@@ -200,7 +205,8 @@ public final class Survivor implements AutoCloseable {
       }
       Founded founded = logs.get(0).log().founded();
       boolean isWitness = logs.stream().anyMatch(log -> isOfWitness(log.log()));
-      err.println(path + ": the owner is read from the log, as " + DataDirectory.IDENTITY + " is unusable");
+      err.println(
+          path + ": the owner is read from the log, as " + DataDirectory.IDENTITY + " is unusable");
       return new LocalNode(founded.group().cluster(), founded.node(), UNKNOWN, isWitness);
     }
   }
@@ -212,7 +218,10 @@ public final class Survivor implements AutoCloseable {
     return hasNoState || entries(log).stream().anyMatch(LogEntry::lacksPayload);
   }
 
-  /** Whether the descriptor refers to a commit of the member's own store. It then names no file, but neither does a witness's descriptor. */
+  /**
+   * Whether the descriptor refers to a commit of the member's own store. It then names no file, but
+   * neither does a witness's descriptor.
+   */
   private static boolean isCommit(SnapshotDescriptor snapshot, NodeId of) {
     Member member = snapshot.configuration().member(of);
     return !snapshot.hasState() && member != null && !member.witness();
@@ -287,7 +296,10 @@ public final class Survivor implements AutoCloseable {
     return hasStoreOf(parts.stream().filter(part -> part.group().group().equals(group)).toList());
   }
 
-  /** Whether the formation events are lost. The member then refuses to start, even with an intact log. */
+  /**
+   * Whether the formation events are lost. The member then refuses to start, even with an intact
+   * log.
+   */
   private static boolean hasLostFormation(StoredLog stored) {
     // A founder's log id has no suffix. Its formation id has one if the member was replaced before
     // the group was formed.
@@ -304,7 +316,9 @@ public final class Survivor implements AutoCloseable {
     return log.batches().stream().flatMap(batch -> batch.entries().stream()).toList();
   }
 
-  /** Returns only the term and the snapshot of a damaged log, because its entries are unreliable. */
+  /**
+   * Returns only the term and the snapshot of a damaged log, because its entries are unreliable.
+   */
   private static NodeState withoutLog(RecoveredLog log) {
     NodeState state = new NodeState(log.founded().configuration());
     long term = log.batches().stream().mapToLong(batch -> batch.hardState().term()).max().orElse(0);
@@ -330,7 +344,8 @@ public final class Survivor implements AutoCloseable {
   }
 
   /**
-   * Returns a part with only the snapshot files, for a group whose log this survivor has lost entirely.
+   * Returns a part with only the snapshot files, for a group whose log this survivor has lost
+   * entirely.
    *
    * @param ofAll all survivors' data of that group
    * @return null if this survivor has a log, or if no other log lists this directory as a member

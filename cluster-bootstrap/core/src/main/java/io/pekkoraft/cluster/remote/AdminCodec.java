@@ -23,7 +23,10 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes and decodes administration requests and replies. The first byte is the type; see docs/format.md. */
+/**
+ * Encodes and decodes administration requests and replies. The first byte is the type; see
+ * docs/format.md.
+ */
 final class AdminCodec {
   /** The format version, which must be increased when an existing layout changes. */
   static final int VERSION = 1;

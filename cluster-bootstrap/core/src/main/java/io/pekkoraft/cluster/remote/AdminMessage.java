@@ -4,7 +4,8 @@ import io.pekkoraft.message.Bytes;
 import io.pekkoraft.message.Carried;
 
 /**
- * The envelope of a {@link RemoteQuestion} or a {@link RemoteAnswer}. Its layout never changes, so that processes can always detect and report a version mismatch.
+ * The envelope of a {@link RemoteQuestion} or a {@link RemoteAnswer}. Its layout never changes, so
+ * that processes can always detect and report a version mismatch.
  *
  * @param process the sender's Artery address
  * @param number the request id; 0 for an unsolicited answer

@@ -10,7 +10,8 @@ import io.pekkoraft.message.Bytes;
 import io.pekkoraft.transport.Transport;
 
 /**
- * Serializes an {@link AdminMessage} as a {@link Frame} with magic {@code 'O'}. The frame version is always 1.
+ * Serializes an {@link AdminMessage} as a {@link Frame} with magic {@code 'O'}. The frame version
+ * is always 1.
  */
 public final class AdminMessageSerializer extends FrameSerializer {
   private static final String VERSION = "version";

@@ -11,9 +11,14 @@ import io.pekkoraft.layout.LogValues;
 import io.pekkoraft.message.Bytes;
 import io.pekkoraft.persistence.snapshot.IncomingBackup;
 
-/** Encodes the backup messages for {@link AdminCodec}. A request and its reply share a type byte. */
+/**
+ * Encodes the backup messages for {@link AdminCodec}. A request and its reply share a type byte.
+ */
 final class BackupCodec {
-  /** In a request, this byte is appended to a request for the group list, so that older releases still answer. */
+  /**
+   * In a request, this byte is appended to a request for the group list, so that older releases
+   * still answer.
+   */
   static final int INVENTORY = 30;
 
   static final int STEP = 31;

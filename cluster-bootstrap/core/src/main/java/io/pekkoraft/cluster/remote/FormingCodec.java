@@ -13,7 +13,10 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/** Encodes the messages about forming groups for {@link AdminCodec}. A request and its reply share a type byte. */
+/**
+ * Encodes the messages about forming groups for {@link AdminCodec}. A request and its reply share a
+ * type byte.
+ */
 final class FormingCodec {
   static final int FOUNDING = 20;
   static final int INIT = 21;

@@ -30,10 +30,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends administration requests to other processes, and answers their requests about the local groups. There is no separate authorization: any process that can connect may change the members of a group. Thread-safe.
+ * Sends administration requests to other processes, and answers their requests about the local
+ * groups. There is no separate authorization: any process that can connect may change the members
+ * of a group. Thread-safe.
  */
 public final class RemoteAdmin implements Extension {
-  /** The actor system name of a tool that knows a member's host and port, but not its system name. */
+  /**
+   * The actor system name of a tool that knows a member's host and port, but not its system name.
+   */
   public static final String SEEKER = "pekko-raft-seeker";
 
   /** The actor's name below {@code /system}. It cannot clash with the actor of any group. */
@@ -124,7 +128,8 @@ public final class RemoteAdmin implements Extension {
   }
 
   /**
-   * Sends this process's full address to a {@link #SEEKER} that has tried to connect under another system name.
+   * Sends this process's full address to a {@link #SEEKER} that has tried to connect under another
+   * system name.
    *
    * @param seeker the seeker's Artery address
    */
@@ -223,11 +228,13 @@ public final class RemoteAdmin implements Extension {
    * Sends a request to a process.
    *
    * @param process its Artery address, as {@code pekko://system@host:port}
-   * @return a stage with the answer. It fails with a {@link TimeoutException} after the timeout, or with an {@link UnsupportedOperationException} if the process uses another format version
+   * @return a stage with the answer. It fails with a {@link TimeoutException} after the timeout, or
+   *     with an {@link UnsupportedOperationException} if the process uses another format version
    */
   public CompletionStage<RemoteAnswer> ask(
       String process, RemoteQuestion question, Duration timeout) {
-    // Start at a random id, because answers for an earlier process at this address may still arrive.
+    // Start at a random id, because answers for an earlier process at this address may still
+    // arrive.
     lastNumber.compareAndSet(UNSOLICITED, TimeAndChance.of(system).newBootId());
     long number = lastNumber.incrementAndGet();
     CompletableFuture<RemoteAnswer> answer = new CompletableFuture<>();
@@ -253,7 +260,9 @@ public final class RemoteAdmin implements Extension {
         });
   }
 
-  /** Returns a stage with the address of the first process that responds through {@link #present}. */
+  /**
+   * Returns a stage with the address of the first process that responds through {@link #present}.
+   */
   public CompletionStage<String> presented() {
     return presented;
   }

@@ -15,10 +15,12 @@ import java.util.Map;
 public sealed interface RemoteAnswer {
 
   /**
-   * The groups that have a member in the process. This is also the reply to a request about an unknown group.
+   * The groups that have a member in the process. This is also the reply to a request about an
+   * unknown group.
    *
    * @param names the sorted names of the application's groups
-   * @param coordination the name of the coordination group; empty if the process has no member of it
+   * @param coordination the name of the coordination group; empty if the process has no member of
+   *     it
    */
   record Groups(List<String> names, String coordination) implements RemoteAnswer {
 
@@ -35,7 +37,8 @@ public sealed interface RemoteAnswer {
   /**
    * The groups that can be backed up from the process.
    *
-   * @param partitions all journal partitions, including those on other processes. They must be backed up at one point in time
+   * @param partitions all journal partitions, including those on other processes. They must be
+   *     backed up at one point in time
    * @param processes the addresses of the other processes that it knows
    * @param idle the groups in its data directory whose members do not run
    */
@@ -64,7 +67,8 @@ public sealed interface RemoteAnswer {
   /**
    * The result of a {@link RemoteQuestion.Backup}.
    *
-   * @param index the result, whose meaning depends on the step. For a read, 0 while the backup is still being written
+   * @param index the result, whose meaning depends on the step. For a read, 0 while the backup is
+   *     still being written
    * @param failure empty if the step was done
    */
   record Backup(long index, Bytes bytes, String failure) implements RemoteAnswer {}
@@ -82,7 +86,8 @@ public sealed interface RemoteAnswer {
   /**
    * A member as a possible founder of its group.
    *
-   * @param remark the reason for {@code CANNOT_FORM}. For {@code WAITS}, a description of any backup of an earlier history
+   * @param remark the reason for {@code CANNOT_FORM}. For {@code WAITS}, a description of any
+   *     backup of an earlier history
    */
   record Founder(long incarnation, Stage stage, String remark) {
 
@@ -97,7 +102,8 @@ public sealed interface RemoteAnswer {
   /**
    * The result of {@link RemoteQuestion.Init}.
    *
-   * @param groups the requested groups that now exist or, if none was requested, the groups that could be formed
+   * @param groups the requested groups that now exist or, if none was requested, the groups that
+   *     could be formed
    * @param obstacles the reasons why other groups were not formed, or could not be
    * @param backups descriptions of any earlier backups of the groups that could be formed
    */

@@ -33,7 +33,8 @@ public sealed interface RemoteQuestion {
       /** Briefly pause ("hold") new commands on the leader, and answer with its last index. */
       HOLD,
       /**
-       * Begin a backup that includes the entry whose index is the position, and answer with the backup's last index. Position 0 allows a stale backup.
+       * Begin a backup that includes the entry whose index is the position, and answer with the
+       * backup's last index. Position 0 allows a stale backup.
        */
       BEGIN,
       /** Answer with the index of a linearizable read, and end the attempt's hold. */
@@ -49,7 +50,8 @@ public sealed interface RemoteQuestion {
       /** The run is over. */
       END,
       /**
-       * Answer with 1 if the group was deleted in the process, and otherwise with 0. A nonzero position is the maximum age of the deletion, in seconds.
+       * Answer with 1 if the group was deleted in the process, and otherwise with 0. A nonzero
+       * position is the maximum age of the deletion, in seconds.
        */
       DELETED,
       /**

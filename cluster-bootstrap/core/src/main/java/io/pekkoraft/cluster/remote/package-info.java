@@ -1,5 +1,6 @@
 /**
- * Remote administration: requests about the groups of another process. The sender needs no member of its own. Start at {@link io.pekkoraft.cluster.remote.RemoteAdmin}.
+ * Remote administration: requests about the groups of another process. The sender needs no member
+ * of its own. Start at {@link io.pekkoraft.cluster.remote.RemoteAdmin}.
  */
 @InternalApi
 @NullMarked

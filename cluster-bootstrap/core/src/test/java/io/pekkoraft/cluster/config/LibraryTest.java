@@ -8,7 +8,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests the version check with made-up requirements. {@code OtherLibrariesIT} uses real old jars. */
+/**
+ * Tests the version check with made-up requirements. {@code OtherLibrariesIT} uses real old jars.
+ */
 class LibraryTest {
   private static final ClassLoader LOADER = LibraryTest.class.getClassLoader();
 

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the replacement of a data directory. Errors may advise deleting only unfinished directories. */
+/**
+ * Tests the replacement of a data directory. Errors may advise deleting only unfinished
+ * directories.
+ */
 @Tag("slow")
 class DirectoryRewriteTest {
   private static final DirectoryRewrite.Content NO_GROUP = (data, log) -> {};
@@ -71,8 +74,7 @@ class DirectoryRewriteTest {
   }
 
   @Test
-  void files_left_by_an_attempt_on_a_full_disk_do_not_block_a_retry()
-      throws IOException {
+  void files_left_by_an_attempt_on_a_full_disk_do_not_block_a_retry() throws IOException {
     Files.createDirectory(target);
     Files.createFile(target.resolve("lock"));
     Files.createFile(target.resolve("IDENTITY.new"));
@@ -128,7 +130,8 @@ class DirectoryRewriteTest {
   }
 
   @Test
-  void replacing_the_content_of_a_volume_keeps_the_old_content_in_subdirectories() throws IOException {
+  void replacing_the_content_of_a_volume_keeps_the_old_content_in_subdirectories()
+      throws IOException {
     writeWith(target, "first");
     Files.createDirectory(target.resolve("lost+found"));
     DirectoryRewrite volume = new DirectoryRewrite(target, true);

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests data loss in a group that has grown from one founder, whose settings still list only that founder. */
+/**
+ * Tests data loss in a group that has grown from one founder, whose settings still list only that
+ * founder.
+ */
 @Tag("slow")
 class GrownGroupTest {
   private final OperatedGroup group = new OperatedGroup(4, "");

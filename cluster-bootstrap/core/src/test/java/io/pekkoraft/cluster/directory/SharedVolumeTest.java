@@ -18,7 +18,9 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests a data directory on a volume that is owned by root and a Unix group, as Kubernetes mounts it for a pod with {@code runAsUser} and {@code fsGroup}. The test switches users, so it runs only as root.
+ * Tests a data directory on a volume that is owned by root and a Unix group, as Kubernetes mounts
+ * it for a pod with {@code runAsUser} and {@code fsGroup}. The test switches users, so it runs only
+ * as root.
  */
 @EnabledIf("canBecomeAnotherUser")
 @Tag("extended")
@@ -54,7 +56,10 @@ class SharedVolumeTest {
     }
   }
 
-  /** Returns the command prefix for running as a user. The process may read all files, because the class path may be readable only by root. */
+  /**
+   * Returns the command prefix for running as a user. The process may read all files, because the
+   * class path may be readable only by root.
+   */
   private static List<String> as(int user) {
     return List.of(
         "setpriv",

@@ -17,7 +17,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Explores all reachable formation states of one to three founders and two members that join later. */
+/**
+ * Explores all reachable formation states of one to three founders and two members that join later.
+ */
 class FormationExplorationTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
@@ -33,7 +35,10 @@ class FormationExplorationTest {
     assertThat(find(new Rules(2, false, Wipes.ONE_BY_ONE, true), this::runsTwoGroups)).isEmpty();
   }
 
-  /** Without {@code join}, all founders are wiped together, because separate wipes give too many states. */
+  /**
+   * Without {@code join}, all founders are wiped together, because separate wipes give too many
+   * states.
+   */
   @Test
   @Tag("sweep")
   void three_founders_form_no_second_group_with_or_without_join() {

@@ -19,9 +19,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One state in a model of group formation: the disks of all nodes, and all messages sent so far. Its successor states are computed with the real {@link StartRule} and {@link BootstrapDecider}.
+ * One state in a model of group formation: the disks of all nodes, and all messages sent so far.
+ * Its successor states are computed with the real {@link StartRule} and {@link BootstrapDecider}.
  *
- * <p>Any message or permission that was sent can be received at any time, any number of times, or never. Each step considers every in-memory state that a node could have reached since its last start. So crashes and lost, delayed, duplicated or reordered messages need no steps of their own.
+ * <p>Any message or permission that was sent can be received at any time, any number of times, or
+ * never. Each step considers every in-memory state that a node could have reached since its last
+ * start. So crashes and lost, delayed, duplicated or reordered messages need no steps of their own.
  *
  * @param nodes the founders, followed by the members that join later
  * @param permission the permission from the only {@code raft init}; null before that
@@ -42,12 +45,16 @@ record FormationWorld(
   /**
    * The fixed parameters of a search.
    *
-   * @param joins whether the founders are configured with {@code join}; the later members always are
+   * @param joins whether the founders are configured with {@code join}; the later members always
+   *     are
    * @param reaches whether a running member always answers a founder that asks for the group
    */
   record Rules(int founders, boolean joins, Wipes wipes, boolean reaches) {}
 
-  /** The order in which the founders lose their disks, at most once each. Except with NONE, later members may lose theirs at any time. */
+  /**
+   * The order in which the founders lose their disks, at most once each. Except with NONE, later
+   * members may lose theirs at any time.
+   */
   enum Wipes {
     NONE,
     TOGETHER,

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A member that cannot store entries is out of service, so that downing does not count it towards a majority. */
+/**
+ * A member that cannot store entries is out of service, so that downing does not count it towards a
+ * majority.
+ */
 @Tag("slow")
 class OutOfServiceTest {
   private static final Duration SETTLES = Duration.ofSeconds(10);

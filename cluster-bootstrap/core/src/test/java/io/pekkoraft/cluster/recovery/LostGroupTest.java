@@ -33,7 +33,9 @@ class LostGroupTest {
         Stream.of(ids).map(id -> new Member(NodeId.of(id), 1, "", id.equals(WITNESS))).toList());
   }
 
-  /** Creates a survivor whose log has the given number of commands, followed by the configurations. */
+  /**
+   * Creates a survivor whose log has the given number of commands, followed by the configurations.
+   */
   private Part survivor(String id, Configuration founded, int commands, Configuration... changes)
       throws IOException {
     boolean isWitness = id.equals(WITNESS);

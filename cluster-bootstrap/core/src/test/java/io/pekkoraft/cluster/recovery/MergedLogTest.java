@@ -19,7 +19,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests which entries may follow a snapshot file whose descriptor is lost. The snapshot ends at entry 105. */
+/**
+ * Tests which entries may follow a snapshot file whose descriptor is lost. The snapshot ends at
+ * entry 105.
+ */
 class MergedLogTest {
   private static final LogEntry DEPOSED = entry(1, 106, 1);
   private static final LogEntry ELECTED = entry(2, 106, 2);
