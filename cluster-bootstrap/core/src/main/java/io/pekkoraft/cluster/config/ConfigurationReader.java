@@ -317,8 +317,7 @@ public final class ConfigurationReader {
     if (entry.hasPath("http-port")) {
       port(entry, "http-port");
     }
-    // If addresses are discovered, the listed ones are dropped, so that founders do not compare
-    // them.
+    // With discovery, listed addresses are dropped, so that founders do not compare them.
     boolean witness = entry.hasPath("witness") && entry.getBoolean("witness");
     return from == From.CONFIGURATION
         ? new ListedMember(id, host(entry), port(entry, "port"), witness)

@@ -354,8 +354,7 @@ public final class DataDirectory implements AutoCloseable {
       members.add(Long.parseUnsignedLong(kept.substring(kept.lastIndexOf('-') + 1), 16));
     }
     DeletionFile deletion = new DeletionFile(anotherIncarnation(), true, List.copyOf(members));
-    // Update memory first: a failed write may still reach the disk, so the deletion must be
-    // finished.
+    // Update memory first: a failed write may still reach the disk, so the deletion must go on.
     deletions.put(name, deletion);
     deletion.write(files, name);
   }

@@ -614,8 +614,7 @@ public final class FormationActor
     if (votes || (isThere && learns)) {
       listener.isMember();
     }
-    // A promotion is final once the configuration is no longer joint, as the joint one is
-    // committed.
+    // The promotion is final, because the joint configuration before this one is committed.
     return votes && state.step().isJoining() ? Effect().persist(new Joined()) : Effect().none();
   }
 

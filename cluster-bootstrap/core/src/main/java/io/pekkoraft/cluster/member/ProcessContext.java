@@ -42,8 +42,7 @@ public record ProcessContext(
     }
     MemberList founders = list;
     if (participation instanceof Participation.Forms forms) {
-      // Addresses are omitted: the founders compare their lists, and some may not know all
-      // addresses.
+      // Addresses are omitted: the founders compare their lists, and may not know them all.
       founders =
           new MemberList(
               forms.founders().stream().map(id -> new Entry(id, "", isWitness(id))).toList());

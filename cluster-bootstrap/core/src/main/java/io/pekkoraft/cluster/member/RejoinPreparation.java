@@ -51,8 +51,7 @@ final class RejoinPreparation {
     Identity member = directory.identity();
     List<String> ids = new ArrayList<>(persistenceIds(member, true));
     // If the group is new, this member becomes a founder, whose log has an id without a suffix.
-    // Declare that id first: after a crash, this is repeated only if the formation's id is
-    // rejected.
+    // Declare that id first: after a crash, only a rejected formation id causes a retry.
     if (directory.mayBeFirst() && stores.isOnlySuspected(journal, logId(member))) {
       ids.add(0, logId(member));
     }

@@ -186,8 +186,7 @@ final class MergedLog {
     Configuration members = parts.get(0).state().configuration();
     for (int covered = run.size(); covered >= 0; covered--) {
       // A snapshot just before the run gets the run's first term. That is harmless, because no log
-      // of
-      // the new group contains that index.
+      // of the new group contains that index.
       LogEntry near = run.get(Math.max(0, covered - 1));
       long index = covered == 0 ? near.index() - 1 : near.index();
       long hash = covered == 0 ? near.previousHash() : near.hash();

@@ -233,8 +233,7 @@ public final class RemoteAdmin implements Extension {
    */
   public CompletionStage<RemoteAnswer> ask(
       String process, RemoteQuestion question, Duration timeout) {
-    // Start at a random id, because answers for an earlier process at this address may still
-    // arrive.
+    // Start at a random id: answers for an earlier process at this address may still arrive.
     lastNumber.compareAndSet(UNSOLICITED, TimeAndChance.of(system).newBootId());
     long number = lastNumber.incrementAndGet();
     CompletableFuture<RemoteAnswer> answer = new CompletableFuture<>();
