@@ -104,8 +104,8 @@ public final class Cluster extends MessagesInHand {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-  /** For so long newcomers may catch up. */
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  /** The time that new members have to catch up. */
+  private static final Duration CATCH_UP_LIMIT = Duration.ofSeconds(10);
 
   private final Simulator simulation;
   private final Requests requests = new Requests(this);
@@ -121,7 +121,7 @@ public final class Cluster extends MessagesInHand {
     Pictures.made(() -> Picture.of(handle()));
   }
 
-  /** A group none of whose members has started; its messages go as bytes. */
+  /** Creates a group whose messages are serialized. No member is started. */
   static Cluster through(Simulator simulation) {
     Cluster cluster = new Cluster(simulation);
     UnaryOperator<Envelope> codec = SwarmSetup.codec();
@@ -408,7 +408,7 @@ public final class Cluster extends MessagesInHand {
    * crashes of the member. Use it only in the test's thread. For an actor, create a handle with
    * {@link Replicated#ref} and {@link #group}.
    *
-   * @param definition gives the handle its type; of the same class and name as the kit's
+   * @param definition gives the handle its type. Its class and name must match the kit's definition
    * @throws IllegalStateException if this cluster runs another definition, or none
    */
   @SuppressWarnings("unchecked") // the definitions are of one class
@@ -497,8 +497,8 @@ public final class Cluster extends MessagesInHand {
             member(through),
             simulation.configuration(),
             new Configuration(members(voters), members(learners)),
-            PATIENCE,
-            PATIENCE.plus(TIMEOUT));
+            CATCH_UP_LIMIT,
+            CATCH_UP_LIMIT.plus(TIMEOUT));
   }
 
   private List<Member> members(List<String> names) {
@@ -509,7 +509,7 @@ public final class Cluster extends MessagesInHand {
   public void awaitChanged(MembersOperation change) {
     await(
         "the members change: " + change,
-        PATIENCE,
+        CATCH_UP_LIMIT,
         () -> change.outcome() instanceof MembershipOutcome.Changed);
   }
 
@@ -768,7 +768,7 @@ public final class Cluster extends MessagesInHand {
     new Recovery(simulation).check(() -> {});
   }
 
-  // --- what is so
+  // --- inspection
 
   /** Returns a human-readable report of the members and of the last events of the run. */
   public String report(String headline) {

@@ -101,7 +101,7 @@ public final class Counters {
     READ_AT_LEARNER
   }
 
-  /** A number that counts up without a new object each time. */
+  /** A mutable counter, which avoids boxing. */
   private static final class Count {
     private long value;
   }
@@ -134,7 +134,7 @@ public final class Counters {
     add(counts, kind, 1);
   }
 
-  /** A step of this kind had something to strike at. */
+  /** Counts a step that found a target. */
   @InternalApi
   public void add(StepKind kind) {
     add(steps, kind, 1);
@@ -150,9 +150,7 @@ public final class Counters {
     return valueOf(counts, kind);
   }
 
-  /**
-   * @param counter a {@link Kind} or a {@link StepKind}
-   */
+  /** Returns the count of a {@link Kind} or a {@link StepKind}. */
   long get(Enum<?> counter) {
     return counter instanceof Kind kind ? get(kind) : valueOf(steps, (StepKind) counter);
   }

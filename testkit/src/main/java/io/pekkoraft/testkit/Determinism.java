@@ -69,11 +69,11 @@ public final class Determinism {
   private final List<byte[]> results = new ArrayList<>();
   private final List<byte[]> states = new ArrayList<>();
 
-  /** What the protocol keeps beside each instance: its timers, which belong to its state. */
-  private final IdentityHashMap<StateMachine, ProtocolState> beside = new IdentityHashMap<>();
+  /** The protocol state of each instance. It holds the timers, which are part of the state. */
+  private final IdentityHashMap<StateMachine, ProtocolState> protocolState = new IdentityHashMap<>();
 
-  /** The same of the first instance after each command, as a snapshot has it. */
-  private final List<byte[]> besideStates = new ArrayList<>();
+  /** The serialized protocol state of the first instance after each command. */
+  private final List<byte[]> protocolSnapshots = new ArrayList<>();
 
   private Determinism(Supplier<? extends StateMachine> newStateMachine, List<byte[]> commands) {
     this.newStateMachine = newStateMachine;
@@ -92,7 +92,7 @@ public final class Determinism {
    */
   public static void check(
       Supplier<? extends StateMachine> newStateMachine, List<byte[]> commands) {
-    Determinism run = new Determinism(newStateMachine, notNone(commands));
+    Determinism run = new Determinism(newStateMachine, requireNonEmpty(commands));
     run.inTurns();
     run.later();
     run.restored();
@@ -109,16 +109,16 @@ public final class Determinism {
    */
   public static void checkInOtherProcess(
       Class<? extends StateMachine> type, List<byte[]> commands) {
-    Determinism run = new Determinism(() -> OtherProcess.newInstance(type), notNone(commands));
+    Determinism run = new Determinism(() -> OtherProcess.newInstance(type), requireNonEmpty(commands));
     List<byte[]> here = run.resultsAndStates();
     List<byte[]> there = OtherProcess.run(type, commands);
     for (int i = 0; i < commands.size(); i++) {
-      run.same(i, "the result in another process", here.get(2 * i), there.get(2 * i));
-      run.same(i, "the state in another process", here.get(2 * i + 1), there.get(2 * i + 1));
+      run.assertSame(i, "the result in another process", here.get(2 * i), there.get(2 * i));
+      run.assertSame(i, "the state in another process", here.get(2 * i + 1), there.get(2 * i + 1));
     }
   }
 
-  private static List<byte[]> notNone(List<byte[]> commands) {
+  private static List<byte[]> requireNonEmpty(List<byte[]> commands) {
     if (commands.isEmpty()) {
       throw new IllegalArgumentException(
           "without commands nothing is checked: give some hundreds that lead the state through all"
@@ -127,7 +127,7 @@ public final class Determinism {
     return commands;
   }
 
-  /** Of a new instance: result and state after each command, one after the other. */
+  /** Runs a new instance, and returns the result and the state after each command, alternating. */
   private List<byte[]> resultsAndStates() {
     StateMachine machine = newStateMachine.get();
     List<byte[]> all = new ArrayList<>();
@@ -138,16 +138,16 @@ public final class Determinism {
     return all;
   }
 
-  /** The same in the process that is asked for it. */
+  /** Runs the commands in the second JVM of {@link #checkInOtherProcess}. */
   @InternalApi
   public static List<byte[]> resultsAndStates(
       Class<? extends StateMachine> type, List<byte[]> commands) {
     return new Determinism(() -> OtherProcess.newInstance(type), commands).resultsAndStates();
   }
 
-  // --- the ways to run it
+  // --- checks
 
-  /** Two instances take turns; the first one says what is right. */
+  /** Runs two instances in turns. The first provides the expected results and states. */
   private void inTurns() {
     StateMachine one = newStateMachine.get();
     StateMachine other = newStateMachine.get();
@@ -158,18 +158,18 @@ public final class Determinism {
       byte[] first = apply(one, i);
       byte[] kept = first.clone();
       byte[] state = state(one, i);
-      same(i, "a snapshot written twice", state, state(one, i));
+      assertSame(i, "a snapshot written twice", state, state(one, i));
       results.add(kept);
-      besideStates.add(written(beside(one)));
+      protocolSnapshots.add(written(protocolState(one)));
       states.add(state);
       byte[] second = apply(other, i);
-      same(i, "the result of a second instance, in turns with the first", kept, second);
-      same(i, "the state of a second instance, in turns with the first", state, state(other, i));
-      same(i, "the result, looked at after another command", kept, first);
+      assertSame(i, "the result of a second instance, in turns with the first", kept, second);
+      assertSame(i, "the state of a second instance, in turns with the first", state, state(other, i));
+      assertSame(i, "the result, looked at after another command", kept, first);
     }
   }
 
-  /** At another time, without looking at the state before the end. */
+  /** Runs an instance at a later time, and takes no snapshot before the end. */
   private void later() {
     long start = System.nanoTime();
     while (System.nanoTime() - start < CLOCKS_MOVE_NANOS) {
@@ -179,37 +179,37 @@ public final class Determinism {
     List<byte[]> given = new ArrayList<>();
     for (int i = 0; i < commands.size(); i++) {
       byte[] result = apply(machine, i);
-      same(i, "the result of an instance that ran later", results.get(i), result);
+      assertSame(i, "the result of an instance that ran later", results.get(i), result);
       given.add(result);
     }
     int last = commands.size() - 1;
-    same(
+    assertSame(
         last,
         "the state of one that wrote no snapshot before",
         states.get(last),
         state(machine, last));
     for (int i = 0; i <= last; i++) {
-      same(i, "the result, looked at after all other commands", results.get(i), given.get(i));
+      assertSame(i, "the result, looked at after all other commands", results.get(i), given.get(i));
     }
   }
 
-  /** Restored in the middle, and on from there. */
+  /** Restores instances from intermediate snapshots, and applies the remaining commands. */
   private void restored() {
     int step = Math.max(1, commands.size() / RESTORES);
     for (int at = 0; at < commands.size(); at += step) {
-      goOn(newStateMachine.get(), "a new instance", at);
+      restoreAndContinue(newStateMachine.get(), "a new instance", at);
       StateMachine used = newStateMachine.get();
       for (int i = commands.size() - 1; i >= Math.max(0, commands.size() - 20); i--) {
         apply(used, i, "without those before it, at ");
       }
-      goOn(used, "an instance that was in use", at);
+      restoreAndContinue(used, "an instance that was in use", at);
     }
   }
 
-  private void goOn(StateMachine machine, String which, int at) {
+  private void restoreAndContinue(StateMachine machine, String which, int at) {
     String what = which + ", restored from the snapshot after command " + (at + 1);
     ByteArrayInputStream in = new ByteArrayInputStream(states.get(at));
-    beside.put(machine, read(besideStates.get(at)));
+    protocolState.put(machine, read(protocolSnapshots.get(at)));
     watch(
         at,
         "restore",
@@ -221,14 +221,14 @@ public final class Determinism {
     if (in.available() > 0) {
       throw violation(at, what + ": restore left " + in.available() + " B of the snapshot unread");
     }
-    same(at, "the state of " + what, states.get(at), state(machine, at));
+    assertSame(at, "the state of " + what, states.get(at), state(machine, at));
     for (int i = at + 1; i < commands.size(); i++) {
-      same(i, "the result of " + what, results.get(i), apply(machine, i));
-      same(i, "the state of " + what, states.get(i), state(machine, i));
+      assertSame(i, "the result of " + what, results.get(i), apply(machine, i));
+      assertSame(i, "the state of " + what, states.get(i), state(machine, i));
     }
   }
 
-  /** Captured now and then, and written when more was applied. */
+  /** Captures the state periodically, and writes each capture after more commands were applied. */
   private void captured() {
     StateMachine machine = newStateMachine.get();
     int step = Math.max(1, commands.size() / RESTORES);
@@ -238,7 +238,7 @@ public final class Determinism {
       apply(machine, i);
       boolean isLast = i == commands.size() - 1;
       if (captured != null && (i == at + step || isLast)) {
-        same(at, "what was captured there, written later,", states.get(at), written(captured, at));
+        assertSame(at, "what was captured there, written later,", states.get(at), written(captured, at));
         captured = null;
       }
       if (captured == null && !isLast) {
@@ -280,18 +280,18 @@ public final class Determinism {
     return result;
   }
 
-  private ProtocolState beside(StateMachine machine) {
-    return beside.computeIfAbsent(machine, first -> new ProtocolState());
+  private ProtocolState protocolState(StateMachine machine) {
+    return protocolState.computeIfAbsent(machine, first -> new ProtocolState());
   }
 
-  /** Between two commands a second passes. */
+  /** Applies a command whose time is one second after that of the previous command. */
   private byte[] applied(StateMachine machine, int i, byte[] command) {
     byte[] payload =
         SessionEntry.toPayload(new SessionRequest.Timed(command).toBytes(), (i + 1) * SECOND);
     LogEntry entry = LogEntry.following(0, index(i), 1, LogEntry.Kind.SESSION, payload);
     byte[][] result = new byte[1][];
     var unused =
-        beside(machine)
+        protocolState(machine)
             .apply(
                 entry,
                 false,
@@ -328,7 +328,7 @@ public final class Determinism {
     }
   }
 
-  /** Grows, not always by one. */
+  /** Returns the log index of a command. The indexes have gaps. */
   private static long index(int i) {
     return 2L + i + i / 7;
   }
@@ -354,7 +354,7 @@ public final class Determinism {
     }
   }
 
-  private void same(int i, String what, byte[] expected, byte[] actual) {
+  private void assertSame(int i, String what, byte[] expected, byte[] actual) {
     if (!Arrays.equals(expected, actual)) {
       throw violation(
           i, what + " differs" + BytesText.difference("first: ", expected, "now:   ", actual));

@@ -37,7 +37,7 @@ public final class HeldMessage<M extends PeerMessage> {
     return envelope.header().to().value();
   }
 
-  @SuppressWarnings("ReferenceEquality") // of two equal messages, this one
+  @SuppressWarnings("ReferenceEquality") // equal messages must be told apart
   private boolean isThis(Envelope held) {
     return held == envelope;
   }

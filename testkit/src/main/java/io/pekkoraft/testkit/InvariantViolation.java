@@ -23,7 +23,7 @@ public final class InvariantViolation extends AssertionError {
     this.invariant = invariant;
   }
 
-  /** The same, with a line more in its report. */
+  /** Returns a copy with one more line in its report. */
   InvariantViolation with(String line) {
     String report = String.valueOf(getMessage()).stripTrailing() + "\n  " + line + "\n";
     InvariantViolation longer = new InvariantViolation(invariant, report);

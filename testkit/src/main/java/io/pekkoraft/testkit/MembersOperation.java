@@ -36,7 +36,7 @@ public final class MembersOperation extends OperatorRequest {
     return known == null ? null : OutcomeEncoding.decodeMembership(known);
   }
 
-  /** Tells somebody the outcome, once. */
+  /** Passes the outcome to the listener as soon as it is known. */
   @InternalApi
   public void then(Consumer<MembershipOutcome> listener) {
     MembershipOutcome known = outcome();

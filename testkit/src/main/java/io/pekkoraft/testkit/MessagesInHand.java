@@ -28,14 +28,14 @@ abstract class MessagesInHand {
     simulation.network().setWire(this::leaves);
   }
 
-  /** Notes what leaves a member. */
+  /** Records a sent message. */
   @InternalApi
   public final Envelope leaves(Envelope envelope) {
     left.add(envelope);
     return envelope;
   }
 
-  /** All that has left a member since the start, lost or not, oldest first. */
+  /** Returns all messages sent since the start, including lost ones, oldest first. */
   @InternalApi
   public final List<Envelope> left() {
     return left;
@@ -178,10 +178,7 @@ abstract class MessagesInHand {
         .toList();
   }
 
-  /**
-   * Delivers a message now that nobody sent, as if it came from the present process of {@code
-   * from}.
-   */
+  /** Delivers a fabricated message now, as if the current process of {@code from} had sent it. */
   public void inject(String from, String to, PeerMessage message) {
     SimulatedMember sender = member(from);
     SimulatedMember receiver = member(to);

@@ -156,7 +156,7 @@ public final class NodeUnderTest {
     return present;
   }
 
-  // --- what the test lets happen
+  // --- inputs
 
   /** Delivers any command to the member. */
   public void deliver(NodeCommand command) {
@@ -177,10 +177,10 @@ public final class NodeUnderTest {
    * its sender will refuse other candidates, the election timeout of these settings is filled in.
    */
   public void hear(String from, PeerMessage message) {
-    deliver(new Envelope(headerFrom(from), promising(message)));
+    deliver(new Envelope(headerFrom(from), withStickiness(message)));
   }
 
-  private PeerMessage promising(PeerMessage message) {
+  private PeerMessage withStickiness(PeerMessage message) {
     long holdOffNanos = settings.electionTimeout().toNanos();
     if (message instanceof AppendReply reply && reply.holdOffNanos() == 0) {
       return new AppendReply(
@@ -315,7 +315,7 @@ public final class NodeUnderTest {
     deliver(new NodeCommand.Proposals(List.of(new ScriptedRequest(command, then))));
   }
 
-  // --- what the node has said
+  // --- outputs
 
   /** Returns all messages that the member has sent, oldest first. */
   public List<Envelope> sent() {
@@ -361,7 +361,7 @@ public final class NodeUnderTest {
     return List.copyOf(ports.alarms());
   }
 
-  // --- how it is
+  // --- state
 
   public RaftStatus.Role role() {
     return status().role();

@@ -29,7 +29,7 @@ public final class Operation implements ClientRequest {
   private long committedIndex;
 
   /**
-   * @param timed whether the leader says with it how late it is
+   * @param timed whether the leader adds a timestamp to the command
    */
   @InternalApi
   public Operation(
@@ -80,9 +80,9 @@ public final class Operation implements ClientRequest {
   }
 
   /**
-   * With what the state machine answered.
+   * Returns the outcome of a committed command.
    *
-   * @throws IllegalStateException as {@link #result}
+   * @throws IllegalStateException if the command is not committed
    */
   Outcome.Committed committed() {
     if (outcome instanceof Outcome.Committed committed) {
@@ -101,7 +101,7 @@ public final class Operation implements ClientRequest {
     committedIndex = index;
   }
 
-  /** The client was told that it has no effect, now or later. */
+  /** Returns whether the client was told that the command will never take effect. */
   @InternalApi
   public boolean certainlyFailed() {
     return outcome != null
@@ -109,7 +109,7 @@ public final class Operation implements ClientRequest {
         && !(outcome instanceof Outcome.Indeterminate);
   }
 
-  /** The request queue keeps the deadline, whatever the node does. */
+  /** Times the request out. In production, the request queue does this independently of the member. */
   @InternalApi
   public void deadline(Duration after) {
     complete(

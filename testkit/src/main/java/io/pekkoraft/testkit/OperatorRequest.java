@@ -6,7 +6,7 @@ import io.pekkoraft.message.ClientRequest;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
-/** What an operator asks a group for, and what became of it. */
+/** An administrative request to a group, with its outcome. */
 @InternalApi
 public abstract class OperatorRequest implements ClientRequest {
   private final LogEntry.Kind kind;
@@ -22,12 +22,12 @@ public abstract class OperatorRequest implements ClientRequest {
   /** Called once. Not abstract, because released types extend this class. */
   public void answered(Outcome outcome) {}
 
-  /** Null while it waits. */
+  /** Returns the outcome, or null while the request is pending. */
   public final @Nullable Outcome answer() {
     return answer;
   }
 
-  /** Whether a member has begun to work on it, and has not answered yet. */
+  /** Returns whether a member has started on the request and has not answered yet. */
   public final boolean isUnderWay() {
     return mayTakeEffect && answer == null;
   }

@@ -85,7 +85,7 @@ public final class Picture {
 
   private Page page() {
     Recording recording = recording();
-    if (recording.invariant().isEmpty()) { // else it ends where it failed, though time may go on
+    if (recording.invariant().isEmpty()) { // a failed run's picture ends at the failure
       recording.until(recorder.nowNanos());
     }
     return new Page(

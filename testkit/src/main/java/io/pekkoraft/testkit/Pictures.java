@@ -64,7 +64,7 @@ public final class Pictures {
         made -> run.apply(simulation -> made.set(Picture.of(simulation))));
   }
 
-  /** The same for a run that uses the engine directly. */
+  /** Like {@link #of(String, Function)}, for a run that uses the engine directly. */
   @InternalApi
   public static <T> T ofSimulator(String name, Function<Consumer<Simulator>, T> run) {
     return of(name, prepare -> run.apply(simulator -> prepare.accept(new Simulation(simulator))));
@@ -105,7 +105,7 @@ public final class Pictures {
         recorded(name, recorded);
       } catch (RuntimeException | Error again) {
         if (!again.getClass().equals(failure.getClass())) {
-          again.addSuppressed(failure); // the recorder itself may be what fails
+          again.addSuppressed(failure); // the second failure may come from the recorder
         }
         throw again;
       }
@@ -129,7 +129,7 @@ public final class Pictures {
     return result;
   }
 
-  /** Writes the picture of a run that failed, and says beside the failure where it is. */
+  /** Writes the picture of a failed run, and attaches its path to the failure. */
   static void writeFailed(String name, @Nullable Picture picture, Throwable failure) {
     if (picture != null) {
       picture.failed(failure.toString());
@@ -154,7 +154,7 @@ public final class Pictures {
     LAST.remove();
   }
 
-  /** Whether {@link #beginScenario} was said, and not yet {@link #endScenario}. */
+  /** Returns whether this thread is recording the clusters that it creates. */
   static boolean isScenario() {
     return RECORDS.get();
   }
@@ -183,7 +183,7 @@ public final class Pictures {
     return last;
   }
 
-  /** Not a failure of its own: tells beside one where its picture is. */
+  /** A suppressed exception that only adds the picture's path to a failure. */
   static final class Written extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

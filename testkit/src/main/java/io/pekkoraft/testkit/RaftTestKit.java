@@ -64,8 +64,8 @@ public final class RaftTestKit {
           1024,
           4096);
 
-  /** The same, where it differs from the defaults. */
-  private static final String NAMED =
+  /** The values of {@link #SETTINGS} that differ from the defaults. */
+  private static final String SETTINGS_AS_HOCON =
       "heartbeat-interval = 100 ms, election-timeout = 1 s, max-append-entries = 64,"
           + " max-inflight-appends = 8, max-command-bytes = 1 MiB, retained-log-bytes = 1 KiB,"
           + " snapshot-part-bytes = 4 KiB";
@@ -197,7 +197,7 @@ public final class RaftTestKit {
    */
   public RaftTestKit settings(String named) {
     Config known =
-        ConfigFactory.parseString(NAMED)
+        ConfigFactory.parseString(SETTINGS_AS_HOCON)
             .withFallback(ConfigFactory.defaultReference().getConfig("pekko-raft"));
     Config given = ConfigFactory.parseString(named);
     for (Map.Entry<String, ConfigValue> setting : given.entrySet()) {
@@ -299,8 +299,7 @@ public final class RaftTestKit {
   }
 
   /**
-   * Returns a copy that accepts a {@link Replicated} state which does not come back from its
-   * serializer as it was. Use it if the handlers cannot notice the difference.
+   * Returns a copy that accepts a {@link Replicated} state that changes when it is serialized and deserialized. Use it if the handlers cannot notice the difference.
    *
    * @throws IllegalStateException if this kit runs no replicated state
    */
@@ -326,7 +325,7 @@ public final class RaftTestKit {
   }
 
   /**
-   * Returns a copy that compares the states only after every so many entries. Use it if a snapshot
+   * Returns a copy that compares the states once per given number of entries. Use it if a snapshot
    * after each entry takes too long. Results are still compared at every entry.
    */
   public RaftTestKit comparedEvery(int entries) {

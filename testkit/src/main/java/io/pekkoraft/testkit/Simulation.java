@@ -46,7 +46,7 @@ public final class Simulation {
     return simulator;
   }
 
-  /** Always the same handle for a member, so that tests can compare handles. */
+  /** Returns the same handle on each call for a member, so that tests can compare handles. */
   SimulatedNode handleOf(SimulatedMember member) {
     return handles.computeIfAbsent(member, SimulatedNode::new);
   }

@@ -27,7 +27,7 @@ public final class TransferOperation {
     return outcome;
   }
 
-  /** Told once, when it has ended. */
+  /** Passes the outcome to the consumer as soon as it is known. */
   @InternalApi
   public void then(Consumer<TransferOutcome> consumer) {
     then = consumer;
@@ -46,7 +46,7 @@ public final class TransferOperation {
     }
   }
 
-  /** The handle keeps the deadline, whatever the node does. */
+  /** Times the transfer out. In production, the group's handle does this independently of the member. */
   @InternalApi
   public void deadline() {
     ended(new TransferOutcome.Aborted("no answer in time"));

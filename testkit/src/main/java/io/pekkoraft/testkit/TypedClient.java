@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 @StableApi
 public final class TypedClient<C, R> {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration RETRY_LIMIT = Duration.ofSeconds(30);
   private static final long PAUSE_MILLIS = 100;
   private static final String NEEDS_COMMIT = "call needs a committed answer";
 
@@ -91,12 +91,12 @@ public final class TypedClient<C, R> {
     long start = cluster.simulator().nowNanos();
     while (true) {
       Request<R> request = propose(member, command);
-      cluster.await("an answer to " + request, PATIENCE, () -> request.outcome() != null);
+      cluster.await("an answer to " + request, RETRY_LIMIT, () -> request.outcome() != null);
       if (request.isCommitted()) {
         return request.result();
       }
       long passed = cluster.simulator().nowNanos() - start;
-      if (!request.operation.certainlyFailed() || passed > PATIENCE.toNanos()) {
+      if (!request.operation.certainlyFailed() || passed > RETRY_LIMIT.toNanos()) {
         throw notCommitted(member, request, passed);
       }
       cluster.elapse(PAUSE_MILLIS);

@@ -29,10 +29,10 @@ public record ReplicatedClients(Replicated<?> definition, ActorSystem<?> system)
           pekko.jvm-shutdown-hooks = off
           """);
 
-  /** One for all tests of a JVM. It opens no port, and does not keep the JVM alive. */
+  /** Shared by all tests of a JVM. It opens no port, and does not keep the JVM alive. */
   private static @Nullable ActorSystem<?> shared;
 
-  /** With the serializers of the test's {@code application.conf}. */
+  /** Creates an instance that uses the serializers of the test's {@code application.conf}. */
   public static synchronized ReplicatedClients of(Replicated<?> definition) {
     if (shared == null) {
       shared =
@@ -44,9 +44,7 @@ public record ReplicatedClients(Replicated<?> definition, ActorSystem<?> system)
     return new ReplicatedClients(definition, shared);
   }
 
-  /**
-   * @param clients of a kit or a cluster; null if it runs a state machine of the byte API
-   */
+  /** Returns the argument, or throws if it is null because the test uses the byte API. */
   public static ReplicatedClients required(@Nullable ReplicatedClients clients) {
     if (clients == null) {
       throw new IllegalStateException(

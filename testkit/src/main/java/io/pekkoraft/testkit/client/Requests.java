@@ -15,11 +15,10 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes requests from real threads to a run on virtual time. A request of another thread waits
- * here until the run's own thread takes it.
+ * Passes requests from real threads to a simulation. A request from another thread is queued until the simulation thread takes it.
  */
 public final class Requests {
-  private static final long LOOK_MILLIS = 2;
+  private static final long POLL_MILLIS = 2;
 
   private record Request(CompletableFuture<?> answer, Runnable begin) {}
 
@@ -32,7 +31,7 @@ public final class Requests {
     this.cluster = cluster;
   }
 
-  /** From any thread: at once in the run's own, else as soon as that looks. */
+  /** Starts the request at once on the simulation thread, and queues it on any other thread. */
   void enter(CompletableFuture<?> answer, Runnable begin) {
     if (Thread.currentThread() == owner) {
       begin(new Request(answer, begin));
@@ -46,7 +45,7 @@ public final class Requests {
     request.begin().run();
   }
 
-  /** Lets in what waits. */
+  /** Starts all queued requests. */
   public void look() {
     for (Request next = waiting.poll(); next != null; next = waiting.poll()) {
       begin(next);
@@ -54,10 +53,9 @@ public final class Requests {
   }
 
   /**
-   * Runs something that waits for real threads, in one of its own, and meanwhile serves what they
-   * ask. Virtual time passes only while a request is open.
+   * Runs blocking code on a new thread, and meanwhile serves the requests of other threads. Virtual time passes only while a request is pending.
    *
-   * @param limit of real time
+   * @param limit the timeout, in real time
    */
   public <T> T serving(Callable<T> blocking, Duration limit) {
     FutureTask<T> task = new FutureTask<>(blocking);
@@ -67,7 +65,7 @@ public final class Requests {
     long end = System.nanoTime() + limit.toNanos();
     try {
       while (!task.isDone()) {
-        Request next = waiting.poll(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        Request next = waiting.poll(POLL_MILLIS, TimeUnit.MILLISECONDS);
         if (next != null) {
           begin(next);
           look();

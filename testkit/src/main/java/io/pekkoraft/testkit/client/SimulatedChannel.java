@@ -14,8 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongPredicate;
 
 /**
- * Takes the attempts of the production client to one simulated member. It outlives the member's
- * crashes: while that is down, an attempt waits for its deadline.
+ * Sends the production client's requests to one simulated member. The channel outlives crashes: while the member is down, requests time out.
  */
 record SimulatedChannel(Simulator simulation, SimulatedMember node) implements RequestChannel {
 

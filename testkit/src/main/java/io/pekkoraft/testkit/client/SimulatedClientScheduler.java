@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Runs the production client on virtual time, in the thread of the run. It never shuts down. */
+/** Runs the production client on virtual time, on the simulation thread. It never shuts down. */
 record SimulatedClientScheduler(Simulator simulation) implements ClientScheduler {
 
   @Override
@@ -28,7 +28,7 @@ record SimulatedClientScheduler(Simulator simulation) implements ClientScheduler
 
   @Override
   public <T> void completeAfter(CompletableFuture<T> future, Duration delay, Supplier<T> value) {
-    // An attempt that ends at the same instant goes first, because it knows more.
+    // An attempt that ends at the same instant goes first, because its outcome is more specific.
     schedule(delay, () -> execute(() -> future.complete(value.get())));
   }
 

@@ -36,8 +36,7 @@ import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member as the application sees it, on virtual time: what is asked enters the run when that goes
- * on, and the stage is completed by the run, in the thread that lets time pass.
+ * The application's handle to a simulated member. Requests are processed while virtual time passes, and their stages complete on the simulation thread.
  */
 public final class SimulatedGroup implements RaftGroup, SimulationListener {
   private final Simulator simulation;
@@ -47,7 +46,7 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
   private volatile @Nullable Leadership leadership;
   private @Nullable CompletableFuture<Done> stopped;
 
-  /** Made when somebody listens; belongs to the thread of the run. */
+  /** Created at the first subscription. Only the simulation thread uses it. */
   private @Nullable Listeners listeners;
 
   public SimulatedGroup(Simulator simulation, SimulatedMember node, Requests requests) {
@@ -61,7 +60,7 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
     simulation.listen(this);
   }
 
-  /** After every event: what other threads may read has to be put where they can. */
+  /** Publishes the member's leadership to other threads after every event. */
   @Override
   public void settled(SimulatedMember changed) {
     if (changed == node) {
@@ -102,7 +101,7 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
     }
   }
 
-  /** A listener is told by the run, in the thread that lets time pass. */
+  /** Adds a listener, which is called on the simulation thread. */
   @Override
   public Runnable subscribe(Consumer<? super GroupEvent> listener) {
     CompletableFuture<Runnable> end = new CompletableFuture<>();
@@ -231,7 +230,7 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
     return answer;
   }
 
-  /** Hands the leadership over if it leads, and ends the process. */
+  /** Transfers the leadership if the member is the leader, and ends its process. */
   @Override
   public synchronized CompletionStage<Done> stop(Duration timeout) {
     if (stopped == null) {
@@ -255,7 +254,7 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
     return stopped;
   }
 
-  /** Completed exceptionally if the member is down, for then nobody has this object either. */
+  /** Fails if the member is down. In production, the caller would have died with the member. */
   @Override
   public CompletionStage<RaftStatus> status() {
     CompletableFuture<RaftStatus> answer = new CompletableFuture<>();
@@ -271,7 +270,7 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
     return answer;
   }
 
-  /** While the member is down, this goes on waiting. */
+  /** Keeps waiting while the member is down. */
   @Override
   public CompletionStage<Done> whenReady(Duration timeout) {
     CompletableFuture<CompletionStage<Done>> begun = new CompletableFuture<>();
@@ -288,7 +287,7 @@ public final class SimulatedGroup implements RaftGroup, SimulationListener {
             : new RaftHealth(true, false, node.id() + " is down"));
   }
 
-  /** The virtual time of this member's clients. */
+  /** Returns a scheduler that runs this member's clients on virtual time. */
   public ClientScheduler scheduler() {
     return new SimulatedClientScheduler(simulation);
   }

@@ -10,8 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A production session inside a run. It passes each call to the thread of the run, and has the
- * invariants check each answer against what the command did.
+ * Wraps a production session for a simulation. It passes each call to the simulation thread, and checks each outcome against the command's actual effect.
  */
 final class VirtualSession implements RaftSession {
   private final Simulator simulation;
@@ -45,7 +44,7 @@ final class VirtualSession implements RaftSession {
             .propose(CommandNumbers.numbered(operation, command), timeout)
             .thenAccept(
                 outcome -> {
-                  // In an event of its own, because a stage would swallow the violation.
+                  // Check in a separate event, because a stage would swallow the violation.
                   simulation.schedule(
                       0,
                       () -> {

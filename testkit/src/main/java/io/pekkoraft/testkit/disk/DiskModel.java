@@ -11,20 +11,17 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * What a disk holds for sure, and what it may or may not hold after a power loss. It promises no
- * more than POSIX does: of all that was not flushed any part may be there, in units of a sector and
- * of a directory entry, in any order. Files are named by numbers of the caller's choice. Not safe
- * for use by several threads.
+ * Models which data on a disk survives a power loss. It guarantees no more than POSIX does: any subset of the unflushed sectors and directory entries may survive. The caller identifies files by numbers of its choice. This class is not thread-safe.
  */
 public final class DiskModel {
-  /** What a disk writes whole or not at all. */
+  /** The number of bytes that a disk writes atomically. */
   public static final int SECTOR = 512;
 
   private final Map<Integer, File> files = new HashMap<>();
   private final Map<String, File> names = new TreeMap<>();
   private final List<Piece> pending = new ArrayList<>();
 
-  /** A file, whatever it is called. */
+  /** A file's contents, independent of its name, like an inode. */
   private static final class File {
     private byte[] durable;
 
@@ -41,7 +38,7 @@ public final class DiskModel {
     }
   }
 
-  /** One thing that is on the disk or not. */
+  /** An unflushed change that reaches the disk completely or not at all. */
   private interface Piece {
     void applyTo(Image image);
   }
@@ -77,7 +74,7 @@ public final class DiskModel {
     }
   }
 
-  /** One possible outcome that is being put together. */
+  /** Builds one possible state of the disk after a power loss. */
   private static final class Image {
     private final Map<String, File> names;
     private final Map<File, byte[]> contents = new HashMap<>();
@@ -107,7 +104,7 @@ public final class DiskModel {
     }
   }
 
-  /** A disk with files that are durable; their ids count from 0 in the order of the names. */
+  /** Creates a disk with durable files, whose ids count from 0 in the order of their names. */
   public static DiskModel of(Map<String, byte[]> files) {
     DiskModel disk = new DiskModel();
     new TreeMap<>(files)
@@ -132,7 +129,7 @@ public final class DiskModel {
 
   public void write(int id, int position, byte[] bytes) {
     for (int from = 0; from < bytes.length; ) {
-      // Cut where sectors end on the disk, not where the write begins.
+      // Split at the disk's sector boundaries, even if the write is not aligned.
       int to = Math.min(bytes.length, from + SECTOR - (position + from) % SECTOR);
       byte[] piece = Arrays.copyOfRange(bytes, from, to);
       pending.add(new SectorWrite(file(id), position + from, piece));
@@ -152,7 +149,7 @@ public final class DiskModel {
         });
   }
 
-  /** What was written and not flushed will not be flushed any more. */
+  /** Discards the unflushed writes to a file. */
   public void forget(int id) {
     File file = file(id);
     pending.removeIf(piece -> piece instanceof SectorWrite write && write.file() == file);
@@ -180,19 +177,19 @@ public final class DiskModel {
     names.putAll(image.names);
   }
 
-  /** How many pieces may be there or not. */
+  /** Returns the number of unflushed changes. */
   public int pendingPieces() {
     return pending.size();
   }
 
-  /** The files if of the pending pieces those in {@code kept} reached the disk. */
+  /** Returns the files as they would be if only the unflushed changes in {@code kept} survived. */
   public Map<String, byte[]> image(BitSet kept) {
     Image image = new Image(names);
     kept.stream().forEach(i -> pending.get(i).applyTo(image));
     return image.files();
   }
 
-  /** The files if all entries and lengths reached the disk and no content. */
+  /** Returns the files as they would be if names and lengths survived, but no unflushed data. */
   public Map<String, byte[]> imageOfLengths() {
     Image image = new Image(names);
     for (Piece piece : pending) {

@@ -13,7 +13,7 @@ import io.pekkoraft.message.SnapshotPart;
 public final class Bandwidth {
   private static final long NANOS_PER_SECOND = 1_000_000_000;
 
-  /** Of a message and of an entry without what they carry. */
+  /** The overhead of a message, without its payload. */
   private static final int FRAME_BYTES = 200;
 
   private static final int ENTRY_BYTES = 40;
@@ -21,15 +21,13 @@ public final class Bandwidth {
   private long bytesPerSecond;
   private long freeNanos;
 
-  /**
-   * @param number of bytes in a second; 0: no limit
-   */
+  /** Sets the limit in bytes per second, or removes it if the argument is 0. */
   public void limit(long number) {
     bytesPerSecond = number;
     freeNanos = 0;
   }
 
-  /** When a message is through that comes now, behind all that came before. */
+  /** Queues a message, and returns the time at which its last byte has been sent. */
   long through(Envelope envelope, long nowNanos) {
     if (bytesPerSecond == 0) {
       return nowNanos;
@@ -40,12 +38,12 @@ public final class Bandwidth {
     return freeNanos;
   }
 
-  /** How much of what came has to wait yet. */
+  /** Returns the number of queued bytes. */
   long waitingBytes(long nowNanos) {
     return Math.max(0, freeNanos - nowNanos) * bytesPerSecond / NANOS_PER_SECOND;
   }
 
-  /** About what it takes on the wire. */
+  /** Estimates the serialized size of a message. */
   private static long bytes(PeerMessage message) {
     long bytes = FRAME_BYTES;
     if (message instanceof InstallSnapshot || message instanceof SnapshotPart) {

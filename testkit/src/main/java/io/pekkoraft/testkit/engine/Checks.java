@@ -24,8 +24,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The events that a {@link Simulator} reports to the invariants, and what the invariants know about
- * the run in return. Any event may throw an {@link InvariantViolation}. The package {@code
+ * The interface between a {@link Simulator} and its invariants. The simulator reports events, and can query facts about the run. Any event may throw an {@link InvariantViolation}. The package {@code
  * invariant} has the implementation.
  */
 public interface Checks {
@@ -34,13 +33,13 @@ public interface Checks {
 
   void started(SimulatedMember node, long bootId);
 
-  /** The process has read its journal. */
+  /** The process has read its log. */
   void recovered(SimulatedMember node);
 
-  /** The member has another disk, which lacks what the previous one had promised. */
+  /** The member's disk was replaced, so it has lost votes and acknowledged entries. */
   void wiped(SimulatedMember node);
 
-  /** Receives the decisions of the member's present process. */
+  /** Returns the observer for the member's current process. */
   NodeObserver observerOf(SimulatedMember node);
 
   /** A timer is started or cancelled. */
@@ -75,13 +74,13 @@ public interface Checks {
   /** The state machine is told to restore a snapshot. */
   void handed(SimulatedMember node, SnapshotDescriptor snapshot);
 
-  /** Receives the events of the state machine of one process. */
+  /** Returns the checks for the state machine of one process. */
   OfStateMachine stateMachineOf(SimulatedMember node, SimulatedState state);
 
   /** The events of the state machine of one process. */
   interface OfStateMachine {
     /**
-     * The same context, with the timers that are started through it recorded.
+     * Returns a wrapper of the context that records the timers started through it.
      *
      * @param operation the number of the command that is applied; 0 if there is none
      */
@@ -101,7 +100,7 @@ public interface Checks {
      */
     void applied(LogEntry entry, byte[] result, @Nullable LogEntry called, ProtocolState own);
 
-    /** A witness, which has no state machine, has passed an entry. */
+    /** A witness, which has no state machine, has processed a committed entry. */
     void witnessed(LogEntry entry, byte[] result);
 
     /** The file of a snapshot is opened for reading. */
@@ -119,7 +118,7 @@ public interface Checks {
 
   void answered(Operation operation, Outcome outcome);
 
-  /** The lowest index that a read must see if it begins now. */
+  /** Returns the lowest index that a read must see if it begins now. */
   long mustSee(SimulatedMember node, ReadConsistency consistency);
 
   void answered(ReadOperation read, Outcome outcome);
@@ -139,15 +138,15 @@ public interface Checks {
 
   // --- faults that a test causes on purpose
 
-  /** The member's present process may fail. */
+  /** Allows the member's current process to fail. */
   void expectFailure(SimulatedMember node);
 
-  /** The member's present process may raise an alarm. */
+  /** Allows the member's current process to raise an alarm. */
   void expectAlarm(SimulatedMember node);
 
   boolean mayFail(SimulatedMember node);
 
-  // --- what is known of the run
+  // --- facts about the run
 
   boolean hasFailed(SimulatedMember node);
 
@@ -155,7 +154,7 @@ public interface Checks {
 
   long appliedIndex(SimulatedMember node);
 
-  /** The members of the newest committed configuration. */
+  /** Returns the newest committed configuration. */
   Configuration committedMembers();
 
   // --- violations, for the caller to throw; each says how to replay the run
@@ -166,7 +165,7 @@ public interface Checks {
   InvariantViolation violation(SimulatedMember node, StateMachineFailure failure);
 
   /**
-   * @param node where it was noticed, if on one member
+   * @param node the member on which the violation was detected, if any
    * @param headline the first line of the report, which may say more than the invariant's name
    */
   InvariantViolation violation(

@@ -8,15 +8,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Members whose data directory was copied to another machine, where a second process of the same
- * name runs. Each sender reaches one of the two, as its list of addresses says.
+ * Members whose data directory was copied to another machine, where a second process runs with the same id. Each sender is routed to one of the two processes.
  */
 public final class CopiedMembers {
   private final Simulator simulation;
   private final int machines;
   private final List<SimulatedMember> copies = new ArrayList<>();
 
-  /** Per sender, whom it reaches by a name instead of the member. */
+  /** For each sender, the process that it reaches under an id, if that was overridden. */
   private final Map<SimulatedMember, Map<NodeId, SimulatedMember>> routes = new HashMap<>();
 
   CopiedMembers(Simulator simulation, int machines) {
@@ -25,9 +24,9 @@ public final class CopiedMembers {
   }
 
   /**
-   * Copies what a member has on disk now to a machine that is free.
+   * Copies a member's disk to a free machine.
    *
-   * @return the second process of this name, which does not run yet and whom nobody reaches
+   * @return the duplicate, which is not started and has no routes to it yet
    */
   public SimulatedMember copy(SimulatedMember member) {
     int index = simulation.nodes().size() + copies.size();
@@ -46,12 +45,12 @@ public final class CopiedMembers {
     return copy;
   }
 
-  /** From now on {@code from} finds this process at the name that it has. */
+  /** Delivers to {@code to} all messages that {@code from} sends to that process's id. */
   public void route(SimulatedMember from, SimulatedMember to) {
     routes.computeIfAbsent(from, sender -> new HashMap<>()).put(to.id(), to);
   }
 
-  /** Null if nobody has this name. */
+  /** Returns the process that the sender reaches under an id, or null if the id is unknown. */
   @Nullable SimulatedMember reachedBy(SimulatedMember from, NodeId name) {
     SimulatedMember member = simulation.member(name);
     return copies.isEmpty() || member == null
@@ -71,14 +70,14 @@ public final class CopiedMembers {
     return copies.stream().anyMatch(copy -> copy.id().equals(member.id()));
   }
 
-  /** All processes of this member's name. */
+  /** Returns all processes that have this member's id. */
   public List<SimulatedMember> selves(SimulatedMember member) {
     return copies.isEmpty()
         ? List.of(member)
         : andMembers().stream().filter(process -> process.id().equals(member.id())).toList();
   }
 
-  /** All processes that there can be. */
+  /** Returns all members and their copies. */
   public List<SimulatedMember> andMembers() {
     if (copies.isEmpty()) {
       return simulation.nodes();

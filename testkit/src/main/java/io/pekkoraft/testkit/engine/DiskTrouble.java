@@ -1,17 +1,17 @@
 package io.pekkoraft.testkit.engine;
 
-/** What is wrong with a machine's disk at present; outlives the process. */
+/** The current faults of a machine's disk. They outlive the process. */
 public final class DiskTrouble {
-  /** Nothing can be written any more. */
+  /** All writes fail. */
   public boolean full;
 
-  /** No snapshot can be written, all else can. */
+  /** Only writes of snapshots fail. */
   public boolean refusesSnapshots;
 
   /** Parts of snapshots cannot be read. */
   public boolean hidesParts;
 
-  /** Parts of snapshots are read with a bit wrong. */
+  /** Parts of snapshots are read with one bit flipped. */
   public boolean flipsParts;
 
   public void end() {

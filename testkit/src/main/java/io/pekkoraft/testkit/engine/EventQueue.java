@@ -3,19 +3,16 @@ package io.pekkoraft.testkit.engine;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What is going to happen, ordered by virtual time, then by the order in which it was scheduled.
- */
+/** The pending events, ordered by virtual time and then by the order of scheduling. */
 public final class EventQueue {
 
   /**
-   * Something that happens at one instant.
+   * A scheduled event.
    *
-   * @param node whose actor it concerns, or null: then {@code what} is a {@link Runnable} of the
-   *     world
-   * @param bootId which start of the node; {@link #ANY_BOOT} for what outlives it, as messages do
+   * @param node the member that handles the event, or null for a {@link Runnable} that runs outside all processes
+   * @param bootId the boot id of the target process, or {@link #ANY_BOOT} for an event that survives a restart, such as a message
    * @param what a {@link io.pekkoraft.message.NodeCommand}, or a {@link Runnable}
-   * @param wire the connection that brings it, if one does
+   * @param wire the connection that delivers the event, if any
    */
   public record Event(
       long timeNanos,

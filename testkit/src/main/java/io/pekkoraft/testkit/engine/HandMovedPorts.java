@@ -29,8 +29,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ports of a {@link NodeUnderTest}. They record what the node asks for, and do nothing by
- * themselves.
+ * The ports of a {@link NodeUnderTest}. They only record the member's requests, which the test then answers.
  */
 public final class HandMovedPorts implements NodePorts, NodeObserver {
 
@@ -100,7 +99,7 @@ public final class HandMovedPorts implements NodePorts, NodeObserver {
     return applying.poll();
   }
 
-  // --- what the node calls
+  // --- calls from the member
 
   @Override
   public void transmit(Envelope envelope) {
@@ -201,7 +200,7 @@ public final class HandMovedPorts implements NodePorts, NodeObserver {
     alarms.add(what);
   }
 
-  // --- fixed answers: the node is alone in its process, never sleeps, and has no store
+  // --- fixed answers: the member is alone in its process, never sleeps, and has no store
 
   @Override
   public void heard(Envelope envelope, boolean isLetIn, long committedIndex) {}

@@ -13,10 +13,10 @@ import java.util.function.Predicate;
 public final class MessageRules {
 
   /**
-   * @param lost it never arrives
-   * @param copies so many more arrive
-   * @param delayNanos so much later than the link would have it
-   * @param upToNanos and later still, by anything up to this: so that they overtake each other
+   * @param lost whether matching messages are dropped
+   * @param copies the number of additional copies to deliver
+   * @param delayNanos a fixed delay in addition to that of the link
+   * @param upToNanos the limit of a further random delay, which reorders messages
    */
   private record Rule(
       Predicate<Envelope> matches, boolean lost, int copies, long delayNanos, long upToNanos) {}

@@ -7,14 +7,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands at which state machines throw: on every member until the code is fixed, or on one
- * member, as if only its machine were at fault.
+ * The commands that make state machines throw. A command fails either on every member, like a bug, or on one member, like a fault of its machine.
  */
 public final class Poison {
   private final Map<Long, @Nullable SimulatedMember> operations = new HashMap<>();
 
   /**
-   * @param only the member on which it throws; null for all
+   * @param only the member on which the command fails, or null for all members
    */
   public void add(long operation, @Nullable SimulatedMember only) {
     operations.put(operation, only);

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A client's read, which costs no entry, and what became of it. */
+/** A client's read, with its outcome. */
 public final class ReadOperation implements ClientRequest {
   private final Simulator simulation;
   private final SimulatedMember node;
@@ -19,9 +19,6 @@ public final class ReadOperation implements ClientRequest {
   private final long mustSee;
   private @Nullable Outcome outcome;
 
-  /**
-   * @param then told the outcome once
-   */
   ReadOperation(
       Simulator simulation,
       SimulatedMember node,
@@ -41,17 +38,17 @@ public final class ReadOperation implements ClientRequest {
     return node;
   }
 
-  /** The entry that the answer has to include, by the truth of the run. */
+  /** Returns the index of the last entry that a correct answer must include. */
   public long mustSee() {
     return mustSee;
   }
 
-  /** Null while it waits. */
+  /** Returns the outcome, or null while the read is pending. */
   public @Nullable Outcome outcome() {
     return outcome;
   }
 
-  /** The request queue keeps the deadline, whatever the node does. */
+  /** Times the read out. In production, the request queue does this independently of the member. */
   void deadline(Duration after) {
     complete(new Outcome.TimedOut(after));
   }
@@ -66,7 +63,6 @@ public final class ReadOperation implements ClientRequest {
     return consistency;
   }
 
-  /** It has no effect. */
   @Override
   public boolean mayTakeEffect() {
     throw simulation.invariants().violation("a read is never appended", toString());

@@ -5,7 +5,7 @@ import io.pekkoraft.message.ClientRequest;
 import io.pekkoraft.testkit.NodeUnderTest;
 import java.util.function.Consumer;
 
-/** A client of a {@link NodeUnderTest}: it has no deadline but what the test makes one. */
+/** A client request to a {@link NodeUnderTest}. It never times out by itself. */
 public final class ScriptedRequest implements ClientRequest {
   private final byte[] command;
   private final Consumer<Outcome> then;

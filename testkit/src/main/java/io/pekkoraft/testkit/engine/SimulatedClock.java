@@ -13,8 +13,8 @@ public final class SimulatedClock {
   private long missedNanos;
 
   /**
-   * @param originNanos what it shows at virtual time 0; may be negative, as real ones may
-   * @param rate its nanoseconds per virtual nanosecond
+   * @param originNanos the reading at virtual time 0, which may be negative
+   * @param rate the clock's nanoseconds per virtual nanosecond
    */
   SimulatedClock(long originNanos, double rate) {
     this.originNanos = originNanos;
@@ -22,19 +22,19 @@ public final class SimulatedClock {
   }
 
   /**
-   * One that starts anywhere.
+   * Creates a clock with a random origin and rate.
    *
-   * @param drift by how much it runs too fast or too slow, at most, as a fraction
+   * @param drift the largest fraction by which the clock may run fast or slow
    */
   public static SimulatedClock drawn(RandomGenerator random, double drift) {
-    double rate = drift == 0 ? 1 : 1 + off(random) * drift;
+    double rate = drift == 0 ? 1 : 1 + driftFactor(random) * drift;
     // Some clocks start below zero, as System.nanoTime may.
     long origin = random.nextLong(-1_000_000_000_000L, 1_000_000_000_000L);
     return new SimulatedClock(origin, rate);
   }
 
-  /** Mostly somewhere between, at times as bad as allowed: there leases are tight. */
-  private static double off(RandomGenerator random) {
+  /** Returns a factor between -1 and 1. Extremes are frequent, because they test leases hardest. */
+  private static double driftFactor(RandomGenerator random) {
     boolean worst = random.nextInt(3) == 0;
     return worst ? random.nextInt(2) * 1.998 - 0.999 : random.nextDouble(-1, 1);
   }
@@ -44,7 +44,7 @@ public final class SimulatedClock {
     return originNanos + (long) ((seen - missedNanos) * rate);
   }
 
-  /** Stands still from now on, as one of a machine that is suspended. */
+  /** Stops the clock, as when a machine is suspended. */
   public void stop(long virtualNanos) {
     if (stoppedNanos < 0) {
       stoppedNanos = virtualNanos;
@@ -58,12 +58,12 @@ public final class SimulatedClock {
     }
   }
 
-  /** The virtual time that passes while this clock counts {@code ownNanos}. */
+  /** Returns the virtual time that passes while this clock counts {@code ownNanos}. */
   public long virtualDuration(long ownNanos) {
     return (long) Math.ceil(Math.max(ownNanos, 0) / rate);
   }
 
-  /** Runs at another rate from this virtual time on. Timers that are armed are as they were. */
+  /** Changes the rate from the given virtual time on. Running timers are not affected. */
   public void runAt(double newRate, long virtualNanos) {
     originNanos = at(virtualNanos) - (long) ((virtualNanos - missedNanos) * newRate);
     rate = newRate;

@@ -11,14 +11,13 @@ import org.jspecify.annotations.Nullable;
 public final class SimulatedDatabase {
   private static final int KEPT = 4;
 
-  @SuppressWarnings("ArrayRecordComponent")
-  public // handed over, not compared
-  record Committed(byte[] state, byte[] place) {}
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  public record Committed(byte[] state, byte[] place) {}
 
   private final Deque<Committed> newestFirst = new ArrayDeque<>();
   private boolean older;
 
-  /** Whether it has lost commits, and made none since. */
+  /** Returns whether the database has lost commits, and has made none since. */
   boolean isOlder() {
     return older;
   }
@@ -35,7 +34,7 @@ public final class SimulatedDatabase {
     }
   }
 
-  /** The last commits are lost, all of them if there are no more: an older copy was put back. */
+  /** Discards up to this many of the newest commits, as if an older copy had been restored. */
   public void lose(int commits) {
     older = true;
     for (int i = 0; i < commits && !newestFirst.isEmpty(); i++) {

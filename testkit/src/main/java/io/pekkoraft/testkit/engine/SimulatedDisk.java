@@ -17,9 +17,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member has on disk: exactly what a crash now would leave. Beside the batches themselves it
- * keeps their fold, made in another way than the node makes it at recovery, so that the two check
- * each other.
+ * A member's durable data, which is exactly the data that would survive a crash now. Besides the batches, this class keeps the hard state and the log that result from them. It computes those independently of the member's recovery code, so that the two can be compared.
  */
 public final class SimulatedDisk {
   private final Founded founded;
@@ -27,12 +25,12 @@ public final class SimulatedDisk {
   private final List<LogBatch> batches = new ArrayList<>();
   private @Nullable SnapshotDescriptor descriptor;
 
-  /** So many of the batches are older than the descriptor: not deleted yet, or kept for others. */
+  /** The number of batches that the snapshot replaces but that have not been deleted. */
   private int replaced;
 
   private boolean fresh = true;
 
-  // the fold of all batches ever made durable
+  // The result of applying all durable batches in order.
   private HardState hardState = HardState.INITIAL;
   private long[] hashes = new long[64];
   private long lastIndex;
@@ -40,7 +38,7 @@ public final class SimulatedDisk {
 
   private final DiskTrouble trouble = new DiskTrouble();
 
-  // a snapshot that is being received; what is there of it outlives a crash
+  // The snapshot that is being received. Its stored parts survive a crash.
   private @Nullable SnapshotDescriptor receiving;
   private byte[] received = {};
   private int receivedLength;
@@ -50,7 +48,7 @@ public final class SimulatedDisk {
     this.founded = founded;
   }
 
-  /** What is on it now, on another disk: as a backup, a volume's snapshot or {@code cp} has it. */
+  /** Returns a copy of this disk, like a backup or a snapshot of the volume. */
   public SimulatedDisk copy() {
     SimulatedDisk copy = new SimulatedDisk(founded);
     copy.files.putAll(files);
@@ -77,7 +75,7 @@ public final class SimulatedDisk {
         founded, descriptor, List.copyOf(batches.subList(replaced, batches.size())), first);
   }
 
-  // --- the journal
+  // --- the log
 
   public void add(LogBatch batch) {
     batches.add(batch);
@@ -116,7 +114,7 @@ public final class SimulatedDisk {
     return lastIndex == 0 ? ChainHash.EMPTY : hashes[(int) lastIndex];
   }
 
-  /** Of the last entry; 0 if there is none but in a snapshot. */
+  /** Returns the term of the last entry, or 0 if no batch contains that entry. */
   long lastTerm() {
     for (int at = batches.size() - 1; at >= 0; at--) {
       List<LogEntry> entries = batches.get(at).entries();
@@ -133,20 +131,17 @@ public final class SimulatedDisk {
     return Math.max(floor, descriptor == null ? 0 : descriptor.index());
   }
 
-  /**
-   * True if a crash now leaves the entry with this chain hash here, or a snapshot that covers it.
-   */
+  /** Returns whether the entry with this chain hash, or a snapshot that covers it, is durable. */
   public boolean holds(long index, long hash) {
     return index <= lastIndex && (index < floor || index == 0 || hashes[(int) index] == hash);
   }
 
-  // --- cutting the journal; a crash may come between any two of these
+  // --- steps of compaction; a crash may occur between any two
 
   /**
-   * Keeps the descriptor: a recovery begins with it from now on, behind the batches that it
-   * replaces; the newest stays, on which nothing rests any more.
+   * Stores a snapshot's descriptor. Recovery then starts from that snapshot and skips the batches that it replaces, except for the newest batch.
    *
-   * @return false if it is no news
+   * @return false if the stored snapshot is at least as new
    */
   public boolean keep(SnapshotDescriptor snapshot) {
     if (descriptor != null && descriptor.index() >= snapshot.index()) {
@@ -159,7 +154,7 @@ public final class SimulatedDisk {
     return true;
   }
 
-  /** But for the log from an entry on, and for as much of the kept log as is allowed. */
+  /** Deletes replaced batches before {@code firstIndex}, except those that {@code kept} retains. */
   void dropReplacedBatches(long firstIndex, KeptLog kept) {
     int dropped = 0;
     while (dropped < replaced && endsBy(batches.get(dropped), firstIndex - 1)) {
@@ -180,13 +175,13 @@ public final class SimulatedDisk {
     replaced -= dropped;
   }
 
-  /** But for those of some indexes. */
+  /** Deletes the files of older snapshots, except those with the given indexes. */
   void deleteOldFiles(Set<Long> needed) {
     long kept = descriptor == null ? 0 : descriptor.index();
     files.keySet().removeIf(file -> indexOf(file) < kept && !needed.contains(indexOf(file)));
   }
 
-  /** The log from an entry on, two entries at least; none if it does not go back so far. */
+  /** Returns the entries from an index on, or none if they were deleted. The first two entries may exceed the size limit. */
   public List<LogEntry> readLog(long firstIndex, long maxBytes) {
     List<LogEntry> read = new ArrayList<>();
     long bytes = 0;
@@ -200,7 +195,7 @@ public final class SimulatedDisk {
     return read;
   }
 
-  /** The entries that follow each other without a gap, from this index on. */
+  /** Returns the contiguous entries from this index on. */
   private List<LogEntry> logFrom(long firstIndex) {
     List<LogEntry> log = new ArrayList<>();
     for (LogBatch batch : batches) {
@@ -235,12 +230,12 @@ public final class SimulatedDisk {
     return files.get(name);
   }
 
-  /** For a new file; it says what that covers. */
+  /** Returns a new file name, which begins with the snapshot's index. */
   String nameFile(long index) {
     return index + "-" + nextFile++;
   }
 
-  /** From now on the file is durable. */
+  /** Stores a file durably. */
   public void putFile(String name, byte[] bytes) {
     files.put(name, bytes);
   }
@@ -254,9 +249,9 @@ public final class SimulatedDisk {
   }
 
   /**
-   * Appends a part if it continues what is there.
+   * Appends a part if it directly follows the bytes received so far.
    *
-   * @return how many bytes are there
+   * @return the number of bytes received so far
    */
   long receive(SnapshotDescriptor snapshot, long offset, byte[] bytes) {
     if (!isReceiving(snapshot)) {
@@ -271,20 +266,20 @@ public final class SimulatedDisk {
     return receivedLength;
   }
 
-  /** Whatever the file is called; of another index it is another one, even with the same state. */
+  /** Compares content and position, but not the file name. */
   private boolean isReceiving(SnapshotDescriptor snapshot) {
     return receiving != null
         && receiving.contentHash().equals(snapshot.contentHash())
         && receiving.position().equals(snapshot.position());
   }
 
-  /** The file of a snapshot whose bytes are all there and right, or null. */
+  /** Stores a received snapshot. Returns its file name, or null if it is incomplete or corrupt. */
   @Nullable String receivedFile(SnapshotDescriptor snapshot) {
     if (receivedLength < snapshot.length() || !isReceiving(snapshot)) {
       return null;
     }
     if (!contentHash(received).equals(snapshot.contentHash())) {
-      receiving = null; // it is thrown away
+      receiving = null;
       receivedLength = 0;
       return null;
     }
@@ -293,7 +288,7 @@ public final class SimulatedDisk {
     return name;
   }
 
-  /** How much of a snapshot that is being received is there. */
+  /** Returns how many bytes of the incoming snapshot have been stored. */
   public long receivedBytes() {
     return receivedLength;
   }

@@ -22,19 +22,18 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One link for each direction of each pair. A message is lost, held, or delivered after a delay,
- * perhaps twice, perhaps out of order. What would not fit into a frame of Artery is always lost.
+ * The simulated network, with one link for each ordered pair of machines. A message is lost, held, or delivered after a delay, possibly duplicated or reordered. A message that exceeds Artery's frame size is always lost.
  */
 public final class SimulatedLinks {
   private static final int RECENT = 32;
 
-  /** Artery's {@code maximum-frame-size}, if the settings need no more. */
+  /** Artery's {@code maximum-frame-size}, unless the settings require a larger one. */
   private static final int USUAL_FRAME = 256 * 1024;
 
-  /** So many can join a group while it runs. */
+  /** The maximum number of machines that can join during a run. */
   private static final int NEWCOMERS = 8;
 
-  /** A direction of a pair. */
+  /** A one-way link between two machines. */
   public static final class Link {
     public boolean cut;
     public double drop;
@@ -48,7 +47,7 @@ public final class SimulatedLinks {
     final Bandwidth bandwidth = new Bandwidth();
     private long lastDeliveryNanos;
 
-    /** What is under way already is waited for no more: it may be overtaken. */
+    /** Changes the link's conditions. Later messages may overtake those already in flight. */
     public void set(Weather weather) {
       lastDeliveryNanos = 0;
       triples = true;
@@ -112,17 +111,16 @@ public final class SimulatedLinks {
     }
   }
 
-  /** Places on the network, also those at which no member runs. */
+  /** Returns the initial number of machines, including those without a member. */
   public int machines() {
     return machines;
   }
 
-  /** So many places there can be, with those that join later. */
+  /** Returns the maximum number of machines, including those that may join later. */
   public int room() {
     return links.length;
   }
 
-  /** Processes beside the members that have a member's name. */
   public CopiedMembers copies() {
     return copies;
   }
@@ -131,23 +129,23 @@ public final class SimulatedLinks {
     return links[from][to];
   }
 
-  /** What a machine sends to all others together passes through this. */
+  /** Returns the bandwidth that all outgoing links of a machine share. */
   public Bandwidth uplink(int from) {
     return uplinks[from];
   }
 
-  /** Every message goes through this, as through a serializer and back; identity by default. */
+  /** Sets a function that every message passes through, such as a serialization round trip. */
   public void setWire(UnaryOperator<Envelope> wire) {
     this.wire = wire;
   }
 
   /**
-   * @param by the connection by which it goes; null if Artery carries it
+   * @param by the connection to use, or null for Artery
    */
   void send(SimulatedMember from, Envelope envelope, Wires.@Nullable Wire by) {
     SimulatedMember to = copies.reachedBy(from, envelope.header().to());
     if (to == null) {
-      return; // nobody has this name
+      return; // unknown id
     }
     recent[(int) (sent++ % RECENT)] = envelope;
     Link link = links[from.index()][to.index()];
@@ -181,12 +179,12 @@ public final class SimulatedLinks {
     }
   }
 
-  /** Whether Artery would carry it. */
+  /** Returns whether the message fits into an Artery frame. */
   public boolean fits(PeerMessage message) {
     return carriedBytes(message) <= frameBytes;
   }
 
-  /** What applications have put into it: all else is small. */
+  /** Returns the size of the application's data in a message. The other fields are small. */
   private static long carriedBytes(PeerMessage message) {
     if (message instanceof AppendEntries append) {
       long bytes = 0;
@@ -213,7 +211,7 @@ public final class SimulatedLinks {
         : 0;
   }
 
-  /** What has left lately, oldest first. */
+  /** Returns the most recently sent messages, oldest first. */
   public List<Envelope> recent() {
     List<Envelope> newest = new ArrayList<>();
     for (long i = Math.max(0, sent - RECENT); i < sent; i++) {
@@ -225,7 +223,7 @@ public final class SimulatedLinks {
     return newest;
   }
 
-  /** What still waits for its turn when the process dies is lost with it. */
+  /** Sends a message after its queueing delay. It is lost if the sender crashes before then. */
   private void leave(
       SimulatedMember from,
       long waitsNanos,
@@ -252,9 +250,9 @@ public final class SimulatedLinks {
   }
 
   /**
-   * Carries what is no message of the protocol from one machine to another.
+   * Simulates the transmission of a message that is not part of the Raft protocol.
    *
-   * @param deliverAt told when it arrives: not at all, once or twice
+   * @param deliverAt called with the arrival time of each copy: never, once or twice
    */
   public void carry(int from, int to, LongConsumer deliverAt) {
     Link link = links[from][to];
@@ -301,7 +299,7 @@ public final class SimulatedLinks {
     return at;
   }
 
-  /** How much of what a machine sends to another one has to wait for its turn. */
+  /** Returns the number of bytes that are queued on the path between two machines. */
   long waitingBytes(int from, int to) {
     return uplinks[from].waitingBytes(simulation.nowNanos())
         + links[from][to].bandwidth.waitingBytes(simulation.nowNanos());
@@ -314,7 +312,6 @@ public final class SimulatedLinks {
     holds.add(filter);
   }
 
-  /** What is said about kinds of messages. */
   public MessageRules rules() {
     return rules;
   }
@@ -323,7 +320,7 @@ public final class SimulatedLinks {
     holds.remove(filter);
   }
 
-  /** Keeps no more messages back; those held stay so until released. */
+  /** Stops holding new messages. Messages that are already held stay held. */
   public void holdNoMore() {
     holds.clear();
   }
@@ -335,8 +332,8 @@ public final class SimulatedLinks {
   /**
    * Delivers held messages that match, in order, now.
    *
-   * @param limit at most so many
-   * @return how many
+   * @param limit the maximum number of messages to deliver
+   * @return the number of delivered messages
    */
   public int release(Predicate<Envelope> filter, int limit) {
     int released = 0;
@@ -378,7 +375,7 @@ public final class SimulatedLinks {
     simulation.tell(SimulationListener::linksChanged);
   }
 
-  /** As a good network is: nothing lost, nothing twice; messages under way still arrive. */
+  /** Ends all cuts, losses, duplication and bandwidth limits. Messages in flight still arrive. */
   public void calm() {
     for (Bandwidth uplink : uplinks) {
       uplink.limit(0);

@@ -30,8 +30,7 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member on its machine. The machine has a disk and a clock that outlive crashes; the process has
- * the production role, its runtime and a state machine, all of which a crash takes away.
+ * A member on its simulated machine. The disk and the clock survive a crash. The process, with the production role and the state machine, does not.
  */
 public final class SimulatedMember {
   private final Simulator simulation;
@@ -48,7 +47,7 @@ public final class SimulatedMember {
   private @Nullable Role role;
   private boolean damaged;
 
-  /** By the incarnation that had it. */
+  /** The lost disks, by incarnation. */
   private final Map<Long, SimulatedDisk> lost = new HashMap<>();
 
   private boolean knowsItsLoss;
@@ -89,7 +88,7 @@ public final class SimulatedMember {
     return clock;
   }
 
-  /** What the present process, or the last one, was started with. */
+  /** Returns the settings with which the latest process was started. */
   public NodeSettings settings() {
     return settings;
   }
@@ -98,27 +97,24 @@ public final class SimulatedMember {
     return settings.electionTimeout().toNanos();
   }
 
-  /** Of its data directory; another than the group knows if the disk was lost. */
+  /** Returns the data directory's incarnation, which changes when the disk is lost. */
   public long incarnation() {
     return member.incarnation();
   }
 
-  /** True if it takes no part any more, whatever happens, until it is admitted again. */
+  /** Returns whether the member has lost data and cannot take part until it is readmitted. */
   public boolean isOut() {
     Member known = simulation.configuration().member(id());
     return damaged || hasLost(known == null ? incarnation() : known.incarnation());
   }
 
-  /** Whether this incarnation of it takes no part any more. */
+  /** Returns whether the given incarnation of this member has lost data. */
   public boolean hasLost(long incarnation) {
     return lost.containsKey(incarnation)
         || ((damaged || knowsItsLoss) && incarnation == incarnation());
   }
 
-  /**
-   * What the votes and acknowledgements rest on that count by these members; of a disk that was
-   * lost, which gives no more.
-   */
+  /** Returns the disk that backs this member's votes and acknowledgements in the given configuration. This may be a lost disk, whose earlier acknowledgements still count. */
   public SimulatedDisk promised(Configuration members) {
     Member known = members.member(id());
     SimulatedDisk former = lost.get(known == null ? incarnation() : known.incarnation());
@@ -129,18 +125,18 @@ public final class SimulatedMember {
     return damaged;
   }
 
-  /** What is on disk cannot be read from now on. Only while it does not run. */
+  /** Marks the log as unreadable. The member must be down. */
   public void damaged() {
     damaged = true;
     simulation.note(this, "its log is damaged");
   }
 
-  /** What its own clock shows now. */
+  /** Returns the reading of the member's own clock. */
   public long localNanos() {
     return clock.at(simulation.nowNanos());
   }
 
-  /** Whether this member takes another one for one that understands it, as it does itself. */
+  /** Returns whether this member believes that it can use the feature with the given peer. */
   boolean speaksBy(Feature feature, NodeId to) {
     return runtime != null && runtime.node().isUnderstoodBy(to, feature);
   }
@@ -184,7 +180,7 @@ public final class SimulatedMember {
     simulation.processStarted(this);
   }
 
-  /** Its database may be lost, or be an older copy than its log, if another member can help. */
+  /** Randomly rolls the database back, provided that another member can supply the lost state. */
   private void loseState(SplittableRandom random) {
     if (database.newest() != null && random.nextInt(4) == 0 && isHeldWithout(this)) {
       simulation.note(this, "finds an older database");
@@ -193,7 +189,7 @@ public final class SimulatedMember {
     }
   }
 
-  /** Whether all that this member has lost with its database would be gone with that disk. */
+  /** Returns whether only {@code other} can supply the state that this member's database lost. */
   public boolean needsStateOf(SimulatedMember other) {
     return other != this && database.isOlder() && !isHeldWithout(other);
   }
@@ -204,7 +200,7 @@ public final class SimulatedMember {
         .anyMatch(node -> node.disk.lastIndex() >= disk.snapshotIndex());
   }
 
-  /** Ends the process at once; what the disk has not got is gone, but for the toss of a coin. */
+  /** Ends the process at once. A write in flight is randomly kept or lost. */
   public void crash() {
     SimulatedProcess dying = process;
     if (dying == null) {
@@ -226,10 +222,7 @@ public final class SimulatedMember {
     simulation.tell(listener -> listener.processChanged(this));
   }
 
-  /**
-   * The disk of a member that is down is lost, and its data directory is created again: with
-   * another incarnation.
-   */
+  /** Gives a member that is down an empty disk and a new incarnation. */
   public void wipe() {
     if (isRunning()) {
       throw new IllegalStateException(id() + " runs");
@@ -246,12 +239,12 @@ public final class SimulatedMember {
     simulation.invariants().wiped(this);
   }
 
-  /** Whether it runs on an older copy of its disk. */
+  /** Returns whether the member's disk was replaced by an older copy. */
   public boolean hasOlderCopy() {
     return lost.containsKey(incarnation());
   }
 
-  /** True once its disk has said that this member lost what it had acknowledged. */
+  /** Returns whether the member has recorded on its disk that it needs readmission. */
   public boolean knowsItsLoss() {
     return knowsItsLoss;
   }
@@ -260,10 +253,7 @@ public final class SimulatedMember {
     knowsItsLoss |= hardState.needsReadmission();
   }
 
-  /**
-   * An older copy of the disk of a member that is down is put in the place of its newest one: what
-   * was acknowledged since is lost.
-   */
+  /** Replaces the disk of a member that is down with an older copy. Newer data is lost. */
   public void putBack(SimulatedDisk copy) {
     if (isRunning()) {
       throw new IllegalStateException(id() + " runs");
@@ -290,7 +280,7 @@ public final class SimulatedMember {
     return running;
   }
 
-  /** True if an event of this process still concerns it. */
+  /** Returns whether a process is running that accepts events for this boot id. */
   boolean runs(long bootId) {
     SimulatedProcess running = process;
     return running != null && (bootId == EventQueue.ANY_BOOT || bootId == running.bootId());
@@ -298,7 +288,7 @@ public final class SimulatedMember {
 
   // --- pauses
 
-  /** Stops the process, not the time: what happens to it meanwhile happens when it goes on. */
+  /** Freezes the process while time continues. Its events are deferred until it resumes. */
   public void pause() {
     if (isRunning()) {
       simulation.counters().add(Counters.Kind.PAUSE);
@@ -313,7 +303,7 @@ public final class SimulatedMember {
     return paused;
   }
 
-  /** When it was paused last. */
+  /** Returns the time at which the latest pause began. */
   public long pausedNanos() {
     return pausedNanos;
   }
@@ -322,10 +312,7 @@ public final class SimulatedMember {
     resume(0);
   }
 
-  /**
-   * Goes on as a process does that stood still as a whole: its timers fire at once, and what the
-   * network brought meanwhile has yet to be read.
-   */
+  /** Resumes the process. Overdue timers fire at once, but messages that arrived during the pause are handled only after the given delay. */
   public void resume(long untilReadNanos) {
     if (!paused) {
       return;
@@ -344,7 +331,7 @@ public final class SimulatedMember {
     }
   }
 
-  /** True if the event has to wait for the process to go on. */
+  /** Defers the event and returns true if the process is paused. */
   boolean defers(EventQueue.Event event) {
     if (paused) {
       backlog.addLast(event);
@@ -374,7 +361,7 @@ public final class SimulatedMember {
     }
   }
 
-  /** Its role; {@code FAILED} too while no process runs. */
+  /** Returns the role, which is {@code FAILED} while no process is running. */
   public RaftStatus.Role kind() {
     Role present = role;
     return present == null ? RaftStatus.Role.FAILED : present.kind();
@@ -384,12 +371,12 @@ public final class SimulatedMember {
     return kind() == RaftStatus.Role.LEADER;
   }
 
-  /** {@link Leader#awaitsVersion}; false in any other role. */
+  /** Returns {@link Leader#awaitsVersion}, or false in any other role. */
   public boolean awaitsVersion() {
     return role instanceof Leader leader && leader.awaitsVersion();
   }
 
-  /** What the process knows; only while it runs. */
+  /** Returns the in-memory state. The member must be running. */
   public NodeState state() {
     Subsystems present = runtime;
     if (present == null) {
@@ -398,38 +385,37 @@ public final class SimulatedMember {
     return present.node().state();
   }
 
-  /** The same, or null while it does not run. */
+  /** Returns the in-memory state, or null if the member is down. */
   public @Nullable NodeState known() {
     Subsystems present = runtime;
     return present == null ? null : present.node().state();
   }
 
-  /** The entry at which its state machine has stopped; 0 if it goes on. */
+  /** Returns the index at which the state machine has stopped, or 0 if it has not stopped. */
   public long stoppedAt() {
     Subsystems present = runtime;
     StoppedApplying stopped = present == null ? null : present.applying().stopped();
     return stopped == null ? 0 : stopped.index();
   }
 
-  /** What the process last reported to keep it from doing its work. */
+  /** Returns the cause of a stall that the process last reported. */
   public StallDetector.Trouble trouble() {
     Subsystems present = runtime;
     return present == null ? StallDetector.Trouble.NONE : present.stalls().reported();
   }
 
-  /** By how much the process has lengthened the rounds of its elections; usually 1. */
+  /** Returns the factor by which the process has lengthened its election rounds, usually 1. */
   public long roundFactor() {
     Subsystems present = runtime;
     return present == null ? 1 : present.rounds().lengthened(1);
   }
 
-  /** The election timeouts of leaders about which the process has raised an alarm. */
+  /** Returns the leaders' election timeouts about which the process has raised an alarm. */
   public Map<NodeId, Long> reportedTimeouts() {
     Subsystems present = runtime;
     return present == null ? Map.of() : present.stickiness().reportedTimeouts();
   }
 
-  /** What the member says about itself. */
   public RaftStatus status() {
     RaftStatus[] answer = new RaftStatus[1];
     deliver(new NodeCommand.GetStatus(status -> answer[0] = status));

@@ -31,14 +31,14 @@ public final class SimulatedOperations {
     this.simulation = simulation;
   }
 
-  /** Proposes a new command of so many bytes, at least 8, through a node. */
+  /** Proposes a generated command of the given size, at least 8 bytes, through a member. */
   public Operation propose(SimulatedMember node, int bytes, Duration timeout) {
     byte[] rest =
         simulation.workload().anyCommand(simulation.random(), Math.max(0, bytes - Long.BYTES));
     return propose(node, rest, 0, timeout, outcome -> {});
   }
 
-  /** A number for a command. */
+  /** Returns the next command number. */
   public long newOperation() {
     return nextOperation++;
   }
@@ -50,10 +50,10 @@ public final class SimulatedOperations {
   }
 
   /**
-   * Proposes a new command: its number, and these bytes.
+   * Proposes a command that consists of a new number and the given bytes.
    *
    * @param onlyInTerm {@link io.pekkoraft.message.ClientRequest#onlyInTerm}
-   * @param then told the outcome once
+   * @param then receives the outcome
    */
   public Operation propose(
       SimulatedMember node,
@@ -73,9 +73,9 @@ public final class SimulatedOperations {
   }
 
   /**
-   * Asks a node's state machine.
+   * Queries a member's state machine.
    *
-   * @param then told the outcome once
+   * @param then receives the outcome
    */
   public ReadOperation read(
       SimulatedMember node,
@@ -91,7 +91,7 @@ public final class SimulatedOperations {
     return read;
   }
 
-  /** A command that a client proposed once, who does not know what became of it. */
+  /** Registers a command as if it had been proposed before the run, with an unknown outcome. */
   Operation proposedBefore(SimulatedMember node, byte[] bytes) {
     Operation operation =
         new Operation(simulation, newOperation(), node, bytes, false, 0, outcome -> {});
@@ -101,7 +101,7 @@ public final class SimulatedOperations {
     return operation;
   }
 
-  /** Asks for a committed command to be skipped on all members, through a node. */
+  /** Requests, through one member, that all members skip a committed command. */
   public SkipOperation skip(SimulatedMember node, SkippedEntry skip, Duration timeout) {
     SkipOperation operation = new SkipOperation(skip);
     simulation.noteWorld("an operator asks " + node.id() + " for " + skip);
@@ -113,9 +113,9 @@ public final class SimulatedOperations {
   }
 
   /**
-   * Asks for other members, through a node.
+   * Requests a membership change through a member.
    *
-   * @param patience for how long newcomers may catch up
+   * @param patience the time that new members have to catch up
    */
   public MembersOperation changeMembers(
       SimulatedMember node,
@@ -140,9 +140,9 @@ public final class SimulatedOperations {
   }
 
   /**
-   * Asks a node to hand its leadership over.
+   * Asks a member to transfer its leadership.
    *
-   * @param to null for whom it finds best
+   * @param to the next leader, or null to let the leader choose
    */
   public TransferOperation transfer(SimulatedMember node, @Nullable NodeId to, Duration timeout) {
     TransferOperation operation = new TransferOperation(simulation, node);

@@ -55,7 +55,7 @@ public final class SimulatedProcess implements NodePorts {
     this.timers = new SimulatedTimers(simulation, node, this);
     this.machine = new SimulatedStateMachine(simulation, node, this);
 
-    boolean isCopy = simulation.network().copies().isCopy(node); // it is not where its member is
+    boolean isCopy = simulation.network().copies().isCopy(node); // a copy has another address
     this.transport =
         simulation.options().usesTransport() && !isCopy
             ? new SimulatedTransport(simulation, node, this)
@@ -78,12 +78,12 @@ public final class SimulatedProcess implements NodePorts {
     return timers;
   }
 
-  /** Its connections to the others; null in a run in which there are none. */
+  /** Returns the TCP transport, or null if the process uses only Artery. */
   public @Nullable SimulatedTransport transport() {
     return transport;
   }
 
-  /** Null while it does not lead. */
+  /** Returns the leadership, or null if the member is not the leader. */
   public @Nullable Leadership leadership() {
     return leadership;
   }
@@ -92,7 +92,7 @@ public final class SimulatedProcess implements NodePorts {
     return machine.state();
   }
 
-  /** Queues a request. The node takes all waiting requests together, as it does in production. */
+  /** Queues a request. The member takes all queued requests together, as in production. */
   public void propose(ClientRequest request) {
     proposed.add(request);
     if (proposed.size() == 1) {
@@ -106,7 +106,7 @@ public final class SimulatedProcess implements NodePorts {
     return drawn;
   }
 
-  /** Does something later, if this process still runs, when the process is not paused. */
+  /** Schedules an event for this process. A pause defers the event, and a crash discards it. */
   void later(long afterNanos, Object what) {
     simulation.scheduleAt(simulation.nowNanos() + afterNanos, node, bootId, what);
   }
@@ -132,7 +132,7 @@ public final class SimulatedProcess implements NodePorts {
     }
   }
 
-  /** To any member that it takes for newer it speaks as an older version cannot, unless it must. */
+  /** Returns false if the sender uses a newer message format than the receiver supports. */
   private boolean canBeRead(Envelope envelope) {
     NodeId to = envelope.header().to();
     SimulatedMember reached = simulation.network().copies().reachedBy(node, to);

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * task after the other, concurrently with the member.
  */
 final class SimulatedStateMachine {
-  /** Commands are applied until a captured state is written. */
+  /** Writing a captured state takes this many disk latencies. Commands are applied meanwhile. */
   private static final int CAPTURED_DISK_TIMES = 20;
 
   private final Simulator simulation;
@@ -55,7 +55,7 @@ final class SimulatedStateMachine {
   private long slowestNanos = Long.MAX_VALUE;
   private boolean hangs;
 
-  /** The first of the tasks has begun. */
+  /** Whether the first queued task has started. */
   private boolean busy;
 
   private final Files files = new Files();
@@ -107,34 +107,30 @@ final class SimulatedStateMachine {
     return state;
   }
 
-  /**
-   * Each task takes so many times as long from now on.
-   *
-   * @param longestNanos but no longer than this
-   */
+  /** Makes each task {@code factor} times slower, up to {@code longestNanos} per task. */
   void slow(long factor, long longestNanos) {
     this.factor = factor;
     slowestNanos = longestNanos;
   }
 
-  /** It does nothing from now on, or goes on with what has waited. */
+  /** Blocks or unblocks the state machine. */
   void hang(boolean hang) {
     hangs = hang;
     startTask();
   }
 
-  private void inTurn(Runnable work) {
+  private void enqueue(Runnable work) {
     Runnable task = () -> guarded(work);
     if (factor == 1 && tasks.isEmpty() && !hangs) {
       freeNanos = Math.max(freeNanos, simulation.nowNanos()) + simulation.options().applyLatency();
       simulation.scheduleAt(freeNanos, node, process.bootId(), task);
       return;
     }
-    tasks.addLast(task); // how long each takes is known when it begins
+    tasks.addLast(task); // its duration is chosen when it starts
     startTask();
   }
 
-  /** Looking at a state to compare it runs the application's code too. */
+  /** Catches failures of the application's code, which also runs when states are compared. */
   private void guarded(Runnable work) {
     try {
       work.run();
@@ -155,7 +151,7 @@ final class SimulatedStateMachine {
   }
 
   private void runTask() {
-    if (!hangs) { // else it begins again when that is over
+    if (!hangs) { // otherwise the task restarts when the state machine is unblocked
       freeNanos = simulation.nowNanos();
       tasks.getFirst().run();
       tasks.removeFirst();
@@ -166,10 +162,10 @@ final class SimulatedStateMachine {
 
   void apply(List<LogEntry> entries, List<@Nullable ClientRequest> requests) {
     invariants.handed(node, entries);
-    inTurn(() -> tell(applier.apply(entries, requests)));
+    enqueue(() -> tell(applier.apply(entries, requests)));
   }
 
-  /** An application's own exception ends the run too, and is named as such. */
+  /** Passes the applier's report to the member, or reports an exception of the application. */
   private void tell(@Nullable NodeCommand report) {
     if (report instanceof NodeCommand.StateMachineFailed failed
         && failed.cause() instanceof StateMachineFailure failure) {
@@ -182,7 +178,7 @@ final class SimulatedStateMachine {
     }
   }
 
-  /** The member is seen to stop before the run ends. */
+  /** Stops the member, and then ends the run unless the test expects the failure. */
   private void failed(long index, StateMachineFailure failure) {
     node.deliver(new NodeCommand.StateMachineFailed(index, failure.origin()));
     if (!invariants.mayFail(node)) {
@@ -191,11 +187,11 @@ final class SimulatedStateMachine {
   }
 
   void query(List<ReadRequest> reads) {
-    inTurn(() -> tell(applier.query(reads)));
+    enqueue(() -> tell(applier.query(reads)));
   }
 
   void carryOutEffects() {
-    inTurn(
+    enqueue(
         () -> {
           List<ClientRequest> done = applier.carryOut();
           if (!done.isEmpty()) {
@@ -205,22 +201,22 @@ final class SimulatedStateMachine {
   }
 
   /**
-   * @param toSend whether another member needs it
+   * @param toSend whether the snapshot is for another member
    */
   void takeSnapshot(boolean toSend) {
-    inTurn(
+    enqueue(
         () -> {
           NodeCommand report =
               toSend
-                  ? applier.takeSnapshotToSend(true, this::writeBeside)
-                  : applier.takeSnapshot(this::writeBeside);
+                  ? applier.takeSnapshotToSend(true, this::writeInBackground)
+                  : applier.takeSnapshot(this::writeInBackground);
           if (report != null) {
             written(report);
           }
         });
   }
 
-  private void writeBeside(Supplier<NodeCommand> writing) {
+  private void writeInBackground(Supplier<NodeCommand> writing) {
     process
         .storage()
         .onDisk(
@@ -252,7 +248,7 @@ final class SimulatedStateMachine {
 
   void restore(SnapshotDescriptor snapshot) {
     invariants.handed(node, snapshot);
-    inTurn(
+    enqueue(
         () -> {
           NodeCommand report = applier.restore(snapshot);
           if (report instanceof NodeCommand.Applied) {
@@ -262,7 +258,7 @@ final class SimulatedStateMachine {
         });
   }
 
-  /** The member's disk; what is written is there once that has taken its time. */
+  /** Snapshot files on the member's disk. A written file becomes durable after the disk latency. */
   private final class Files implements SnapshotFileAccess {
     private byte[] written = {};
 
@@ -289,7 +285,7 @@ final class SimulatedStateMachine {
     }
   }
 
-  /** The member's state, and the invariants that look on. */
+  /** Adapts the member's state to the applier, and reports the calls to the invariants. */
   private final class Machine implements MachineAdapter {
 
     private @Nullable LogEntry called;
@@ -322,7 +318,7 @@ final class SimulatedStateMachine {
       called = command;
       byte[] result =
           state.apply(checks.watched(context, CommandNumbers.idOf(command.payload())), command);
-      if (simulation.poison().harms(node, command)) { // what it has done by then is a half
+      if (simulation.poison().harms(node, command)) { // throws after the state has changed
         simulation.counters().add(Counters.Kind.POISONED);
         throw new IllegalStateException("simulated: no code for " + command);
       }
@@ -396,7 +392,7 @@ final class SimulatedStateMachine {
     }
   }
 
-  /** The state of this process, and what its database has. */
+  /** Commits the state to the member's {@link SimulatedDatabase}, and rolls it back from there. */
   private final class Store implements DurableState {
     private final byte[] first = written();
     private final Runnable wentBack;

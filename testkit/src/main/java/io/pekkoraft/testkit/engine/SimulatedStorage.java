@@ -15,8 +15,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The access of one process to its {@link SimulatedDisk}: recovery, the write in flight, compaction
- * and the parts of snapshots, each with a latency and with the faults that a test has ordered.
+ * Performs one process's I/O on its {@link SimulatedDisk}: recovery, log writes, compaction and snapshot transfers. It adds latency and the faults that a test injects.
  */
 public final class SimulatedStorage {
   private final Simulator simulation;
@@ -24,7 +23,7 @@ public final class SimulatedStorage {
   private final SimulatedProcess process;
   private final Checks invariants;
 
-  /** Parts of snapshots are read and stored by one actor. */
+  /** Reads and stores snapshot parts one at a time, like the single actor in production. */
   private final TaskQueue parts;
 
   private @Nullable LogBatch writing;
@@ -43,7 +42,7 @@ public final class SimulatedStorage {
     this.parts = new TaskQueue(task -> onDisk(simulation.options().diskLatency(), task));
   }
 
-  /** The disk goes on while the process is paused. */
+  /** Schedules a disk operation, which completes even while the process is paused. */
   void onDisk(long afterNanos, Runnable what) {
     simulation.schedule(
         Math.min(afterNanos * slowFactor, slowestNanos),
@@ -61,14 +60,14 @@ public final class SimulatedStorage {
   private void recovered() {
     if (node.disk().hardState().needsReadmission()) {
       invariants.expectFailure(node);
-      node.deliver(new NodeCommand.StorageFailed(Readmission.ofLostLog())); // as RecoveryCheck says
+      node.deliver(new NodeCommand.StorageFailed(Readmission.ofLostLog())); // like RecoveryCheck
       return;
     }
     node.deliver(new NodeCommand.Recovered(unloaded(node.disk().read())));
     invariants.recovered(node);
   }
 
-  /** As the journal's actor gives it. */
+  /** Applies the {@link UnloadRule} to the recovered batches, as recovery does in production. */
   private RecoveredLog unloaded(RecoveredLog log) {
     UnloadRule.Start start = new UnloadRule(simulation.settings().retainedLogBytes()).start();
     SnapshotDescriptor newest = log.newestSnapshot();
@@ -90,7 +89,7 @@ public final class SimulatedStorage {
     }
   }
 
-  // --- journal
+  // --- the log
 
   void write(long ticket, LogBatch batch) {
     if (writing != null) {
@@ -183,7 +182,7 @@ public final class SimulatedStorage {
 
   // --- faults
 
-  /** Writes begin no more, and none that has begun ends, until released. */
+  /** Blocks all log writes, including the one in flight, until {@link #releaseWrites}. */
   public void holdWrites() {
     held = true;
     tellDisk();
@@ -197,14 +196,14 @@ public final class SimulatedStorage {
     }
   }
 
-  /** The next write fails: stored or not, nobody knows. */
+  /** Makes the next write fail. Its data may still reach the disk. */
   public void failNextWrite() {
     failNext = true;
     invariants.expectFailure(node);
     tellDisk();
   }
 
-  /** A write in flight that does not end well is on the disk, or is not, instead of by chance. */
+  /** Sets whether a failed or interrupted write reaches the disk, which is otherwise random. */
   public void decideInFlight(boolean stored) {
     decided = stored;
   }
@@ -213,18 +212,14 @@ public final class SimulatedStorage {
     return decided == null ? simulation.random().nextBoolean() : decided;
   }
 
-  /**
-   * Each access takes so many times as long from now on.
-   *
-   * @param longestNanos but no longer than this
-   */
+  /** Makes each access {@code factor} times slower, up to {@code longestNanos} per access. */
   public void slowDisk(long factor, long longestNanos) {
     slowFactor = factor;
     slowestNanos = longestNanos;
     tellDisk();
   }
 
-  /** How the disk behaves; empty if it is healthy. */
+  /** Returns a description of the disk's fault, or an empty string if it is healthy. */
   String diskTrouble() {
     return failNext ? "fails" : held ? "held" : slowFactor > 1 ? slowFactor + " times slower" : "";
   }
@@ -271,7 +266,7 @@ public final class SimulatedStorage {
           String file = node.disk().receivedFile(snapshot);
           if (file == null && next == snapshot.length()) {
             simulation.counters().add(Counters.Kind.PARTS_REFUSED);
-            next = 0; // what was received is not what was announced
+            next = 0; // the content hash does not match, so start again
           }
           SnapshotDescriptor stored =
               file == null

@@ -15,7 +15,7 @@ public final class SimulatedTimers {
 
   private long lateTimerNanos;
 
-  /** So much later than it is, while it is asked whether a leader was heard long ago. */
+  /** A temporary clock offset that makes the leader's last message seem old. */
   private long aheadNanos;
 
   SimulatedTimers(Simulator simulation, SimulatedMember node, SimulatedProcess process) {
@@ -43,22 +43,21 @@ public final class SimulatedTimers {
     timers.remove(timer);
   }
 
-  /** A timer's message had to wait and comes now. */
+  /** Replaces a timer's event after a pause has deferred it. */
   void waited(Timeout timer, EventQueue.Event earlier, EventQueue.Event now) {
     if (isArmed(earlier, timer)) {
       timers.put(timer, now);
     }
   }
 
-  /** False for a timer that was cancelled or armed again since. */
+  /** Returns false if the timer was cancelled or restarted after this event was scheduled. */
   boolean isArmed(EventQueue.Event event, Timeout timer) {
     EventQueue.Event armed = timers.get(timer);
     return armed != null && armed.sequence() == event.sequence();
   }
 
   /**
-   * The election timer fires now, for a member that has waited long enough: whether it hears a
-   * leader or not. All else that it does, its own vote too, is by the right time.
+   * Fires the election timer now, even if the member has just heard from a leader. The clock jumps ahead only until the role changes, so the election itself uses the correct time.
    */
   public void fireElectionTimer() {
     if (!timers.containsKey(Timeout.ELECTION)) {

@@ -17,11 +17,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The production transport of one {@link SimulatedProcess}, on the simulated network. Nothing here
- * draws from the seed.
+ * The production transport of one {@link SimulatedProcess}, on the simulated network. This class does not use the run's random generator.
  */
 public final class SimulatedTransport implements Wires.Owner, TcpTransport.Surroundings {
-  /** So few that a slow link has to drop messages at times. */
+  /** This limit is low, so that a slow link sometimes drops messages. */
   private static final long MAX_WAITING_BYTES = 20_000;
 
   private static final int MOST_KNOWN = 100;
@@ -29,7 +28,7 @@ public final class SimulatedTransport implements Wires.Owner, TcpTransport.Surro
   private static final byte[] NO_BYTES = {};
   private static final Pieces NOTHING = Pieces.of(NO_BYTES);
 
-  /** What connections do beside messages: nothing that concerns a role, or is counted. */
+  /** An internal task of the connections. It does not reach a role, and is not counted as an event. */
   record Errand(Runnable task) implements Runnable {
     @Override
     public void run() {
@@ -37,7 +36,7 @@ public final class SimulatedTransport implements Wires.Owner, TcpTransport.Surro
     }
   }
 
-  /** A machine, as connections see it. */
+  /** Adapts a member's machine to {@link Wires.Host}. */
   private record Host(Simulator simulation, SimulatedMember node) implements Wires.Host {
     @Override
     public @Nullable Wires wires() {
@@ -79,7 +78,7 @@ public final class SimulatedTransport implements Wires.Owner, TcpTransport.Surro
     wires.listen(transport::accept);
   }
 
-  /** False if there is no connection: then Artery has to carry it. */
+  /** Returns false if there is no connection, so that the message must go through Artery. */
   boolean send(Envelope envelope) {
     NodeId to = envelope.header().to();
     return simulation.member(to) != null
@@ -90,24 +89,24 @@ public final class SimulatedTransport implements Wires.Owner, TcpTransport.Surro
     return transport.answers(peer.value());
   }
 
-  /** The process ends. Of every second one the machine does too, so that nobody is told. */
+  /** Handles a crash. Half of all crashes take the machine down too, so peers see no close. */
   void end() {
     if ((process.bootId() & 2) == 0) {
       wires.closeAll();
     }
   }
 
-  /** Present connections to that member break, and both ends hear it. */
+  /** Breaks the current connections to a member. Both ends notice. */
   public void breakOff(SimulatedMember other) {
     wires.breakOff(new Host(simulation, other));
   }
 
-  /** They carry nothing more from here, and nobody is told. */
+  /** Makes the current connections to a member drop all outgoing data. Neither end notices. */
   public void silence(SimulatedMember to) {
     wires.silence(new Host(simulation, to));
   }
 
-  // --- the process, for its connections
+  // --- Wires.Owner
 
   @Override
   public Wires.Host host() {
@@ -158,14 +157,14 @@ public final class SimulatedTransport implements Wires.Owner, TcpTransport.Surro
     return simulation.network().waitingBytes(node.index(), ((Host) to).node.index());
   }
 
-  // --- the process, for its transport
+  // --- TcpTransport.Surroundings
 
   @Override
   public void deliver(String from, ByteBuffer message) {
     throw new IllegalStateException("messages do not come as bytes here");
   }
 
-  /** Artery asks, unless the link is cut. */
+  /** Simulates the lookup of a peer's address through Artery, which fails if the link is cut. */
   @Override
   public void ask(String name) {
     SimulatedMember other = simulation.node(NodeId.of(name));

@@ -14,39 +14,36 @@ import io.pekkoraft.testkit.Operation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hears what happens in a {@link Simulator}, while it happens, in the run's own thread. It only
- * looks: a run with a listener is the same as one without.
+ * Observes the events of a {@link Simulator}, on the simulation thread. A listener must not change the run.
  */
 public interface SimulationListener {
 
   /**
-   * A copy of a message is under way.
+   * A copy of a message is in flight.
    *
-   * @param flight of this copy; given again to {@link #arrived} unless the receiver is down then
+   * @param flight the id of this copy, which is later passed to {@link #arrived} or {@link #missed}
    */
   default void underWay(long flight, Envelope envelope, long arrivesNanos) {}
 
   /** The network loses a message. */
   default void lost(Envelope envelope) {}
 
-  /** The test keeps a message back; it is under way when it is released. */
+  /** The test holds a message back. */
   default void held(Envelope envelope) {}
 
-  /** A copy of a message comes to a machine where no process runs. */
+  /** A copy of a message arrives at a machine whose process is down. */
   default void missed(long flight) {}
 
-  /** A copy that came to a paused process is handled now that it goes on, under another number. */
+  /** A message that arrived during a pause is rescheduled under the new id {@code now}. */
   default void waited(long flight, long now) {}
 
   /** A member is handed a copy of a message. */
   default void arrived(long flight, SimulatedMember node, Envelope envelope) {}
 
-  /**
-   * A member is about to handle what is no message of another one: a timer, an answer of a disk.
-   */
+  /** A member is about to handle a local event, such as a timer or a completed write. */
   default void handles(SimulatedMember node, NodeCommand command) {}
 
-  /** An entry is committed for the first time, by any member; in the order of the log. */
+  /** An entry is committed for the first time on any member. Calls come in log order. */
   default void committed(LogEntry entry) {}
 
   default void roleChanged(
@@ -54,22 +51,22 @@ public interface SimulationListener {
 
   default void leaderKnown(SimulatedMember node, NodeId leader, long term) {}
 
-  /** As {@link io.pekkoraft.role.NodeObserver#leading}. */
+  /** See {@link io.pekkoraft.role.NodeObserver#leading}. */
   default void leading(SimulatedMember node, @Nullable Leadership leadership) {}
 
   default void voteDecided(
       SimulatedMember node, NodeId candidate, boolean preVote, VoteVerdict verdict) {}
 
-  /** The message that has just arrived is not let in. */
+  /** The member rejects the message that has just arrived. */
   default void refused(SimulatedMember node, IdentityRule.Verdict verdict) {}
 
-  /** There is another machine, whose process may become a member. */
+  /** A machine was added, whose process may become a member. */
   default void joined(SimulatedMember node) {}
 
-  /** A process starts, ends, is paused or goes on. */
+  /** A process starts, ends, is paused or resumes. */
   default void processChanged(SimulatedMember node) {}
 
-  /** Something has become durable, or a disk gets slow, stands still or is well again. */
+  /** Data has become durable, or a disk fault begins or ends. */
   default void diskChanged(SimulatedMember node) {}
 
   /** Links are cut or healed. */
@@ -83,19 +80,19 @@ public interface SimulationListener {
 
   default void alarm(SimulatedMember node, String what) {}
 
-  /** Something else worth telling about one member: a crash, a start. */
+  /** A note about one member, such as a crash or a start, is added to the trace. */
   default void noted(SimulatedMember node, String text) {}
 
-  /** Something worth telling about the world: a fault, a heal. */
+  /** A note about the whole simulation, such as a network cut, is added to the trace. */
   default void notedWorld(String text) {}
 
-  /** An event is over, and so is the look at all invariants. */
+  /** An event has been handled, and all invariants have been checked. */
   default void settled(SimulatedMember node) {}
 
   /**
    * An invariant does not hold: the run ends here.
    *
-   * @param node where it was noticed, if on one member
+   * @param node the member on which the violation was detected, if any
    */
   default void violated(@Nullable SimulatedMember node, String invariant, String what) {}
 }

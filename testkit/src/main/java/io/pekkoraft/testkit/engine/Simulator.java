@@ -23,9 +23,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A whole group on virtual time, in one thread, from one seed: the production roles on a simulated
- * network, simulated disks and simulated clocks. The same seed gives the same run, bit for bit.
- * After every event its {@link Checks} look at all that can have changed.
+ * Runs a whole group on one thread and on virtual time. The production roles use a simulated network, simulated disks and simulated clocks. The same seed gives exactly the same run, and the {@link Checks} run after every event.
  */
 public final class Simulator {
   private static final int TRACE_LINES = 120;
@@ -57,12 +55,12 @@ public final class Simulator {
   private Consumer<SimulatedMember> processStarted = node -> {};
 
   /**
-   * @param size members, called a, b, c…
-   * @param witnesses so many of the members, the last ones
-   * @param others machines on the network that run no member
-   * @param drift by how much clocks run too fast or too slow, at most, as a fraction
-   * @param replay the command that runs this seed again, for the report
-   * @param checks makes the checks of this run, when it has a network and no members yet
+   * @param size the number of members, which are named a, b, c and so on
+   * @param witnesses how many of the last members are witnesses
+   * @param others the number of additional machines that run no member
+   * @param drift the largest fraction by which a clock may run fast or slow
+   * @param replay the command that repeats this run, for the failure report
+   * @param checks creates the checks. It is called before the members exist
    */
   public Simulator(
       int size,
@@ -93,17 +91,11 @@ public final class Simulator {
     }
   }
 
-  /**
-   * A process with an empty disk, which is no member yet and does not run: it has to be started and
-   * admitted.
-   */
+  /** Adds a machine with an empty disk. The caller must start it and add it to the group. */
   public SimulatedMember join() {
     return join(false);
   }
 
-  /**
-   * @param witness whether it is one
-   */
   public SimulatedMember join(boolean witness) {
     int index = nodes.size();
     String name = String.valueOf((char) ('a' + index));
@@ -129,7 +121,7 @@ public final class Simulator {
     return node;
   }
 
-  /** What is to be started beside each new process of a member. */
+  /** Sets an action that runs after each start of a member's process. */
   public void whenProcessStarts(Consumer<SimulatedMember> also) {
     processStarted = also;
   }
@@ -138,14 +130,14 @@ public final class Simulator {
     processStarted.accept(node);
   }
 
-  // --- what there is
+  // --- accessors
 
-  /** Of all members, unless they were given some of their own. */
+  /** Returns the group's settings. Individual members may override them. */
   public NodeSettings settings() {
     return settings;
   }
 
-  /** The longest that any member has. */
+  /** Returns the longest election timeout of any member. */
   public long electionTimeoutNanos() {
     return electionTimeoutNanos;
   }
@@ -154,17 +146,17 @@ public final class Simulator {
     return group;
   }
 
-  /** The members that the group was formed with. */
+  /** Returns the configuration with which the group was formed. */
   public Configuration founding() {
     return founding;
   }
 
-  /** The members that are agreed on now, in truth. */
+  /** Returns the newest configuration that any member has committed. */
   public Configuration configuration() {
     return invariants.committedMembers();
   }
 
-  /** Whether the group has agreed on this one as a member. */
+  /** Returns whether the node is in the committed configuration. */
   public boolean isMember(SimulatedMember node) {
     return configuration().member(node.id()) != null;
   }
@@ -173,12 +165,11 @@ public final class Simulator {
     return nodes;
   }
 
-  /** Whether any of them keeps no commands. */
   public boolean hasWitnesses() {
     return nodes.stream().anyMatch(node -> node.member().witness());
   }
 
-  /** Null if nobody has this name. */
+  /** Returns the member with this id, or null if there is none. */
   public @Nullable SimulatedMember member(NodeId id) {
     return byId.get(id);
   }
@@ -192,7 +183,7 @@ public final class Simulator {
   }
 
   /**
-   * @throws IllegalArgumentException if there is no such member; it says which there are
+   * @throws IllegalArgumentException if there is no such member
    */
   public SimulatedMember named(String name) {
     for (SimulatedMember node : nodes) {
@@ -208,7 +199,6 @@ public final class Simulator {
     return options;
   }
 
-  /** Sends the requests of clients and operators. */
   public SimulatedOperations operations() {
     return operations;
   }
@@ -241,17 +231,16 @@ public final class Simulator {
     return nowNanos;
   }
 
-  /** How many events there were. */
+  /** Returns the number of events so far. */
   public long events() {
     return events;
   }
 
-  /** Equal for two runs of the same seed, and different for others. */
+  /** Returns a hash of all events, which is equal for two runs with the same seed. */
   public long traceHash() {
     return trace.hash();
   }
 
-  /** Tells this one too what happens, from now on. */
   public void listen(SimulationListener listener) {
     listeners.add(listener);
   }
@@ -266,22 +255,17 @@ public final class Simulator {
     return !listeners.isEmpty();
   }
 
-  /** What the members replicate, and what is proposed to them. */
   public Workload workload() {
     return workload;
   }
 
-  /** What is broken on purpose, to see that the invariants notice. */
   public Tampering tampering() {
     return tampering;
   }
 
   // --- time
 
-  /**
-   * A run that goes on for longer makes no progress, and is stopped as a violation. The lowest
-   * limit holds.
-   */
+  /** Fails the run when it exceeds this number of events. The lowest limit that was set applies. */
   public void limitEvents(long max) {
     maxEvents = Math.min(maxEvents, max);
   }
@@ -292,16 +276,16 @@ public final class Simulator {
   }
 
   /**
-   * A message arrives, unless the connection that brings it is closed by then.
+   * Schedules the arrival of a message. The message is lost if its connection closes first.
    *
-   * @param wire null if Artery brings it
+   * @param wire the connection, or null for Artery
    */
   EventQueue.Event scheduleAt(
       long timeNanos, SimulatedMember to, Envelope envelope, Wires.@Nullable Wire wire) {
     return queue.add(timeNanos, to, EventQueue.ANY_BOOT, envelope, wire);
   }
 
-  /** What had to wait comes later. */
+  /** Reschedules an event that a pause has deferred. */
   EventQueue.Event scheduleAgain(EventQueue.Event event, long afterNanos) {
     return queue.add(
         nowNanos + afterNanos, event.node(), event.bootId(), event.what(), event.wire());
@@ -311,7 +295,7 @@ public final class Simulator {
     queue.add(nowNanos + afterNanos, null, EventQueue.ANY_BOOT, action, null);
   }
 
-  /** Lets the next event happen; false if there is none. */
+  /** Runs the next event, or returns false if there is none. */
   boolean step() {
     EventQueue.Event event = queue.poll();
     if (event == null) {
@@ -330,7 +314,7 @@ public final class Simulator {
     } else if (!node.runs(event.bootId())) {
       tellMissed(event);
     } else if (!node.defers(event)) {
-      happens(node, event);
+      dispatch(node, event);
     }
     if (events > maxEvents) {
       throw invariants.violation("a run comes to an end", events + " events");
@@ -341,7 +325,7 @@ public final class Simulator {
     return true;
   }
 
-  private void happens(SimulatedMember node, EventQueue.Event event) {
+  private void dispatch(SimulatedMember node, EventQueue.Event event) {
     Object what = event.what();
     if (what instanceof Timeout timer && !node.running().timers().isArmed(event, timer)) {
       return;
@@ -396,9 +380,9 @@ public final class Simulator {
   }
 
   /**
-   * Lets time pass until something is so.
+   * Lets time pass until the condition is true.
    *
-   * @return false if it was not so within {@code limit}
+   * @return false if the condition did not become true within {@code limit}
    */
   public boolean await(BooleanSupplier condition, Duration limit) {
     long end = nowNanos + limit.toNanos();
@@ -420,7 +404,7 @@ public final class Simulator {
     tell(listener -> listener.noted(node, text));
   }
 
-  /** Adds a line to the trace only: listeners have an event of their own for it. */
+  /** Adds a line to the trace without notifying the listeners. */
   public void trace(SimulatedMember node, String text) {
     trace.add(nowNanos, node, "* " + text);
   }
@@ -430,12 +414,12 @@ public final class Simulator {
     tell(listener -> listener.notedWorld(text));
   }
 
-  /** The command that runs this seed again. */
+  /** Returns the command that repeats this run. */
   String replay() {
     return replay;
   }
 
-  /** What a person needs to find out why. */
+  /** Returns a failure report with the replay command, the members' states and the last events. */
   public String report(String invariant, String what) {
     StringBuilder report = new StringBuilder(4096);
     report.append(invariant).append("\n  ").append(what).append("\n  at ");

@@ -8,8 +8,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a test chooses for a run of the {@link Simulator} beside the group: the transport, the
- * settings and versions of single members, and the speed of disks and state machines.
+ * The optional settings of a {@link Simulator}: the transport, the settings and versions of individual members, and the speed of disks and state machines.
  */
 public final class SimulatorOptions {
   private final RandomGenerator random;
@@ -29,7 +28,7 @@ public final class SimulatorOptions {
     this.settingsAtNextStart = node -> settings;
   }
 
-  /** Processes speak by connections of their own from their next start on, as in production. */
+  /** Makes processes use the TCP transport from their next start on, as in production. */
   public void useTransport() {
     ownTransport = true;
   }
@@ -59,8 +58,7 @@ public final class SimulatorOptions {
   }
 
   /**
-   * Members have settings of their own, asked for at each start. They may differ in heartbeats and
-   * election timeouts, which are not longer than those of {@link Simulator#settings}.
+   * Gives each member its own settings at each start. The heartbeat interval and the election timeout may vary, but no timeout may exceed that of {@link Simulator#settings}.
    */
   public void giveSettings(Function<SimulatedMember, NodeSettings> atNextStart) {
     settingsAtNextStart = atNextStart;
@@ -77,14 +75,12 @@ public final class SimulatorOptions {
   }
 
   /**
-   * Members are of several versions: at each start it is asked which features one understands. What
-   * a member says by a feature is lost on those that lack it.
+   * Simulates mixed versions by choosing a member's features at each start. A message is dropped if it uses a feature that its receiver lacks.
    */
   public void giveFeatures(ToLongFunction<SimulatedMember> atNextStart) {
     featuresAtNextStart = atNextStart;
   }
 
-  /** Whether members may be of several versions. */
   boolean versionsDiffer() {
     return featuresAtNextStart != null;
   }

@@ -62,7 +62,7 @@ public final class SimulatorRecorder extends RunRecorder implements SimulationLi
     recordCuts();
   }
 
-  /** A copy of a member, which comes later, gets a lane of its own. */
+  /** Returns the member's lane. A copied member gets a new lane when it first appears. */
   private int lane(SimulatedMember node) {
     while (recording().lanes().size() <= node.index()) {
       recording().addLane(node.id().value() + ", copied");
@@ -310,7 +310,7 @@ public final class SimulatorRecorder extends RunRecorder implements SimulationLi
     }
   }
 
-  /** Shown in the event of the member that commits it first. */
+  /** Adds the commit to the step of the member that commits the entry first. */
   @Override
   public void committed(LogEntry entry) {
     String command = simulation.workload().describe(entry.payload());
@@ -324,7 +324,7 @@ public final class SimulatorRecorder extends RunRecorder implements SimulationLi
     tell(lane(from), Sort.CLIENT, "the transfer is answered: " + outcome);
   }
 
-  // --- the end
+  // --- failures
 
   @Override
   public void violated(@Nullable SimulatedMember node, String violated, String how) {

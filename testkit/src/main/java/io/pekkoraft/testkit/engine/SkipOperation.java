@@ -7,7 +7,7 @@ import io.pekkoraft.testkit.OperatorRequest;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** An operator's wish that a command be skipped, and what became of it. */
+/** An operator's request to skip a command, with its outcome. */
 public final class SkipOperation extends OperatorRequest {
   private final SkippedEntry skip;
   private Consumer<Outcome> then = outcome -> {};
@@ -17,12 +17,12 @@ public final class SkipOperation extends OperatorRequest {
     this.skip = skip;
   }
 
-  /** Null while it waits. */
+  /** Returns the outcome, or null while the request is pending. */
   public @Nullable Outcome outcome() {
     return answer();
   }
 
-  /** Tells somebody the outcome, once. */
+  /** Passes the outcome to the listener as soon as it is known. */
   public void then(Consumer<Outcome> listener) {
     Outcome known = answer();
     if (known == null) {

@@ -4,7 +4,7 @@ import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.role.context.NodePorts;
 import java.util.function.BiFunction;
 
-/** What is broken in a simulation on purpose, to see that the invariants notice. */
+/** Breaks a simulation deliberately, to test that the invariants detect it. */
 public final class Tampering {
   private boolean confirmsEarly;
   private BiFunction<SimulatedMember, Envelope, Envelope> onArrival = (node, envelope) -> envelope;
@@ -19,7 +19,7 @@ public final class Tampering {
     return confirmsEarly;
   }
 
-  /** What a node is handed instead of what was sent to it; the invariants see what was sent. */
+  /** Changes messages before the member handles them. The invariants see the originals. */
   public void onArrival(BiFunction<SimulatedMember, Envelope, Envelope> change) {
     onArrival = change;
   }
@@ -28,7 +28,7 @@ public final class Tampering {
     return onArrival.apply(node, sent);
   }
 
-  /** What a node stands on instead of honest ports. */
+  /** Replaces the ports of each new process. */
   public void withPorts(BiFunction<SimulatedMember, NodePorts, NodePorts> change) {
     ports = change;
   }

@@ -4,13 +4,13 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;
 
-/** An actor that waits for its disk: one task after the other, each begun when the last is done. */
+/** Runs disk tasks one at a time, like an actor that blocks on I/O. */
 final class TaskQueue {
   private final Consumer<Runnable> disk;
   private final Deque<Runnable> tasks = new ArrayDeque<>();
 
   /**
-   * @param disk lets the end of a task happen as late as the disk is slow when it begins
+   * @param disk runs its argument after the current disk latency
    */
   TaskQueue(Consumer<Runnable> disk) {
     this.disk = disk;

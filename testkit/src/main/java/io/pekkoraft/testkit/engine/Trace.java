@@ -26,7 +26,7 @@ final class Trace {
   private long hash;
 
   /**
-   * @param commands an application's command in words, from the payload of an entry; empty for none
+   * @param commands describes the command in a payload, or returns an empty string if there is none
    */
   Trace(int lines, Function<byte[], String> commands) {
     ring = new Line[lines];
@@ -42,7 +42,7 @@ final class Trace {
     hash = Long.rotateLeft(hash ^ (value * 0x9E3779B97F4A7C15L), 29) * 0xBF58476D1CE4E5B9L;
   }
 
-  /** Mixes in what has happened at a node, and what came of it. */
+  /** Mixes an event and the member's resulting state into the hash. */
   void mix(long nowNanos, SimulatedMember node, Object what) {
     mix(nowNanos);
     long kind = what instanceof Envelope envelope ? envelope.message().term() : 1;
@@ -57,7 +57,7 @@ final class Trace {
     return hash;
   }
 
-  /** The newest lines, oldest first. */
+  /** Returns the most recent lines, oldest first. */
   List<String> lines() {
     List<String> lines = new ArrayList<>();
     for (long i = Math.max(0, count - ring.length); i < count; i++) {

@@ -3,12 +3,12 @@ package io.pekkoraft.testkit.engine;
 import java.util.SplittableRandom;
 
 /**
- * How a direction of a link treats messages.
+ * The loss, duplication and delay of messages on a one-way link.
  *
- * @param drop the share that is lost
- * @param duplicate the share that comes twice; of those, the same share comes three times
- * @param reorder whether one may overtake another
- * @param tail the share that is late by up to {@code tailNanos} more
+ * @param drop the probability that a message is lost
+ * @param duplicate the probability of a second copy, and then of a third
+ * @param reorder whether messages may overtake each other
+ * @param tail the probability of an additional delay of up to {@code tailNanos}
  */
 public record Weather(
     double drop,
@@ -21,14 +21,14 @@ public record Weather(
   private static final long NANOS_PER_MS = 1_000_000;
   private static final long LATEST_NANOS = 10_000 * NANOS_PER_MS;
 
-  /** As a good network is. */
+  /** A healthy link. */
   public static final Weather CALM =
       new Weather(0, 0, false, NANOS_PER_MS / 2, 5 * NANOS_PER_MS, 0, 0);
 
   /** Nothing arrives, as when a queue overflows. */
   public static final Weather LOST = new Weather(1, 0, false, NANOS_PER_MS / 2, NANOS_PER_MS, 0, 0);
 
-  /** Losses up to 30 %, doubles up to 50 %, delays up to 400 ms, some of 10 s; mostly not all. */
+  /** Returns random conditions: up to 30% loss, up to 50% duplicates, and delays of up to 400 ms with outliers of up to 10 s. */
   public static Weather any(SplittableRandom random) {
     double drop = random.nextInt(3) == 0 ? random.nextDouble() * 0.3 : 0;
     double duplicate = random.nextInt(3) == 0 ? random.nextDouble() * 0.5 : 0;

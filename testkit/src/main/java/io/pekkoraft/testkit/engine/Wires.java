@@ -16,49 +16,49 @@ import org.jspecify.annotations.Nullable;
 /**
  * The connections of a process on a simulated network. A message on a connection is subject to the
  * network's faults like any other. Control signals between the two ends take a fixed time, so that
- * they draw nothing from the seed.
+ * they consume no random numbers.
  */
 @InternalApi
 public final class Wires implements Connections {
-  /** How long that takes one way. */
+  /** The one-way delay of a control signal. */
   public static final long DELAY_NANOS = 300_000;
 
-  /** A machine, whatever runs on it. */
+  /** A machine, which outlives its processes. */
   public interface Host {
 
-    /** Those of the process that runs there now; null if none does. */
+    /** Returns the connections of the running process, or null if there is no process. */
     @Nullable Wires wires();
 
-    /** Whether nothing that is sent from here arrives there. */
+    /** Returns whether the link to the given machine is cut. */
     boolean isCut(Host to);
   }
 
-  /** One start of a process. */
+  /** The process that owns the connections, from its start to its end. */
   public interface Owner {
     Host host();
 
-    /** The machine of this name. */
+    /** Returns the machine with this name. */
     Host host(String name);
 
-    /** Whether the process has ended. */
+    /** Returns whether the process has ended. */
     boolean isOver();
 
-    /** Does something as this process, when it does not stand still. */
+    /** Runs a task in this process now, or when it resumes if it is paused. */
     void run(Runnable task);
 
-    /** The same, when all that runs now is done. */
+    /** Runs a task in this process after the current task. */
     void execute(Runnable task);
 
-    /** The same at a later time, by the clock of this process. */
+    /** Runs a task in this process after a delay on its own clock. */
     void after(long ownNanos, Runnable task);
 
-    /** Something that happens in the world, whatever becomes of this process. */
+    /** Runs a task after a delay, even if this process is paused or has ended. */
     void outside(long afterNanos, Runnable what);
 
-    /** A message leaves by a connection; {@link Wire#carried} is to be called when it arrives. */
+    /** Sends a message on a connection, and calls {@link Wire#carried} when it arrives. */
     void send(Host to, OutgoingMessage letter, Wire by);
 
-    /** How many bytes of messages to there have not left yet. */
+    /** Returns the number of bytes that are queued for the given machine. */
     default long waitingBytes(Host to) {
       return 0;
     }
@@ -69,18 +69,15 @@ public final class Wires implements Connections {
   private final Set<Wire> open = new LinkedHashSet<>();
   private @Nullable Function<Connection, Connection.Listener> acceptor;
 
-  /**
-   * @param port by which others find this start of the process
-   */
   public Wires(Owner owner, int port) {
     this.owner = owner;
     this.port = port;
   }
 
   /**
-   * From now on others can connect.
+   * Starts to accept connections.
    *
-   * @param accept is told of each connection, and says who hears of it
+   * @param accept returns the listener for each new connection
    */
   public void listen(Function<Connection, Connection.Listener> accept) {
     acceptor = accept;
@@ -118,17 +115,17 @@ public final class Wires implements Connections {
     owner.outside(DELAY_NANOS, () -> near.hear(Connection.Listener::opened));
   }
 
-  /** The process ends, and its machine tells the others so. */
+  /** Closes all connections, as the operating system does when a process ends. */
   public void closeAll() {
     List.copyOf(open).forEach(Wire::close);
   }
 
-  /** Present connections to that machine carry nothing more from here; nobody is told. */
+  /** Makes the current connections to a machine drop all outgoing data. Neither end notices. */
   public void silence(Host to) {
     open.stream().filter(wire -> wire.leadsTo(to)).forEach(wire -> wire.silent = true);
   }
 
-  /** Present connections to that machine break, and both ends hear it. */
+  /** Breaks the current connections to a machine. Both ends notice. */
   public void breakOff(Host to) {
     List.copyOf(open).stream()
         .filter(wire -> wire.leadsTo(to))
@@ -179,7 +176,7 @@ public final class Wires implements Connections {
       return other != null && other.owner().host().equals(host);
     }
 
-    /** Whether what is sent now is lost for sure. */
+    /** Returns whether the connection is open but drops all outgoing data. */
     public boolean isSilent() {
       return silent && !closed;
     }
@@ -205,7 +202,7 @@ public final class Wires implements Connections {
       }
       Host there = to.owner().host();
       if (owner.host().isCut(there)) {
-        silent = true; // what comes later would wait for what is lost
+        silent = true; // TCP delivers no data behind a lost segment
         return;
       }
       owner.outside(
@@ -214,7 +211,7 @@ public final class Wires implements Connections {
             if (!to.owner().isOver()) {
               what.accept(to);
             } else if (there.wires() != null) {
-              breaks("unknown there"); // to a machine that lost its power and is back
+              breaks("unknown there"); // the peer has rebooted and resets the connection
             }
           });
     }
@@ -230,7 +227,7 @@ public final class Wires implements Connections {
     /**
      * A message has arrived at the other end.
      *
-     * @return false if that is closed: nobody hears it
+     * @return false if that end is closed, so that the message is lost
      */
     public boolean carried() {
       Wire to = other;

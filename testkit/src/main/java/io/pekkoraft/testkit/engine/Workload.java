@@ -16,26 +16,25 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** What the members of a simulation replicate, and what is proposed to them. */
+/** Creates the state machines of a simulation, and the commands that its clients propose. */
 public final class Workload {
-  /** Of a command in words, so that a line can be read. */
-  private static final int LONGEST = 80;
+  private static final int MAX_DESCRIPTION_LENGTH = 80;
 
   private int ballastBytes;
   private IntFunction<SimulatedState> states =
       version -> new HashedState(false, version, ballastBytes);
 
-  /** What members know that were upgraded; the others know {@code usualVersion}. */
+  /** The state machine versions of upgraded members. The others use {@code usualVersion}. */
   private final Map<NodeId, Integer> versions = new HashMap<>();
 
   private int usualVersion = 1;
 
-  /** The newest that each has known in any of its runs. */
+  /** The highest version that each member has ever run. */
   private final Map<NodeId, Integer> known = new HashMap<>();
 
   private final Map<NodeId, Supplier<? extends StateMachine>> upgraded = new HashMap<>();
 
-  /** In place of them, where each member has a state machine of its own. */
+  /** Creates the state of a given member. If set, it overrides {@code states}. */
   private @Nullable Function<NodeId, ApplicationState> ofMembers;
 
   private boolean application;
@@ -44,18 +43,18 @@ public final class Workload {
   private @Nullable Function<RandomGenerator, byte[]> commands;
   private Function<byte[], String> words = BytesText::of;
 
-  /** Commands are those of a coordination table, behind their numbers. */
+  /** Applies the commands to a coordination table. */
   public void useTables() {
     states = version -> new HashedState(true, version, ballastBytes);
   }
 
-  /** What a member replicates, in place of a hash over its commands; asked at each start. */
+  /** Replaces the default hashed state with an application's state, created at each start. */
   public void runApplication(Supplier<ApplicationState> newState) {
     states = version -> newState.get();
     application = true;
   }
 
-  /** The same, given the member that starts. */
+  /** Like {@link #runApplication}, with the id of the starting member. */
   public void runApplicationOf(Function<NodeId, ApplicationState> newState) {
     ofMembers = newState;
     application = true;
@@ -65,7 +64,7 @@ public final class Workload {
     return application;
   }
 
-  /** Members write the states of their hashes while they go on. */
+  /** Makes members capture their states, and write snapshots in the background. */
   public void capture() {
     captures = true;
   }
@@ -74,7 +73,7 @@ public final class Workload {
     return captures;
   }
 
-  /** Snapshots of hashes have so many bytes more. */
+  /** Pads the snapshots of hashed states with this many bytes. */
   public void enlarge(int bytes) {
     ballastBytes = bytes;
   }
@@ -88,37 +87,37 @@ public final class Workload {
     return onDisk;
   }
 
-  /** One alone: the others have the state. */
+  /** Returns true for at most one member, so that the others always keep the state. */
   public boolean mayLoseState(SimulatedMember node) {
     return onDisk && node.index() == 1;
   }
 
-  /** What is proposed where any command will do, in place of zeros. */
+  /** Sets the generator of commands. By default, generated commands consist of zeros. */
   public void proposeBesides(Function<RandomGenerator, byte[]> newCommand) {
     commands = newCommand;
   }
 
-  /** False if any command might be wrong for the application. */
+  /** Returns false if an application runs but has no command generator. */
   public boolean hasCommands() {
     return !application || commands != null;
   }
 
   /**
-   * A command where any will do.
+   * Generates a command.
    *
-   * @param bytes how long, unless the application says what its commands are
+   * @param bytes the command's size, which is ignored if a generator is set
    */
   byte[] anyCommand(RandomGenerator random, int bytes) {
     Function<RandomGenerator, byte[]> own = commands;
     return own == null ? new byte[bytes] : own.apply(random);
   }
 
-  /** What a person reads in place of a command's bytes. */
+  /** Sets the function that describes commands in traces and pictures. */
   public void describeBy(Function<byte[], String> inWords) {
     words = inWords;
   }
 
-  /** The application's command in a payload, for a person; empty if no application runs. */
+  /** Describes the command in a payload, or returns an empty string if no application runs. */
   String describe(byte[] payload) {
     if (!application || payload.length < Long.BYTES) {
       return "";
@@ -132,32 +131,30 @@ public final class Workload {
   }
 
   private static String shortened(String text, byte[] command) {
-    if (text.length() <= LONGEST) {
+    if (text.length() <= MAX_DESCRIPTION_LENGTH) {
       return text;
     }
     long hash = ChainHash.xxh64(command, 0, command.length, 0);
-    return "%s... (%d B, hash %016x)".formatted(text.substring(0, LONGEST), command.length, hash);
+    return "%s... (%d B, hash %016x)".formatted(text.substring(0, MAX_DESCRIPTION_LENGTH), command.length, hash);
   }
 
-  /**
-   * From its next start on the state of this member knows that version, where commands are hashed.
-   */
+  /** Sets the version of a member's hashed state, from its next start on. */
   public void upgrade(NodeId member, int version) {
     versions.put(member, version);
   }
 
-  /** The same for all, also those that join later. */
+  /** Sets the version for all members, including those that join later. */
   public void upgradeAll(int version) {
     versions.clear();
     usualVersion = version;
   }
 
-  /** Whether a member has had a state machine that knows this version. */
+  /** Returns whether the member has ever run a state machine that supports this version. */
   public boolean hasKnown(NodeId member, int version) {
     return known.getOrDefault(member, 0) >= version;
   }
 
-  /** From its next start on this member has another state machine of the application. */
+  /** Replaces a member's application state machine, from its next start on. */
   public void upgrade(NodeId member, Supplier<? extends StateMachine> newStateMachine) {
     if (!application) {
       throw new IllegalStateException(

@@ -12,9 +12,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a test puts on the disks of members that are down, as if it came from leaders that there
- * were before. A leader writes one entry at an index: so members that are given the same commands
- * have the same entries.
+ * Writes logs to the disks of members that are down, as if earlier leaders had replicated them. As in Raft, all members must get the same entry for the same index and term.
  */
 public final class WrittenLogs {
   private final Simulator simulation;
@@ -32,9 +30,9 @@ public final class WrittenLogs {
   }
 
   /**
-   * Adds an entry behind the last.
+   * Appends an entry.
    *
-   * @param command null for an entry without one, as each leader begins with
+   * @param command the command, or null for a no-op entry
    */
   public void add(SimulatedMember node, long term, byte @Nullable [] command) {
     SimulatedDisk disk = diskOf(node);
@@ -79,7 +77,7 @@ public final class WrittenLogs {
                 entry.payload(), Long.BYTES, entry.payload().length, command, 0, command.length);
   }
 
-  /** A term, and perhaps a vote in it. */
+  /** Writes the current term, and optionally a vote. */
   public void setTerm(SimulatedMember node, long term, @Nullable NodeId vote) {
     SimulatedDisk disk = diskOf(node);
     HardState before = disk.hardState();

@@ -5,7 +5,7 @@ import io.pekkoraft.testkit.engine.SimulatedMember;
 import io.pekkoraft.testkit.engine.Simulator;
 import io.pekkoraft.testkit.invariant.Invariants;
 
-/** L6: a follower that lacks what is committed gets nearer to it, as its own disk shows. */
+/** Checks L6: the disk of a follower that lacks committed entries must show progress. */
 final class CatchingUp {
   private static final int ELECTION_TIMEOUTS = 10;
   private static final long GAP_NANOS = 200_000_000;
@@ -21,7 +21,7 @@ final class CatchingUp {
     this.sinceNanos = new long[progress.length];
   }
 
-  /** Looks now and then; called after every event. */
+  /** Called after every event, but checks only at intervals. */
   void look() {
     if (simulation.nowNanos() < nextLookNanos) {
       return;
@@ -38,14 +38,14 @@ final class CatchingUp {
 
   private void look(SimulatedMember node, NodeState leader) {
     long commit = leader.commitIndex();
-    boolean there =
+    boolean caughtUp =
         node.isOut()
             || !simulation.isMember(node)
             || node.disk().snapshotIndex() >= commit
             || node.disk().holds(commit, leader.log().hashAt(commit));
     long now = node.disk().lastIndex() + node.disk().snapshotIndex() + node.disk().receivedBytes();
     int index = node.index();
-    if (there || now != progress[index] || sinceNanos[index] == 0) {
+    if (caughtUp || now != progress[index] || sinceNanos[index] == 0) {
       progress[index] = now;
       sinceNanos[index] = simulation.nowNanos();
       return;

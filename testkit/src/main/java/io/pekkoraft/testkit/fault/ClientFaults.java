@@ -12,7 +12,7 @@ final class ClientFaults {
 
   private ClientFaults() {}
 
-  /** A command through any member; at times many at once. */
+  /** Proposes a command, or occasionally a burst of commands, through random members. */
   static String commands(World world, SplittableRandom random) {
     int count = random.nextInt(20) == 0 ? random.nextInt(5, 60) : 1;
     for (int i = 0; i < count; i++) {
@@ -22,7 +22,7 @@ final class ClientFaults {
     return "";
   }
 
-  /** Reads of all kinds, through any members; at times many at once. */
+  /** Sends reads with random consistency levels, occasionally in a large burst. */
   static String reads(World world, SplittableRandom random) {
     int count = random.nextInt(10) == 0 ? random.nextInt(5, 40) : random.nextInt(1, 4);
     for (int i = 0; i < count; i++) {
@@ -40,7 +40,7 @@ final class ClientFaults {
     return "";
   }
 
-  /** Short deadlines, and again through somebody else. */
+  /** Proposes commands with short timeouts, and retries them through other members. */
   static String retries(World world, SplittableRandom random) {
     for (int i = random.nextInt(1, 8); i > 0; i--) {
       long timeout = random.nextLong(NANOS_PER_MS, 200 * NANOS_PER_MS);
@@ -56,7 +56,7 @@ final class ClientFaults {
     return world.name(member) + ": " + bytes + " bytes";
   }
 
-  /** Half again as much as may wait to be committed, at once. */
+  /** Proposes a burst of up to 1.5 times the limit for uncommitted bytes. */
   static @Nullable String flood(World world, SplittableRandom random) {
     int leader = world.leader();
     if (leader == World.NOBODY) {
@@ -70,7 +70,7 @@ final class ClientFaults {
     return world.name(leader) + ": " + count + " commands";
   }
 
-  /** As large as a command may be, one after the other. */
+  /** Proposes a series of commands of the maximum size. */
   static String huge(World world, SplittableRandom random) {
     int member = world.victim(random);
     int count = random.nextInt(2, 20);
@@ -82,7 +82,7 @@ final class ClientFaults {
     return world.name(member) + ": " + count + " commands";
   }
 
-  /** Mostly away from the leader. */
+  /** Requests a leadership transfer, usually from the current leader. */
   static String transfer(World world, SplittableRandom random) {
     int leader = world.leader();
     int from = leader != World.NOBODY && random.nextInt(8) > 0 ? leader : world.any(random);

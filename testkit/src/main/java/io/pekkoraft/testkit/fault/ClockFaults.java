@@ -9,7 +9,7 @@ final class ClockFaults {
 
   private ClockFaults() {}
 
-  /** Timers fire late, the clock is right: a machine with too much to do. */
+  /** Makes timers fire late while the clock stays correct, as on an overloaded machine. */
   static String lateTimers(World world, SplittableRandom random) {
     int member = world.victim(random);
     long upTo = random.nextLong(20 * NANOS_PER_MS, 1_500 * NANOS_PER_MS);
@@ -18,7 +18,7 @@ final class ClockFaults {
     return world.name(member) + " by up to " + upTo / NANOS_PER_MS + " ms";
   }
 
-  /** As on a virtual machine that is suspended. Breaks the bound, so only where that is broken. */
+  /** Stops a clock, as on a suspended VM. Applies only to runs that exceed the drift bound anyway. */
   static @Nullable String stopClock(World world, SplittableRandom random) {
     int member = world.victim(random);
     if (!world.stopClock(member)) {

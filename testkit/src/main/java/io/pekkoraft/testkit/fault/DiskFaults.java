@@ -3,7 +3,7 @@ package io.pekkoraft.testkit.fault;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** Faults of disks, as the journal and the snapshot files show them. */
+/** Disk faults that affect the log and the snapshot files. */
 final class DiskFaults {
   private static final long NANOS_PER_MS = 1_000_000;
 
@@ -59,7 +59,7 @@ final class DiskFaults {
     return world.name(member);
   }
 
-  /** From ten seconds to for ever, as a volume that has lost its server. */
+  /** Blocks writes for 10 to 100 s, like a network volume that has lost its server. */
   static @Nullable String hang(World world, SplittableRandom random) {
     int member = world.victim(random);
     if (!world.isRunning(member)) {
@@ -93,7 +93,7 @@ final class DiskFaults {
     return world.name(member);
   }
 
-  /** Found when the log is read at the next start. */
+  /** Corrupts the log, which the member detects at its next start. */
   static @Nullable String damage(World world, SplittableRandom random) {
     int member = world.any(random);
     if (!world.damage(member)) {
@@ -103,7 +103,7 @@ final class DiskFaults {
     return world.name(member);
   }
 
-  /** The member's name comes back with nothing on disk, as another incarnation. */
+  /** Restarts a member with an empty disk and a new incarnation. */
   static @Nullable String wipe(World world, SplittableRandom random) {
     int member = world.any(random);
     if (!world.wipe(member)) {

@@ -2,15 +2,15 @@ package io.pekkoraft.testkit.fault;
 
 import java.util.SplittableRandom;
 
-/** Something that happens to a group, from the outside. */
+/** A fault or another external event that a random run applies to a group. */
 @FunctionalInterface
 interface Fault {
 
   /**
-   * Strikes now; what it lasts for, it lets go by {@link World#later}.
+   * Applies the fault now. A temporary fault schedules its own end with {@link World#later}.
    *
-   * @param random of this strike alone: the same numbers in every run
-   * @return what it did, to whom; null if there was nothing to strike at: then it does not count
+   * @param random a generator for this step alone, so that other steps do not affect its numbers
+   * @return a description of the effect, or null if the fault found no target
    */
   @org.jspecify.annotations.Nullable
   String strike(World world, SplittableRandom random);

@@ -3,16 +3,16 @@ package io.pekkoraft.testkit.fault;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 
-/** Corrupts the bytes of a message so that they are no valid message. */
+/** Corrupts serialized messages. */
 public final class ForeignBytes {
   private static final int MOST_NOISE = 200;
 
   private ForeignBytes() {}
 
   /**
-   * One bit is another, the end is missing, or it is noise.
+   * Flips one bit, truncates the message, or replaces it with random bytes.
    *
-   * @param message of at least one byte; may be changed
+   * @param message a non-empty array, which may be modified
    */
   public static byte[] malformed(byte[] message, SplittableRandom random) {
     int kind = random.nextInt(3);
@@ -28,7 +28,7 @@ public final class ForeignBytes {
     return noise;
   }
 
-  /** A frame of a version that cannot be read here. */
+  /** Changes the frame's version to an unsupported one. */
   public static byte[] ofOtherVersion(byte[] message, SplittableRandom random) {
     message[1] += (byte) (random.nextBoolean() ? 1 : -1);
     return message;

@@ -55,7 +55,7 @@ public enum ForeignHeader {
       return to(header, header.toIncarnation(), header.toLife() ^ 2);
     }
   },
-  /** Of somebody who is no member; what such a one asks for a vote is judged, not dropped. */
+  /** A sender that is not a member. Its vote requests are processed rather than dropped. */
   NON_MEMBER {
     @Override
     Header of(Header header, long stranger) {
@@ -66,17 +66,17 @@ public enum ForeignHeader {
   private static final int TERMS_LATER = 105;
 
   /**
-   * @param header as a member has sent it
-   * @param stranger the boot id of a sender that is no member
+   * @param header a valid header
+   * @param stranger the boot id to use for a sender that is not a member
    */
   abstract Header of(Header header, long stranger);
 
-  /** A message with such a header. */
+  /** Returns a copy of the message with this kind of header. */
   public Envelope of(Envelope sent, long stranger) {
     return new Envelope(of(sent.header(), stranger), sent.message());
   }
 
-  /** The same of a much later term: believed by mistake, it would show. */
+  /** Returns a copy with this kind of header and a much higher term, so that accepting it has a visible effect. */
   public Envelope later(Envelope sent, long stranger) {
     PeerMessage message = sent.message();
     return new Envelope(

@@ -26,7 +26,7 @@ final class ForeignMessages {
 
   private ForeignMessages() {}
 
-  /** Delivers some of the newest messages, changed, to those they were meant for. */
+  /** Delivers modified copies of some recent messages to their original receivers. */
   private static @Nullable String deliver(
       World world, SplittableRandom random, UnaryOperator<@Nullable Envelope> change) {
     List<Envelope> recent = world.recent();
@@ -61,11 +61,11 @@ final class ForeignMessages {
     return deliver(
         world,
         random,
-        sent -> saysWhoIsMember(sent) ? null : ForeignHeader.OTHER_INCARNATION.later(sent, 0));
+        sent -> isMembershipNotice(sent) ? null : ForeignHeader.OTHER_INCARNATION.later(sent, 0));
   }
 
-  /** Believed of anybody: a member that lags has to. */
-  private static boolean saysWhoIsMember(Envelope sent) {
+  /** Membership notices are accepted from any sender, because a lagging member depends on them. */
+  private static boolean isMembershipNotice(Envelope sent) {
     return sent.message() instanceof Introduction || sent.message() instanceof Removed;
   }
 
@@ -83,15 +83,14 @@ final class ForeignMessages {
   }
 
   /**
-   * Anything of somebody who is no member, but no request for a vote, which is judged by its term
-   * and log.
+   * Delivers messages from a non-member. A vote request is replaced by a pre-vote request, because members process vote requests from any sender.
    */
   static @Nullable String nonMember(World world, SplittableRandom random) {
     return deliver(
         world,
         random,
         sent -> {
-          if (saysWhoIsMember(sent)) {
+          if (isMembershipNotice(sent)) {
             return null;
           }
           long bootId = random.nextLong() | 1;
@@ -105,8 +104,7 @@ final class ForeignMessages {
   }
 
   /**
-   * A term that would block the group for ever, and one that only is far away; the latter by a
-   * candidate with an empty log.
+   * Delivers either messages with a term beyond the limit, which would block the group forever, or vote requests with a very high but valid term and an empty log.
    */
   static @Nullable String termBomb(World world, SplittableRandom random) {
     boolean absurd = random.nextBoolean();
@@ -126,12 +124,10 @@ final class ForeignMessages {
         });
   }
 
-  /** Bits flipped, cut short, or anything at all. */
   static @Nullable String malformed(World world, SplittableRandom random) {
     return bytes(world, random, bytes -> ForeignBytes.malformed(bytes, random));
   }
 
-  /** A frame of a version that cannot be read here. */
   static @Nullable String wrongVersion(World world, SplittableRandom random) {
     return bytes(world, random, bytes -> ForeignBytes.ofOtherVersion(bytes, random));
   }

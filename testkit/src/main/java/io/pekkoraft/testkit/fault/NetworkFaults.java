@@ -73,7 +73,7 @@ final class NetworkFaults {
     return world.name(leader);
   }
 
-  /** It goes on speaking, and hears nobody. */
+  /** Drops all messages to the leader, which can still send. */
   static @Nullable String deafLeader(World world, SplittableRandom random) {
     int leader = world.leader();
     if (leader == World.NOBODY) {
@@ -84,7 +84,7 @@ final class NetworkFaults {
     return world.name(leader);
   }
 
-  /** It hears its leader, and nobody hears it. */
+  /** Drops all messages from a follower, which can still receive. */
   static @Nullable String muteFollower(World world, SplittableRandom random) {
     int follower = world.follower(random);
     if (follower == World.NOBODY) {
@@ -109,7 +109,7 @@ final class NetworkFaults {
     return what.length() == 0 ? null : what.toString();
   }
 
-  /** Two halves that only one member can reach both of. */
+  /** Partitions the network, except for one member that reaches both sides. */
   static @Nullable String bridge(World world, SplittableRandom random) {
     int bridge = world.any(random);
     int side = random.nextInt(1 << world.size());
@@ -126,12 +126,12 @@ final class NetworkFaults {
     return cut[0] ? world.name(bridge) : null;
   }
 
-  /** Each member reaches the one before and the one after it, in some order. */
+  /** Arranges the members in a random line, in which each reaches only its neighbours. */
   static @Nullable String chain(World world, SplittableRandom random) {
     return line(world, random, false);
   }
 
-  /** The same, and the last reaches the first. */
+  /** Like {@link #chain}, but the two ends also reach each other. */
   static @Nullable String ring(World world, SplittableRandom random) {
     return line(world, random, true);
   }
@@ -139,7 +139,7 @@ final class NetworkFaults {
   private static @Nullable String line(World world, SplittableRandom random, boolean closed) {
     int size = world.size();
     if (size < (closed ? 4 : 3)) {
-      return null; // a ring of three is whole
+      return null; // all members would still be connected
     }
     int[] place = shuffled(size, random);
     forAllLinks(
@@ -164,7 +164,7 @@ final class NetworkFaults {
     return order;
   }
 
-  /** A link that comes and goes, each time for a tenth to three election timeouts. */
+  /** Cuts and heals a link repeatedly, with a period of 0.1 to 3 election timeouts. */
   static @Nullable String flap(World world, SplittableRandom random) {
     int one = world.victim(random);
     int other = (one + 1 + random.nextInt(Math.max(1, world.size() - 1))) % world.size();
@@ -197,12 +197,12 @@ final class NetworkFaults {
 
   // --- connections
 
-  /** Between one member and another, or all others: both ends hear it. */
+  /** Breaks a member's connections to one peer or to all peers. Both ends notice. */
   static @Nullable String breakConnections(World world, SplittableRandom random) {
     return connections(world, random, world::breakConnections);
   }
 
-  /** As when a firewall has forgotten them: one way, which leaves them half open, or both ways. */
+  /** Silently drops the data of connections in one or both directions, as a firewall may. */
   static @Nullable String silenceConnections(World world, SplittableRandom random) {
     boolean both = random.nextBoolean();
     return connections(
@@ -230,16 +230,16 @@ final class NetworkFaults {
     return world.name(member) + "-" + (only == World.NOBODY ? "all" : world.name(only));
   }
 
-  // --- weather
+  // --- link conditions
 
-  /** Other delays, losses and doubles on all links from now on. */
+  /** Gives all links new random rates of delay, loss and duplication. */
   static String weather(World world, SplittableRandom random) {
     Weather weather = Weather.any(random);
     forAllLinks(world, (from, to) -> world.weather(from, to, weather));
     return weather.toString();
   }
 
-  /** What one member sends, or what it is sent, takes long and overtakes itself. */
+  /** Delays and reorders either the outgoing or the incoming messages of one member. */
   static String lag(World world, SplittableRandom random) {
     int member = world.victim(random);
     boolean sending = random.nextBoolean();
@@ -253,7 +253,7 @@ final class NetworkFaults {
     return world.name(member) + " up to " + max / NANOS_PER_MS + " ms";
   }
 
-  /** What a member sends takes its time: a heartbeat waits behind a snapshot. */
+  /** Limits a member's outgoing bandwidth, so that heartbeats queue behind snapshots. */
   static String throttle(World world, SplittableRandom random) {
     int member = world.victim(random);
     long bytesPerSecond = random.nextLong(20_000, random.nextBoolean() ? 60_000 : 1_000_000);
@@ -262,7 +262,7 @@ final class NetworkFaults {
     return world.name(member) + " to " + bytesPerSecond + " B/s";
   }
 
-  /** All that is sent on a link is lost for a moment, as when a queue overflows. */
+  /** Briefly drops all messages on a link, as when a queue overflows. */
   static @Nullable String burstLoss(World world, SplittableRandom random) {
     int from = world.victim(random);
     int to = world.any(random);
@@ -277,7 +277,7 @@ final class NetworkFaults {
     return world.name(from) + "->" + world.name(to);
   }
 
-  /** What was sent lately comes once more, each message at its own time, some of it very late. */
+  /** Delivers recent messages again, each after a random delay of up to 15 s. */
   static @Nullable String replay(World world, SplittableRandom random) {
     List<Envelope> recent = world.recent();
     for (Envelope sent : recent) {
@@ -287,11 +287,10 @@ final class NetworkFaults {
     return recent.isEmpty() ? null : recent.size() + " messages";
   }
 
-  // --- and load
+  // --- cuts combined with load
 
   /**
-   * A leader, with fewer than a majority, is cut off and gets many commands: a tail that nobody
-   * else has. When it comes back, the member that leads by then is gone.
+   * Isolates a leader in a minority and sends it many commands, which it appends but cannot commit. When the network heals, the new leader may crash.
    */
   static String strand(World world, SplittableRandom random) {
     int leader = world.victim(random);

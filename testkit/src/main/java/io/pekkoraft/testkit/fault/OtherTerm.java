@@ -31,7 +31,7 @@ import io.pekkoraft.message.SnapshotPart;
 import io.pekkoraft.message.SnapshotWanted;
 import io.pekkoraft.message.WakeUp;
 
-/** A message as it would be in another term. */
+/** Copies a message with another term. */
 record OtherTerm(long term) implements PeerMessage.Visitor<PeerMessage> {
 
   @Override

@@ -4,7 +4,7 @@ import io.pekkoraft.testkit.engine.Weather;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** Faults of processes and of what they run. */
+/** Faults of processes and their state machines. */
 final class ProcessFaults {
   private static final long NANOS_PER_MS = 1_000_000;
 
@@ -23,12 +23,12 @@ final class ProcessFaults {
     return world.name(member) + " for " + downNanos / NANOS_PER_MS + " ms";
   }
 
-  /** A new process at the same address, before anybody can have noticed. */
+  /** Restarts a process before the other members can notice the crash. */
   static @Nullable String quickRestart(World world, SplittableRandom random) {
     return crash(world, world.victim(random), random.nextLong(200 * NANOS_PER_MS));
   }
 
-  /** All lose what is not durable, at one instant. */
+  /** Crashes all members at the same instant. */
   static String powerLoss(World world, SplittableRandom random) {
     for (int member = 0; member < world.size(); member++) {
       if (world.isRunning(member)) {
@@ -38,7 +38,7 @@ final class ProcessFaults {
     return "all";
   }
 
-  /** From a tenth of a second to half a minute. */
+  /** Pauses a process for 0.1 to 30 s. */
   static @Nullable String pause(World world, SplittableRandom random) {
     int member = world.victim(random);
     if (!world.isRunning(member)) {
@@ -53,13 +53,12 @@ final class ProcessFaults {
     return world.name(member) + " for " + duration / NANOS_PER_MS + " ms";
   }
 
-  /** Its machine is off, for longer than any restart takes. */
+  /** Keeps a member down for much longer than a restart takes. */
   static @Nullable String away(World world, SplittableRandom random) {
     return crash(
         world, world.victim(random), random.nextLong(10_000 * NANOS_PER_MS, 45_000 * NANOS_PER_MS));
   }
 
-  /** Ten times slower, and more. */
   static String slowApply(World world, SplittableRandom random) {
     int member = world.victim(random);
     world.slowApply(member, random.nextLong(10, 200));
@@ -67,7 +66,7 @@ final class ProcessFaults {
     return world.name(member);
   }
 
-  /** From ten seconds to for ever. */
+  /** Blocks a state machine for 10 to 100 s. */
   static String hang(World world, SplittableRandom random) {
     int member = world.victim(random);
     world.hangStateMachine(member, true);
@@ -78,8 +77,7 @@ final class ProcessFaults {
   }
 
   /**
-   * At one command, on all members alike or on one, until the code is fixed or an operator has the
-   * command skipped.
+   * Proposes a command that throws on one member or on all. Later, either the code is fixed or an operator skips the command.
    */
   static @Nullable String stateMachineThrows(World world, SplittableRandom random) {
     int member = world.victim(random);
@@ -97,7 +95,7 @@ final class ProcessFaults {
         + (skips ? ", to be skipped" : "");
   }
 
-  /** Disk, state machine and links of one that does not lead, for long. */
+  /** Slows a follower's disk, state machine and incoming links for several seconds. */
   static @Nullable String slowFollower(World world, SplittableRandom random) {
     int member = world.follower(random);
     if (member == World.NOBODY) {

@@ -10,11 +10,9 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * For a while all goes wrong at random, whatever the members replicate: crashes, pauses, partitions
- * of all shapes, slow, full and failing disks, messages lost, doubled, late and foreign. Each run
- * has other kinds of faults switched off, so that those left can go far. Afterwards all is in order
- * again. What {@code Plan} has besides needs to know what a command is, or leaves somebody out for
- * good.
+ * Injects random faults of processes, disks and the network for a period, and then ends them all. Each run enables only a random subset of the kinds, so that those kinds occur often.
+ *
+ * <p>The faults work with any state machine. Kinds that depend on the meaning of commands, or that disable a member permanently, are left to the random test's {@code Plan}.
  */
 public final class RandomFaults {
   private static final Set<StepKind> KINDS = kinds();
@@ -55,7 +53,7 @@ public final class RandomFaults {
     return kinds;
   }
 
-  /** Clients propose through any member meanwhile, if the kit has commands. */
+  /** Injects faults for the given time, while clients propose commands if the workload has any. */
   public void run(Duration time) {
     begin();
     if (simulation.workload().hasCommands()) {

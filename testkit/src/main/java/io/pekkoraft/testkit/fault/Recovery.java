@@ -32,7 +32,7 @@ public final class Recovery {
    */
   public void check(Runnable stopClients) {
     long healed = simulation.nowNanos();
-    simulation.runUntil(healed); // what waited for a paused member may bring a forged term
+    simulation.runUntil(healed); // a message deferred by a pause may carry a forged term
     long termBefore = Math.max(highestTerm(), Invariants.of(simulation).elections().highestTerm());
     long rounds = 4 * roundFactor();
     Duration longestElection = Duration.ofNanos(2 * simulation.electionTimeoutNanos());
@@ -64,7 +64,7 @@ public final class Recovery {
     }
   }
 
-  /** Slow answers may have lengthened the rounds, and they stay so until there is a leader. */
+  /** Slow replies may have lengthened the election rounds, which lasts until there is a leader. */
   private long roundFactor() {
     return simulation.nodes().stream().mapToLong(SimulatedMember::roundFactor).max().orElse(1);
   }
@@ -88,7 +88,7 @@ public final class Recovery {
     return false;
   }
 
-  /** A new command, now and then, until one of them is committed. */
+  /** Proposes probe commands at intervals, and returns whether one has been committed. */
   private boolean isCommitted(List<Operation> probes) {
     if (!simulation.workload().hasCommands()) {
       return hasCommittedLeader();
@@ -110,7 +110,7 @@ public final class Recovery {
     return false;
   }
 
-  /** Somebody leads who has committed the first entry of its term. */
+  /** Returns whether a leader has committed the first entry of its term. */
   private boolean hasCommittedLeader() {
     for (SimulatedMember node : simulation.nodes()) {
       if (node.isRunning() && node.running().leadership() != null) {
@@ -122,7 +122,7 @@ public final class Recovery {
 
   public boolean isConverged() {
     if (simulation.configuration().isJoint()) {
-      return false; // the leader leaves it
+      return false; // the membership change is still in progress
     }
     long last = Invariants.of(simulation).commits().index();
     long hash = 0;

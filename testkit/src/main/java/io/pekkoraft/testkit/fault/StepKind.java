@@ -4,8 +4,7 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The kinds of steps that a random run is made of: what clients and operators do, and faults. Each
- * is counted by itself.
+ * The kinds of steps in a random run: requests of clients and operators, and faults. Each kind has its own counter.
  */
 public enum StepKind {
   COMMANDS(ClientFaults::commands),
@@ -75,23 +74,23 @@ public enum StepKind {
   MALFORMED_FRAME(ForeignMessages::malformed),
   WRONG_VERSION(ForeignMessages::wrongVersion);
 
-  @SuppressWarnings("ImmutableEnumChecker") // each is a method that keeps nothing
+  @SuppressWarnings("ImmutableEnumChecker") // all faults are stateless method references
   private final Fault fault;
 
   StepKind(Fault fault) {
     this.fault = fault;
   }
 
-  /** False for what a healthy day brings too. */
+  /** Returns false for requests that are part of normal operation. */
   public boolean isFault() {
     return this != COMMANDS && this != TRANSFER && this != MEMBERS && this != READS;
   }
 
   /**
-   * Lets it happen now.
+   * Performs the step now.
    *
-   * @param seed of all that is drawn for it
-   * @return what it did; null if there was nothing to do it to
+   * @param seed the seed for all random choices of the step
+   * @return a description of the effect, or null if the step found no target
    */
   public @Nullable String strike(World world, long seed) {
     return fault.strike(world, new SplittableRandom(seed));

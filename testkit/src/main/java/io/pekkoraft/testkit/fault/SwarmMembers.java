@@ -16,9 +16,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes the membership during a random run: operators ask for other members, and members that
- * lost their disks return as new ones. It also decides which members the group can lose, so that a
- * majority remains in the present configuration and in every one that was asked for.
+ * Changes the membership during a random run: operators request new configurations, and members that lost their disks are readmitted. This class also decides which members may lose their disks, so that a majority remains in the current configuration and in every requested one.
  */
 public final class SwarmMembers {
   private static final int MOST_MACHINES = 8;
@@ -26,16 +24,15 @@ public final class SwarmMembers {
   private static final long OPERATOR_NANOS = 700_000_000;
   private static final Duration READMISSION = Duration.ofSeconds(5);
 
-  /** Whatever was asked for has begun by then, or never will. */
+  /** A requested change that has not begun within this time never begins. */
   private static final long LATEST_NANOS = 20_000_000_000L;
 
-  /** Members that somebody has asked for. */
-  private record Wish(Configuration members, long atNanos) {}
+  private record RequestedChange(Configuration members, long atNanos) {}
 
   private final Simulator simulation;
-  private final List<Wish> wishes = new ArrayList<>();
+  private final List<RequestedChange> requested = new ArrayList<>();
 
-  /** Those that lost their disks and do not vote again yet. */
+  /** The members that lost their disks and are not yet voters again. */
   private final TreeMap<Integer, SimulatedMember> returning = new TreeMap<>();
 
   private boolean change;
@@ -45,20 +42,20 @@ public final class SwarmMembers {
     this.simulation = simulation;
   }
 
-  /** Operators change the members in this run. */
+  /** Declares that operators change the membership in this run. */
   public void expectOthers() {
     change = true;
   }
 
-  /** Members whose disk is lost or damaged come back as new ones, in this run. */
+  /** Starts to readmit members whose disks are lost or damaged. */
   public void readmit() {
     readmits = true;
     simulation.schedule(OPERATOR_NANOS, this::readmitAgain);
   }
 
-  // --- who may be lost
+  // --- tolerable losses
 
-  /** Those left are a majority, or nothing could be asked of them. */
+  /** Returns whether the group can still make progress if this member loses its disk. */
   public boolean mayLose(SimulatedMember node) {
     if (node.isOut() || (simulation.hasWitnesses() && !(readmits && node.member().witness()))) {
       return false; // the others might not have the commands
@@ -78,11 +75,11 @@ public final class SwarmMembers {
     return simulation.configuration().isVoter(node.id());
   }
 
-  /** All that are in force somewhere, or may come to be. */
+  /** Returns all configurations that some member uses now or may use later. */
   private List<Configuration> possible() {
-    wishes.removeIf(wish -> simulation.nowNanos() - wish.atNanos() > LATEST_NANOS);
+    requested.removeIf(request -> simulation.nowNanos() - request.atNanos() > LATEST_NANOS);
     List<Configuration> all = new ArrayList<>(Invariants.of(simulation).members().possible());
-    wishes.forEach(wish -> all.add(wish.members()));
+    requested.forEach(request -> all.add(request.members()));
     AutopilotSettings autopilot = simulation.settings().autopilot();
     if (autopilot.removeAfter() != null || autopilot.replaceAfter() != null) {
       for (Configuration members : List.copyOf(all)) {
@@ -108,14 +105,14 @@ public final class SwarmMembers {
 
   private void ask(
       SimulatedMember asked, Configuration now, Configuration wanted, Duration... time) {
-    wishes.add(new Wish(wanted, simulation.nowNanos()));
-    wishes.add(new Wish(now.settled().makingRoomFor(wanted), simulation.nowNanos()));
+    requested.add(new RequestedChange(wanted, simulation.nowNanos()));
+    requested.add(new RequestedChange(now.settled().makingRoomFor(wanted), simulation.nowNanos()));
     simulation.operations().changeMembers(asked, now, wanted, time[0], time[1]);
   }
 
-  // --- who stands by
+  // --- standbys
 
-  /** Another process joins, and is made to learn as soon as there is somebody to ask. */
+  /** Starts a new process, and adds it as a learner as soon as there is a leader. */
   public void standBy() {
     SimulatedMember standby = simulation.join();
     standby.start();
@@ -138,9 +135,9 @@ public final class SwarmMembers {
     return simulation.nodes().stream().filter(SimulatedMember::isLeader).findFirst().orElse(null);
   }
 
-  // --- who comes back
+  // --- readmission
 
-  /** The disk of a member that is down is lost. */
+  /** Wipes the disk of a member that is down, and queues the member for readmission. */
   void wipe(SimulatedMember node) {
     if (simulation.nodes().stream()
         .anyMatch(other -> other != node && other.isOut() && isMember(other))) {
@@ -150,12 +147,12 @@ public final class SwarmMembers {
     returns(node);
   }
 
-  /** This one is to vote again. */
+  /** Queues a member for readmission as a voter. */
   public void returns(SimulatedMember node) {
     returning.put(node.index(), node);
   }
 
-  /** What a process does that finds its log damaged, and a leader whom a newcomer asks. */
+  /** Imitates automatic readmission: wipes members with damaged logs, and adds them as voters again. */
   private void readmitAgain() {
     for (SimulatedMember node : simulation.nodes()) {
       boolean lost = node.isDamaged() || node.knowsItsLoss();
@@ -165,7 +162,7 @@ public final class SwarmMembers {
         node.start();
       }
     }
-    returning.values().removeIf(this::isWhole);
+    returning.values().removeIf(this::isReadmitted);
     SimulatedMember newcomer = returning.isEmpty() ? null : returning.firstEntry().getValue();
     SimulatedMember leader = leader();
     if (newcomer != null
@@ -184,21 +181,21 @@ public final class SwarmMembers {
     simulation.schedule(OPERATOR_NANOS, this::readmitAgain);
   }
 
-  private boolean isWhole(SimulatedMember node) {
+  private boolean isReadmitted(SimulatedMember node) {
     Configuration now = simulation.configuration();
     return now.isStayingVoter(node.id()) && now.has(node.id(), node.incarnation());
   }
 
-  /** Whether all members vote that are to come back if they lose their disks. */
+  /** Returns whether all readmissions are complete. */
   public boolean areWhole() {
     Configuration now = simulation.configuration();
     return !readmits
         || (!now.isJoint()
-            && returning.values().stream().allMatch(this::isWhole)
+            && returning.values().stream().allMatch(this::isReadmitted)
             && now.members().stream().noneMatch(member -> simulation.node(member.id()).isOut()));
   }
 
-  // --- who is asked for
+  // --- operators' requests
 
   /** An operator asks for a random set of members; newcomers may join for that. */
   @Nullable String change(SplittableRandom random) {
@@ -228,7 +225,7 @@ public final class SwarmMembers {
     Configuration expected = random.nextInt(8) == 0 ? wanted : now;
     Duration timeout = patience.plusMillis(random.nextLong(2_000));
     if (readmits && !canDoWithout(wanted, null)) {
-      return null; // nobody asks for a group that could not go on
+      return null; // that configuration would have no working majority
     }
     ask(asked, expected, wanted, patience, timeout);
     return wanted.toString();

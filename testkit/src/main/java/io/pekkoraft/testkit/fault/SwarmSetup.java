@@ -14,13 +14,13 @@ import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
 
 /**
- * How the group of a random run is set up, and on what machines.
+ * The randomly chosen settings and machine characteristics of a run.
  *
- * @param drift by how much clocks run wrong at most; beyond the group's bound in a few runs
- * @param throughTheCodec whether messages become bytes on their way
- * @param differ whether members have timeouts of their own, which change at restarts
- * @param ownTransport whether members speak by connections of their own
- * @param random draws those timeouts
+ * @param drift the maximum clock drift, which exceeds the group's bound in a few runs
+ * @param throughTheCodec whether messages are serialized
+ * @param differ whether members have individual timeouts, which change at restarts
+ * @param ownTransport whether members use the TCP transport instead of Artery
+ * @param random the source of the individual timeouts
  */
 public record SwarmSetup(
     NodeSettings settings,
@@ -52,15 +52,13 @@ public record SwarmSetup(
     return new SwarmSetup(settings, drift, codec, disk, apply, differ, ownTransport, random);
   }
 
-  /**
-   * How many of the members are witnesses; drawn apart, so that all other runs stay as they are.
-   */
+  /** Chooses the number of witnesses. A separate generator leaves the seed's other choices intact. */
   public static int witnesses(long seed, int members) {
     SplittableRandom random = new SplittableRandom(seed ^ WITNESS_SALT);
     return members >= 3 && random.nextInt(8) == 0 ? random.nextInt(1, members / 2 + 1) : 0;
   }
 
-  /** What leaders do with the members by themselves: in one run of four something; drawn apart. */
+  /** Chooses the autopilot settings, which are enabled in one run of four. */
   public static AutopilotSettings autopilot(long seed, int members) {
     SplittableRandom random = new SplittableRandom(seed * AUTOPILOT_SALT);
     if (random.nextInt(4) > 0) {
@@ -80,8 +78,7 @@ public record SwarmSetup(
   }
 
   /**
-   * How members keep their states; drawn apart: in one run of four not in the usual way. In one of
-   * five the states are large.
+   * Chooses how members store their states. One run of four uses captured snapshots or a database, and one of five has large states.
    */
   public static void chooseStates(long seed, Simulator simulation) {
     SplittableRandom random = new SplittableRandom(seed ^ STATES_SALT);
@@ -96,7 +93,7 @@ public record SwarmSetup(
     }
   }
 
-  /** So large that what waits for a slow disk is more than one batch. */
+  /** Allows commands so large that the backlog of a slow disk exceeds one batch. */
   private static NodeSettings bigCommands(SplittableRandom random) {
     return new NodeSettings(
         Duration.ofMillis(100),
@@ -139,7 +136,7 @@ public record SwarmSetup(
     }
   }
 
-  /** Messages as bytes, and back. */
+  /** Returns a function that serializes and deserializes a message. */
   public static UnaryOperator<Envelope> codec() {
     EnvelopeSerializer codec = new EnvelopeSerializer();
     return envelope ->

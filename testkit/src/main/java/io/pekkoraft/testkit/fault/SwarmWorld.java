@@ -54,7 +54,7 @@ public final class SwarmWorld implements World {
     return calm;
   }
 
-  /** No more faults; all members run that can, all links are good, all disks are fast. */
+  /** Ends all faults: heals the links, restores the disks, and starts or resumes all members. */
   public void calm() {
     calm = true;
     simulation.noteWorld("calm");
@@ -358,7 +358,7 @@ public final class SwarmWorld implements World {
     return isRunning(member) && !node(member).isPaused() ? node(member).status().stopped() : null;
   }
 
-  /** Looks again and again, also once all is calm: it may take several commands. */
+  /** Keeps polling after the faults have ended, because several commands may need to be skipped. */
   @Override
   public void skipPoison() {
     if (!skips) {
@@ -420,7 +420,6 @@ public final class SwarmWorld implements World {
             });
   }
 
-  /** Elsewhere the client goes on where it has been, if need be by waiting. */
   @Override
   public void read(int member, ReadConsistency consistency, long timeoutNanos) {
     if (!isRunning(member)) {

@@ -8,8 +8,7 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a fault may do. Members have numbers from 0 on; times are virtual nanoseconds. All in the
- * thread of the run.
+ * The operations that a {@link Fault} can apply to a group. Members are numbered from 0, and times are virtual nanoseconds. Call all methods on the simulation thread.
  */
 public interface World {
   int NOBODY = -1;
@@ -18,20 +17,20 @@ public interface World {
 
   int size();
 
-  /** Who leads, or {@link #NOBODY}. */
+  /** Returns a leader, or {@link #NOBODY}. */
   int leader();
 
   long electionTimeoutNanos();
 
-  /** Does something after a while, unless faults are over by then. */
+  /** Runs an action after a delay, unless all faults have been ended by then. */
   void later(long afterNanos, Runnable what);
 
   // --- the network
 
-  /** Nothing sent from one to the other arrives any more. */
+  /** Drops all messages in one direction. */
   void cut(int from, int to);
 
-  /** Takes back all cuts. */
+  /** Ends all cuts. */
   void heal();
 
   void heal(int from, int to);
@@ -39,22 +38,22 @@ public interface World {
   void weather(int from, int to, Weather weather);
 
   /**
-   * What a member sends from now on takes its time, and queues behind what it has sent before.
+   * Limits a member's outgoing bandwidth.
    *
-   * @param bytesPerSecond 0: no limit
+   * @param bytesPerSecond the limit, or 0 for none
    */
   void throttle(int member, long bytesPerSecond);
 
-  /** Whether members speak by connections of their own, and not by Artery. */
+  /** Returns whether members use the TCP transport instead of Artery. */
   boolean hasConnections();
 
-  /** The connections between two members break, and both hear it. */
+  /** Breaks the connections between two members. Both ends notice. */
   void breakConnections(int one, int other);
 
-  /** Present connections carry nothing more in this direction, and nobody is told. */
+  /** Makes the current connections drop all data in one direction. Neither end notices. */
   void silenceConnections(int from, int to);
 
-  /** Messages that have left lately, oldest first; perhaps none. */
+  /** Returns the most recently sent messages, oldest first. */
   List<Envelope> recent();
 
   /** Hands a message to a member now, from any sender. */
@@ -69,7 +68,7 @@ public interface World {
 
   void crash(int member);
 
-  /** Starts a new process, unless it runs. */
+  /** Starts the member unless it is running. */
   void start(int member);
 
   void pause(int member);
@@ -78,10 +77,10 @@ public interface World {
 
   // --- disks
 
-  /** The next write fails; whether it was stored nobody knows. */
+  /** Makes the next write fail. Its data may still reach the disk. */
   void failNextWrite(int member);
 
-  /** True if this process has failed, and only a restart helps. */
+  /** Returns whether the process has failed and needs a restart. */
   boolean hasFailed(int member);
 
   void slowDisk(int member, long factor);
@@ -90,38 +89,38 @@ public interface World {
 
   void fillDisk(int member, boolean full);
 
-  /** Snapshots cannot be written, all else can. */
+  /** Makes writes of snapshots fail, while other writes succeed. */
   void refuseSnapshots(int member, boolean refuse);
 
-  /** Parts of snapshots that are to be sent cannot be read. */
+  /** Makes reads of outgoing snapshot parts fail. */
   void hideSnapshotParts(int member, boolean hide);
 
-  /** Parts of snapshots that are sent have a bit wrong. */
+  /** Flips one bit in each outgoing snapshot part. */
   void flipSnapshotParts(int member, boolean flip);
 
   /**
-   * Ends the process and damages what it has on disk, so that it cannot take part any more.
+   * Crashes the member and corrupts its log, so that it can no longer take part.
    *
-   * @return false if too many members are out already
+   * @return false if the group cannot afford to lose this member
    */
   boolean damage(int member);
 
   /**
-   * Ends the process and puts an empty disk in place of its own.
+   * Crashes the member and replaces its disk with an empty one.
    *
-   * @return false if too many members are out already
+   * @return false if the group cannot afford to lose this member
    */
   boolean wipe(int member);
 
   // --- clocks
 
-  /** Timers fire late by up to so much. */
+  /** Makes timers fire late by a random time up to the given limit. */
   void delayTimers(int member, long upToNanos);
 
   /**
-   * Lets a clock stand still.
+   * Stops a member's clock.
    *
-   * @return false in a run whose clocks keep to the bound
+   * @return false if clocks must stay within the drift bound in this run
    */
   boolean stopClock(int member);
 
@@ -131,23 +130,22 @@ public interface World {
 
   void slowApply(int member, long factor);
 
-  /** It does nothing at all, or goes on with what has waited. */
+  /** Blocks or unblocks a member's state machine. */
   void hangStateMachine(int member, boolean hang);
 
   /**
-   * A command at which state machines throw until they are fixed.
+   * Proposes a command that makes state machines throw until they are fixed.
    *
-   * @param only the member on which one throws; {@link #NOBODY} for all
+   * @param only the member on which the command throws, or {@link #NOBODY} for all members
    */
   void proposePoison(int member, int only);
 
-  /** State machines do not throw any more; those that did start again. */
+  /** Makes poisoned commands harmless, and restarts the members that they have stopped. */
   void fixStateMachines();
 
-  /** From now on an operator has skipped what a state machine throws at. */
+  /** Simulates an operator who skips each poisoned command from now on. */
   void skipPoison();
 
-  /** The largest command that the group takes. */
   int maxCommandBytes();
 
   long maxUncommittedBytes();
@@ -155,31 +153,31 @@ public interface World {
   /** Proposes a new command through a member. */
   void propose(int member, int bytes, long timeoutNanos);
 
-  /** The same; if it is not known to be done in time, others are asked, up to so often. */
+  /** Proposes a command, and retries through the next member if it is not confirmed in time. */
   void proposeAndRetry(int member, int bytes, long timeoutNanos, int retries);
 
-  /** Asks a member's state machine; then, whatever it showed, for no less than that. */
+  /** Reads from a member, and then asks another member for a state that is at least as new. */
   void read(int member, ReadConsistency consistency, long timeoutNanos);
 
   /**
-   * @param to {@link #NOBODY} for whom the leader finds best
+   * @param to the next leader, or {@link #NOBODY} to let the leader choose
    */
   void transfer(int from, int to, long timeoutNanos);
 
-  // --- what most faults need
+  // --- helpers
 
-  /** Any member. */
+  /** Returns a random member. */
   default int any(SplittableRandom random) {
     return random.nextInt(size());
   }
 
-  /** Mostly the leader: there it hurts. */
+  /** Returns a random member, with a bias towards the leader, where faults matter most. */
   default int victim(SplittableRandom random) {
     int leader = leader();
     return leader != NOBODY && random.nextBoolean() ? leader : any(random);
   }
 
-  /** Somebody who does not lead; {@link #NOBODY} in a group of one. */
+  /** Returns a random member other than the leader, or {@link #NOBODY} if there is none. */
   default int follower(SplittableRandom random) {
     int member = any(random);
     if (member != leader()) {
@@ -188,7 +186,7 @@ public interface World {
     return size() == 1 ? NOBODY : (member + 1) % size();
   }
 
-  /** Mostly below the time of an election, at times a few of them. */
+  /** Returns a random duration, usually below 1.5 election timeouts and at most 5. */
   default long aWhile(SplittableRandom random) {
     long electionTimeout = electionTimeoutNanos();
     return random.nextLong(random.nextInt(4) == 0 ? 5 * electionTimeout : electionTimeout * 3 / 2);
@@ -205,7 +203,7 @@ public interface World {
   /**
    * An operator asks for a random set of members; newcomers may join for that.
    *
-   * @return what was asked for; null if nothing was
+   * @return a description of the request, or null if none was made
    */
   default @Nullable String changeMembers(SplittableRandom random) {
     return null;

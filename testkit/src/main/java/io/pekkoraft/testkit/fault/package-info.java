@@ -1,8 +1,5 @@
 /**
- * What can go wrong around a group on virtual time, one method per kind of fault, in the order of
- * the fault model: network, process, disk, clock, client, and messages that nobody of the group
- * sent. Start with {@link io.pekkoraft.testkit.fault.StepKind}; {@link
- * io.pekkoraft.testkit.fault.World} is what they have in their hands.
+ * The faults of the protocol simulator, with one method per kind. They affect the network, processes, disks, clocks and clients, or inject foreign messages. {@link io.pekkoraft.testkit.fault.StepKind} lists the faults, which act on the group through {@link io.pekkoraft.testkit.fault.World}.
  */
 @InternalApi
 @NullMarked

@@ -48,7 +48,7 @@ public final class ApplicationCluster implements AutoCloseable {
   private final Consumer<ActorSystem<?>> started;
   private final List<Machine> machines = new ArrayList<>();
 
-  /** Made once: the world keeps what it has made of each. */
+  /** Reused across restarts, because the world caches the resolved form of each instance. */
   private final Map<String, Config> configs = new HashMap<>();
 
   private final Map<String, Config> own = new HashMap<>();
@@ -128,7 +128,7 @@ public final class ApplicationCluster implements AutoCloseable {
         : all.withValue(listed, ConfigValueFactory.fromIterable(members));
   }
 
-  // --- who is there
+  // --- access to processes
 
   /** Returns the underlying machines, network and virtual time. */
   public VirtualWorld world() {
@@ -180,7 +180,7 @@ public final class ApplicationCluster implements AutoCloseable {
     return result.get(0);
   }
 
-  // --- processes come and go
+  // --- process lifecycle
 
   /** Starts a process from the data on its disk. Does nothing if it is already running. */
   public void start(String name) {
@@ -297,7 +297,7 @@ public final class ApplicationCluster implements AutoCloseable {
     return world.network();
   }
 
-  // --- time, and what is so
+  // --- time and checks
 
   /**
    * Lets virtual time pass.

@@ -8,12 +8,12 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.apache.pekko.actor.ActorSystem;
 
-/** Faults that befall an application's processes, one after the other, as a seed draws them. */
+/** Injects a random sequence of faults into the processes of an application. */
 final class ApplicationFaults {
   /** One kind of fault. */
   private interface Fault {
     /**
-     * @return false if there was nothing that it could happen to
+     * @return false if the fault does not apply to this process now
      */
     boolean happen(String name);
   }
@@ -86,7 +86,7 @@ final class ApplicationFaults {
     return names.get(random.nextInt(names.size()));
   }
 
-  /** Unless all is to be well by then anyway. */
+  /** Runs an action after a random delay, unless all faults have been ended by then. */
   private void later(long leastMillis, long mostMillis, Runnable what) {
     cluster
         .world()
@@ -119,7 +119,7 @@ final class ApplicationFaults {
     return true;
   }
 
-  /** Each direction comes back at a time of its own. */
+  /** Cuts one direction of a link for a random time. */
   private void cutFor(String from, String to, long mostMillis) {
     cluster.cutOneWay(from, to);
     later(50, mostMillis, () -> cluster.network().heal(from, to));
@@ -177,11 +177,11 @@ final class ApplicationFaults {
     return true;
   }
 
-  /** In order or not, at about the same time. */
+  /** Restarts all processes at about the same time, either gracefully or by crashing them. */
   private boolean restartAll(String first) {
-    boolean inOrder = random.nextBoolean();
+    boolean gracefully = random.nextBoolean();
     for (String name : cluster.names()) {
-      if (inOrder) {
+      if (gracefully) {
         terminate(name);
       } else {
         crash(name);
@@ -190,7 +190,7 @@ final class ApplicationFaults {
     return true;
   }
 
-  /** A process that was still shutting down when the faults ended could not be started then. */
+  /** Restarts the process even after the faults have ended, since {@link #end} skips a process that is still shutting down. */
   private void startAfterTermination(String name) {
     if (on) {
       startLater(name);

@@ -60,7 +60,7 @@ public final class Disk {
     this.random = random;
   }
 
-  // --- orders
+  // --- fault injection
 
   /**
    * Sets the range of the disk's latency, which applies to each pass of the log writer and to each
@@ -161,12 +161,12 @@ public final class Disk {
     return failedFlushes > 0 || hasLackedSpace();
   }
 
-  /** Whether a write found no space, or a store looked how much there is while that was limited. */
+  /** Returns whether a write lacked space, or the free space was queried while it was limited. */
   boolean hasLackedSpace() {
     return refusedWrites > 0 || limitSeen;
   }
 
-  /** What is wrong with it now, in words; empty if nothing is. */
+  /** Returns a description of the current fault, or an empty string if there is none. */
   @InternalApi
   public String trouble() {
     if (usableBytes != Long.MAX_VALUE) {
@@ -180,7 +180,7 @@ public final class Disk {
     return calls;
   }
 
-  /** Another number whenever what is on the disk for sure may have changed. */
+  /** Returns a counter that increases whenever the durable data may have changed. */
   @InternalApi
   public long version() {
     return version;
@@ -206,7 +206,7 @@ public final class Disk {
     return piecesKept;
   }
 
-  // --- what befalls its files while no process runs
+  // --- changes to the files while no process runs
 
   private void notInUse() {
     if (machine.isRunning()) {
@@ -228,9 +228,9 @@ public final class Disk {
   }
 
   /**
-   * Bytes of a file are others from now on.
+   * Corrupts a file.
    *
-   * @param change made to a copy
+   * @param change modifies a copy of the file's bytes, which then replaces them
    */
   @InternalApi
   public void spoil(String path, String file, Consumer<byte[]> change) {
@@ -330,13 +330,13 @@ public final class Disk {
     copy.directories.forEach((path, files) -> directories.put(path, SimulatedDirectory.of(files)));
   }
 
-  /** Whether {@link #spoil} was ever called. */
+  /** Returns whether a file was ever corrupted. */
   @InternalApi
   public boolean isSpoiled() {
     return spoiled;
   }
 
-  /** A directory that nobody has open, with all below it, is called otherwise for sure. */
+  /** Renames a directory tree durably. The directory must not be open. */
   @InternalApi
   public void rename(String from, String to) {
     version++;
@@ -348,8 +348,7 @@ public final class Disk {
   }
 
   /**
-   * The names of the directories in this one that hold anything. One whose last file was deleted is
-   * there until that is durable, so that whoever deletes a tree can flush it.
+   * Returns the names of the non-empty subdirectories. A directory stays listed until the deletion of its last file is durable, so that code that deletes a tree can flush it.
    */
   @InternalApi
   public List<String> directories(String path) {
@@ -361,9 +360,9 @@ public final class Disk {
         .toList();
   }
 
-  // --- looking at it
+  // --- inspection
 
-  /** Told of each file of a directory that is about to be deleted. */
+  /** Sets a listener that is called before each file of a directory is deleted. */
   @InternalApi
   public void onDelete(String path, BiConsumer<Machine, String> listener) {
     deletions.put(path, listener);
@@ -381,7 +380,7 @@ public final class Disk {
     return SimulatedDirectory.of(files).opened(path, Guard.NONE);
   }
 
-  // --- what happens
+  // --- storage calls
 
   @InternalApi
   public long latencyNanos() {
@@ -400,7 +399,7 @@ public final class Disk {
     return directory.opened(path, new Owner(path, boot));
   }
 
-  /** Somebody who has a directory open. */
+  /** A process that has a directory open. */
   private final class Owner implements Guard {
     private final String path;
     private final MachineBoot boot;
@@ -435,7 +434,7 @@ public final class Disk {
     calls++;
     WorldTrace trace = machine.world().trace();
     trace.mix(machine.world().nowNanos());
-    // Not the file's name: Pekko puts the time of day into that of a snapshot.
+    // The file name is not hashed, because snapshot names contain the time of day.
     trace.mix(machine.name() + path + call);
     BiConsumer<Machine, String> listener = call == Call.DELETE ? deletions.get(path) : null;
     if (listener != null) {

@@ -22,7 +22,7 @@ public final class Flight {
   private final Wires.@Nullable Wire wire;
 
   /**
-   * @param wire the connection by which it goes, or null if Artery carries it
+   * @param wire the connection that carries the message, or null for Artery
    */
   Flight(
       long number,
@@ -70,7 +70,7 @@ public final class Flight {
     return kind.isInstance(peerMessage());
   }
 
-  /** The same once more, on a way of its own. */
+  /** Returns a duplicate that travels independently. */
   Flight copy() {
     return new Flight(number, from, to, message, parcel, wire);
   }

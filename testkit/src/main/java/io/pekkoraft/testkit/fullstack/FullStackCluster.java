@@ -35,9 +35,9 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group of real members, called a, b, c…, each in an actor system of its own on a machine of its
- * own in a {@link VirtualWorld}. The invariants are checked all the while, against the bytes on the
- * disks too. Not safe for use by several threads.
+ * A group of real members in a {@link VirtualWorld}, named a, b, c and so on. Each member has its own machine and actor system. The invariants are checked throughout, also against the bytes on the disks. This class is not thread-safe.
+ *
+ * <p>Although it is internal, the class stays in the test kit's jar because the manual of 0.2.0 offered it to users.
  *
  * <pre>{@code
  * FullStackCluster cluster = FullStackCluster.of(3, 1, Counter::new);
@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  */
 @InternalApi
 public final class FullStackCluster {
-  /** Within which a leader must be there once nothing is wrong: four times the longest timeout. */
+  /** The time within which a group without faults must elect a leader. */
   public static final Duration ELECTION_LIMIT = Cluster.ELECTION_LIMIT;
 
   private final VirtualWorld world;
@@ -105,7 +105,7 @@ public final class FullStackCluster {
   /**
    * Starts a group with the settings of {@link Cluster#SETTINGS}.
    *
-   * @param stateMachine makes a fresh one for each start of a member
+   * @param stateMachine creates a new state machine for each start of a member
    */
   public static FullStackCluster of(
       int size, long seed, Supplier<? extends StateMachine> stateMachine) {
@@ -116,10 +116,10 @@ public final class FullStackCluster {
   }
 
   /**
-   * A group in a world that is there already; no member is started yet.
+   * Creates a group in an existing world, without starting its members.
    *
-   * @param settings of the protocol, the same for all
-   * @param overrides configuration of the actor systems
+   * @param settings the protocol settings of all members
+   * @param overrides the configuration of the actor systems
    */
   public static FullStackCluster in(
       VirtualWorld world,
@@ -138,7 +138,7 @@ public final class FullStackCluster {
     return List.copyOf(members.keySet());
   }
 
-  /** All but these. */
+  /** Returns the names of all members except the given ones. */
   public List<String> others(String... names) {
     return names().stream().filter(name -> !List.of(names).contains(name)).toList();
   }
@@ -156,7 +156,7 @@ public final class FullStackCluster {
   }
 
   /**
-   * @throws IllegalStateException if it does not run
+   * @throws IllegalStateException if the member's process is not running
    */
   public ActorSystem<?> system(String name) {
     return machine(name).system();
@@ -167,16 +167,15 @@ public final class FullStackCluster {
   }
 
   /**
-   * The member's handle; what it is asked runs on its machine. A request whose machine goes down
-   * before the answer is never completed.
+   * Returns the member's handle, whose calls run on its machine. A request never completes if the machine goes down before the answer.
    *
-   * @throws IllegalStateException if it does not run
+   * @throws IllegalStateException if the member is not running
    */
   public RaftGroup group(String name) {
     return member(name).group();
   }
 
-  /** The state machine of a member's newest start. */
+  /** Returns the state machine of the member's latest start. */
   public StateMachine stateMachine(String name) {
     StateMachine newest = member(name).stateMachine();
     if (newest == null) {
@@ -185,7 +184,7 @@ public final class FullStackCluster {
     return newest;
   }
 
-  /** How far a member's state machine is: the index of the last command it has applied. */
+  /** Returns the index of the last command that the member has applied. */
   public long appliedIndex(String name) {
     return member(name).appliedIndex();
   }
@@ -202,17 +201,17 @@ public final class FullStackCluster {
     return disks;
   }
 
-  /** Configuration of one member's actor system, above that of all, from its next start on. */
+  /** Overrides the configuration of one member's actor system, from its next start on. */
   public void overrides(String name, Config overrides) {
     member(name).override(overrides);
   }
 
-  /** One member has another state machine, from its next start on: as in a rolling upgrade. */
+  /** Replaces one member's state machine from its next start on, as in a rolling upgrade. */
   public void upgrade(String name, Supplier<? extends StateMachine> newStateMachine) {
     member(name).upgrade(newStateMachine);
   }
 
-  /** Tells of every message in a running actor system that finds no actor. */
+  /** Subscribes a listener to the dead letters of a running actor system. */
   public void deadLetters(String name, Consumer<DeadLetter> listener) {
     ActorSystem<?> system = system(name);
     machine(name)
@@ -233,22 +232,21 @@ public final class FullStackCluster {
             });
   }
 
-  // --- members come and go; they end through their machines
+  // --- starting and stopping; to crash a member, use its machine
 
   /**
-   * Starts a member on what its disk holds, and an actor system for it unless that runs; nothing if
-   * the member runs or is stopping.
+   * Starts a member from the data on its disk, and its actor system if necessary. Does nothing if the member is running or stopping.
    */
   public void start(String name) {
     member(name).start();
   }
 
   /**
-   * Stops a member in order; its actor system goes on. When this returns it is under way.
+   * Begins to stop a member gracefully, and returns at once. Its actor system keeps running.
    *
-   * @param timeout within which it should have ended; if it has not, its process is killed
-   * @param then called when it has ended, either way
-   * @throws IllegalStateException if it does not run
+   * @param timeout the time after which the process is killed if the member has not stopped
+   * @param then called when the member has stopped or was killed
+   * @throws IllegalStateException if the member is not running
    */
   public void stop(String name, Duration timeout, Runnable then) {
     member(name).stop(timeout, then);
@@ -256,23 +254,23 @@ public final class FullStackCluster {
 
   // --- the network
 
-  /** From now on {@code to} hears nothing of {@code from}. */
+  /** Drops all messages from one member to another. */
   public void cutOneWay(String from, String to) {
     world.network().cut(from, to);
   }
 
-  /** From now on neither hears the other. */
+  /** Drops all messages between two members, in both directions. */
   public void cut(String one, String other) {
     world.network().cut(one, other);
     world.network().cut(other, one);
   }
 
-  /** Nobody hears it, and it hears nobody. */
+  /** Drops all messages from and to a member. */
   public void isolate(String name) {
     others(name).forEach(other -> cut(name, other));
   }
 
-  /** All links work again. */
+  /** Ends all cuts. */
   public void heal() {
     world.network().healAll();
   }
@@ -284,8 +282,8 @@ public final class FullStackCluster {
   }
 
   /**
-   * @param what is waited for, for the report
-   * @throws AssertionError if it is not so within {@code limit}
+   * @param what a description of the condition, for the failure report
+   * @throws AssertionError if the condition is not true within {@code limit}
    */
   public void await(String what, Duration limit, BooleanSupplier condition) {
     if (!world.await(condition, limit)) {
@@ -293,11 +291,9 @@ public final class FullStackCluster {
     }
   }
 
-  // --- what members do
+  // --- leaders and commands
 
-  /**
-   * Who leads, as the members see it themselves; of several the one of the highest term; or null.
-   */
+  /** Returns the member that claims the leadership of the highest term, or null if none does. */
   public @Nullable String leader() {
     String leader = null;
     long term = 0;
@@ -336,7 +332,7 @@ public final class FullStackCluster {
   /**
    * Proposes a command at the leader, and waits until it is committed.
    *
-   * @throws AssertionError if it is not within {@code timeout}
+   * @throws AssertionError if the command is not committed within {@code timeout}
    */
   public Outcome.Committed commit(byte[] command, Duration timeout) {
     CompletableFuture<Outcome> answer =

@@ -163,7 +163,7 @@ public final class Instances {
   private final class Observer<M> extends BehaviorInterceptor<M, M> {
     private final Instance instance;
 
-    @SuppressWarnings("unchecked") // any message is the behaviour's, as without this
+    @SuppressWarnings("unchecked") // Object.class intercepts all messages
     Observer(Instance instance) {
       super((Class<M>) Object.class);
       this.instance = instance;

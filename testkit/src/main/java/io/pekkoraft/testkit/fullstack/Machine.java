@@ -34,7 +34,7 @@ public final class Machine {
   private static final int PORT = 2551;
   private static final int FIRST_TRANSPORT_PORT = 20_000;
 
-  /** What time of day it is everywhere when the virtual time begins: the year 2026. */
+  /** The time of day at virtual time 0, which is the start of 2026. */
   private static final long BEGINNING_MICROS = 1_767_225_600_000_000L;
 
   private static final Duration TERMINATION_LIMIT = Duration.ofSeconds(60);
@@ -90,13 +90,12 @@ public final class Machine {
     return boot;
   }
 
-  /** This machine, as connections see it. */
   @InternalApi
   public Wires.Host host() {
     return host;
   }
 
-  /** Not for tests, which have the machine itself. */
+  /** Adapts this machine to {@link Wires.Host}. */
   @InternalApi
   public final class Connected implements Wires.Host {
     @InternalApi
@@ -133,7 +132,7 @@ public final class Machine {
     return running;
   }
 
-  // --- its clock
+  // --- clock
 
   /**
    * Sets how many nanoseconds the machine's clock advances per virtual nanosecond. Call this method
@@ -166,7 +165,7 @@ public final class Machine {
     return (long) Math.ceil(Math.max(0, ownNanos) / clockRate);
   }
 
-  // --- its process
+  // --- process
 
   /**
    * Starts a process with an actor system. The method returns when the system exists, and no
@@ -222,7 +221,7 @@ public final class Machine {
     world.listener().settled(this);
   }
 
-  /** The members that its process has started, at most one of each group. */
+  /** Returns the members that the process has started, at most one per group. */
   @InternalApi
   public List<ObservedMember> members() {
     return members;
@@ -245,10 +244,7 @@ public final class Machine {
             });
   }
 
-  /**
-   * Whether tasks of this dispatcher wait for the disk: they take as long as {@link
-   * Disk#setLatency} says.
-   */
+  /** Returns whether the tasks of this dispatcher are subject to {@link Disk#setLatency}. */
   @InternalApi
   public boolean isDiskThread(String dispatcher) {
     return dispatcher.startsWith("pekko-raft.persistence.")
@@ -282,7 +278,7 @@ public final class Machine {
     hang(dispatcher -> false);
   }
 
-  /** True if the task has to wait until its thread hangs no more. */
+  /** Defers the task and returns true if its dispatcher is blocked. */
   @InternalApi
   public boolean defers(String dispatcher, Runnable task) {
     boolean defers = hanging.test(dispatcher);
@@ -316,7 +312,7 @@ public final class Machine {
     end("is killed");
   }
 
-  /** As its operating system does when a process is gone. */
+  /** Closes the process's connections, as the operating system does when a process exits. */
   private void closeConnections() {
     MachineBoot running = boot;
     if (running != null) {
@@ -359,7 +355,7 @@ public final class Machine {
     run(
         () -> {
           running.terminate();
-          // Not its CompletionStage, whose callbacks run on threads of their own.
+          // Use the Scala future, because the CompletionStage calls back on other threads.
           running
               .whenTerminated()
               .onComplete(
@@ -399,7 +395,7 @@ public final class Machine {
     }
   }
 
-  /** When a process of it went on last after it had stood still; negative if none ever did. */
+  /** Returns the time at which a process last resumed, or a negative value if none has. */
   long resumedNanos() {
     return resumedNanos;
   }

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 @StableApi
 public final class Network {
-  /** Artery takes no smaller {@code maximum-frame-size}. */
+  /** The smallest {@code maximum-frame-size} that Artery accepts. */
   private static final int SMALLEST_FRAME = 32 * 1024;
 
   private static final long LEAST_NANOS = 100_000;
@@ -63,7 +63,7 @@ public final class Network {
   private long lostByChance;
   private long overtaken;
 
-  /** What some messages take beside. */
+  /** An additional delay for the matching messages. */
   private record Delay(Predicate<Flight> which, long nanos) {}
 
   Network(VirtualWorld world, VirtualTime time, SplittableRandom random) {
@@ -72,7 +72,7 @@ public final class Network {
     this.random = random;
   }
 
-  // --- orders
+  // --- fault injection
 
   /** Sets the range of the time that a message takes. */
   public void delay(Duration least, Duration most) {
@@ -148,7 +148,7 @@ public final class Network {
     world.fault("network", "heal all");
   }
 
-  /** As it is without orders; what is held stays held. */
+  /** Restores the default behaviour. Held messages stay held. */
   void calm() {
     lose(0);
     duplicate(0);
@@ -207,7 +207,7 @@ public final class Network {
     rewriting = replacement;
   }
 
-  /** Told of every message that arrives, and of what was made of its bytes. */
+  /** Registers a listener that sees each arriving flight and its deserialized message. */
   void onArrival(BiConsumer<Flight, Object> listener) {
     arrivals.add(listener);
   }
@@ -258,26 +258,26 @@ public final class Network {
       return;
     }
     if (message.getClass().getPackage() == Transport.class.getPackage()) {
-      sayWhere(from, to, parcel);
+      sendLookup(from, to, parcel);
     } else {
       send(from, new Flight(++sent, from.machine(), to, message, parcel, null));
     }
   }
 
-  /** Where a process listens, said over Artery: no message that a test is after. */
-  private void sayWhere(MachineBoot from, Machine to, Parcel parcel) {
+  /** Sends a message of the transport's address lookup. Only cuts affect it, and tests do not see it. */
+  private void sendLookup(MachineBoot from, Machine to, Parcel parcel) {
     if (!isCut(from.machine(), to)) {
-      time.after(Wires.DELAY_NANOS, () -> hearWhere(to.boot(), parcel));
+      time.after(Wires.DELAY_NANOS, () -> deliverLookup(to.boot(), parcel));
     }
   }
 
-  private static void hearWhere(@Nullable MachineBoot there, Parcel parcel) {
+  private static void deliverLookup(@Nullable MachineBoot there, Parcel parcel) {
     if (there != null) {
       there.run(() -> there.serializer().deliver(parcel, there.serializer().read(parcel)));
     }
   }
 
-  /** A message leaves by a connection. */
+  /** Sends a message on a connection of the TCP transport. */
   @InternalApi
   public void send(MachineBoot from, Machine to, OutgoingMessage letter, Wires.Wire by) {
     Parcel parcel = from.serializer().wrap(to.address() + "/system/" + letter.actor(), letter);
@@ -314,7 +314,7 @@ public final class Network {
     trace.mix(time.nowNanos());
     trace.mix(flight.from().name() + ">" + flight.to().name() + flight.message().getClass());
     if (flight.message() instanceof Envelope) {
-      // Of other messages the bytes may hold names that Pekko draws by itself.
+      // Other messages may contain names that Pekko generates independently of the seed.
       trace.mix(flight.parcel().bytes());
     }
   }
@@ -382,7 +382,7 @@ public final class Network {
       world.listener().delivered(flight);
       Wires.Wire wire = flight.wire();
       if (wire != null) {
-        boolean unused = wire.carried(); // what a test has held or delayed arrives in any case
+        boolean unused = wire.carried(); // deliver even if the connection has closed
       }
       Object message = rewriting.apply(flight, boot.serializer().read(flight.parcel()));
       arrivals.forEach(listener -> listener.accept(flight, message));

@@ -92,7 +92,7 @@ public final class VirtualWorld {
     return configurations;
   }
 
-  /** Of all actor systems. */
+  /** Returns the class loader of all actor systems. */
   ClassLoader classLoader() {
     return classLoader;
   }
@@ -205,7 +205,7 @@ public final class VirtualWorld {
     machines.values().forEach(Machine::losePower);
   }
 
-  // --- what happened
+  // --- trace and problems
 
   /**
    * Returns a hash that is equal for two identical runs. It covers messages, disk calls and the
@@ -226,7 +226,7 @@ public final class VirtualWorld {
     listener.noted(who, what);
   }
 
-  /** The same of a fault, or of its end. */
+  /** Like {@link #note}, for the start or end of a fault. */
   void fault(String who, String what) {
     trace(who, what);
     listener.fault(who, what);
@@ -258,12 +258,12 @@ public final class VirtualWorld {
     return replay;
   }
 
-  /** Somebody looks at the disks now and then, and can say what was there. */
+  /** Sets the source of the disk contents that pictures show. */
   void showDisks(Function<Machine, @Nullable DurableLog> lastLook) {
     disks = lastLook;
   }
 
-  /** What was on a machine's disk for sure when somebody looked last, or null. */
+  /** Returns a machine's durable log as of the latest check, or null if there was no check. */
   @InternalApi
   public @Nullable DurableLog knownOnDisk(Machine machine) {
     return disks.apply(machine);
@@ -308,7 +308,7 @@ public final class VirtualWorld {
     problems.add(violated(invariant, what));
   }
 
-  /** The same where the caller can throw it. */
+  /** Records a violation, and returns it for the caller to throw. */
   InvariantViolation violated(String invariant, String what) {
     listener.violated(invariant, what);
     return new InvariantViolation(invariant, report(invariant + ": " + what));
@@ -325,7 +325,7 @@ public final class VirtualWorld {
     }
   }
 
-  /** The same, with a last look at what must always be so. */
+  /** Like {@link #check}, but evaluates the invariants first. */
   void checkNow() {
     if (isWrong()) {
       check();

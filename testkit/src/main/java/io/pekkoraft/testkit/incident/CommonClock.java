@@ -5,14 +5,12 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * One clock for members whose clocks differ: where messages went both ways, the fastest of each way
- * are taken to have been equally fast. Where they did not, the wall clocks say what they can, as
- * far as no message comes before it was sent.
+ * Maps the clocks of several members to one timeline. If two members exchanged messages in both directions, the fastest message in each direction is assumed to have had the same latency. Otherwise their wall clocks are used, corrected so that no message arrives before it was sent.
  */
 final class CommonClock {
   private static final long NONE = Long.MAX_VALUE;
 
-  /** What is to be taken off each member's clock. */
+  /** The offset to subtract from each member's clock. */
   private final long[] aheadNanos;
 
   CommonClock(List<FlightRecord> records, List<Event> events) {
@@ -35,13 +33,13 @@ final class CommonClock {
     boolean[] known = new boolean[lanes];
     for (int lane = 0; lane < lanes; lane++) {
       if (!known[lane]) {
-        known[lane] = true; // nobody says better
+        known[lane] = true; // becomes the reference for the members connected to it
         fitOthers(lane, known, fastest);
       }
     }
   }
 
-  /** All that speak with this one, and those that speak with them. */
+  /** Aligns the clocks of all members that are directly or indirectly connected to this one. */
   private void fitOthers(int one, boolean[] known, long[][] fastest) {
     for (int other = 0; other < known.length; other++) {
       if (!known[other] && fit(one, other, fastest[one][other], fastest[other][one])) {
@@ -51,7 +49,7 @@ final class CommonClock {
     }
   }
 
-  /** Returns true if the other clock is known from the one. */
+  /** Adjusts the other member's offset, and returns true if messages went in both directions. */
   private boolean fit(int one, int other, long there, long back) {
     if (there != NONE && back != NONE) {
       aheadNanos[other] = aheadNanos[one] + (there - back) / 2;

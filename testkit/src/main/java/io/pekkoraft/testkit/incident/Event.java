@@ -7,19 +7,19 @@ import io.pekkoraft.observe.FlightRecord.Way;
 import io.pekkoraft.testkit.picture.Recording;
 import org.jspecify.annotations.Nullable;
 
-/** A line of a member's record, among those of the others. */
+/** One line of a member's flight record, as an event on the common timeline. */
 final class Event {
   final int lane;
   final NodeId member;
   final Line line;
 
-  /** Of a message that was heard: where it was sent. Null if no record has that. */
+  /** For a received message, the matching send event, or null if no record contains it. */
   @Nullable Event sent;
 
-  /** Whether a message that was sent is known to have come. */
+  /** For a sent message, whether a record shows its arrival. */
   boolean hasCome;
 
-  /** Whether this has its place in the order of all. */
+  /** Whether this event has been added to the merged order. */
   boolean isPlaced;
 
   Recording.@Nullable Message drawn;
@@ -30,17 +30,17 @@ final class Event {
     this.line = line;
   }
 
-  /** The message; null if it is a decision. */
+  /** Returns the message, or null if the line is a decision. */
   @Nullable Message message() {
     return line instanceof Message message ? message : null;
   }
 
-  /** Of a message. */
+  /** Returns the sender of a message. */
   static NodeId from(Event event, Message message) {
     return message.way() == Way.SENT ? event.member : message.peer();
   }
 
-  /** Of a message. */
+  /** Returns the receiver of a message. */
   static NodeId to(Event event, Message message) {
     return message.way() == Way.SENT ? message.peer() : event.member;
   }

@@ -23,19 +23,18 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What several members of a group have recorded, in one order: that of each member, and no message
- * before it was sent. Clocks only say how much time lies between.
+ * Merges the flight records of several members into one sequence. The sequence keeps each member's own order, and no message arrives before it was sent. Clocks only provide the timing.
  */
 public final class Incident {
   private static final int MOST_STEPS = 20_000;
 
-  /** What follows a step within this time on the same member belongs to it. */
+  /** Events on the same member within this time after a step belong to that step. */
   private static final long STEP_NANOS = 1_000_000;
 
-  /** A message that has not come by then was lost. */
+  /** A message that has not arrived within this time counts as lost. */
   private static final long LOST_AFTER_NANOS = 1_000_000_000;
 
-  /** Of a member's state; the page knows these names. */
+  /** The fields of a member's state. The page's scripts depend on these names. */
   private static final List<String> FIELDS = List.of("process", "role", "term", "leader", "commit");
 
   private static final int ROLE = 1;
@@ -43,8 +42,8 @@ public final class Incident {
   private static final int LEADER = 3;
   private static final int COMMIT = 4;
 
-  /** What tells a message from all others, at both ends. */
-  private record Copy(
+  /** Identifies a message in the records of both its sender and its receiver. */
+  private record MessageKey(
       NodeId from, NodeId to, String kind, long term, long index, long number, int detail) {}
 
   private final List<FlightRecord> records;
@@ -98,8 +97,8 @@ public final class Incident {
   }
 
   /**
-   * @param records of members of one group; of two of the same member the newer one counts
-   * @throws IllegalArgumentException if there is none, or they are of several groups
+   * @param records the records of one group. Only the newest record of each member is used
+   * @throws IllegalArgumentException if there are no records, or they belong to several groups
    */
   public static Recording draw(List<FlightRecord> records) {
     Map<NodeId, FlightRecord> newest = new HashMap<>();
@@ -121,19 +120,19 @@ public final class Incident {
         .draw();
   }
 
-  /** Finds for each message that was heard where it was sent: of equal ones, the first. */
+  /** Matches each received message with the oldest unmatched send of an equal message. */
   private static void pair(List<Event> all) {
-    Map<Copy, Deque<Event>> sent = new HashMap<>();
+    Map<MessageKey, Deque<Event>> sent = new HashMap<>();
     for (Event event : all) {
       Message message = event.message();
       if (message != null && message.way() == Way.SENT) {
-        sent.computeIfAbsent(copy(event, message), one -> new ArrayDeque<>()).add(event);
+        sent.computeIfAbsent(keyOf(event, message), one -> new ArrayDeque<>()).add(event);
       }
     }
     for (Event event : all) {
       Message message = event.message();
       if (message != null && message.way() != Way.SENT) {
-        Deque<Event> candidates = sent.get(copy(event, message));
+        Deque<Event> candidates = sent.get(keyOf(event, message));
         event.sent = candidates == null ? null : candidates.poll();
         if (event.sent != null) {
           event.sent.hasCome = true;
@@ -142,8 +141,8 @@ public final class Incident {
     }
   }
 
-  private static Copy copy(Event event, Message message) {
-    return new Copy(
+  private static MessageKey keyOf(Event event, Message message) {
+    return new MessageKey(
         Event.from(event, message),
         Event.to(event, message),
         message.kind(),
@@ -153,7 +152,7 @@ public final class Incident {
         message.detail());
   }
 
-  // --- one order
+  // --- merging
 
   private Recording draw() {
     List<Deque<Event>> left = new ArrayList<>();
@@ -175,7 +174,7 @@ public final class Incident {
     return recording;
   }
 
-  /** The earliest that may be next; if clocks and messages contradict each other, the earliest. */
+  /** Removes the earliest event that does not wait for its send event. If all events wait, the records are inconsistent, and the earliest one is taken. */
   private @Nullable Event next(List<Deque<Event>> left) {
     Comparator<Event> earliest = Comparator.comparingLong(clock::nanos);
     List<Event> heads =
@@ -193,7 +192,7 @@ public final class Incident {
 
   // --- steps
 
-  private boolean goesOn(int lane) {
+  private boolean continuesStep(int lane) {
     return stepLane == lane && lastNanos - stepNanos < STEP_NANOS;
   }
 
@@ -213,9 +212,9 @@ public final class Incident {
       state[LEADER] = null;
     }
     if (clock.nanos(event) < firstNanos) {
-      return; // long before: all that is left of it is how the member was
+      return; // a decision before the first message only sets the initial state
     }
-    if (goesOn(event.lane)) {
+    if (continuesStep(event.lane)) {
       recording.note(decision.what());
     } else {
       step(event.lane, Sort.OWN, decision.what(), null);
@@ -223,7 +222,7 @@ public final class Incident {
     recording.state(event.lane, state);
   }
 
-  /** A newer term has no known leader yet. Returns false if the member is in a later one. */
+  /** Moves to a term, and forgets the leader if it is a new one. Returns false for a stale term. */
   private static boolean enterTerm(@Nullable Object[] state, long term) {
     if (state[TERM] instanceof Long present && present >= term) {
       return present == term;
@@ -244,14 +243,14 @@ public final class Incident {
   }
 
   private void sent(Event event, Message message) {
-    Recording.Message drawn = message(event, message, goesOn(event.lane) ? stepNanos : lastNanos);
+    Recording.Message drawn = message(event, message, continuesStep(event.lane) ? stepNanos : lastNanos);
     event.drawn = drawn;
     if (!event.hasCome && isKnownLost(event, message)) {
       recording.end(drawn, Fate.LOST, lastNanos);
     }
   }
 
-  /** The member that should have heard it has a record of that time and of later. */
+  /** Returns whether the receiver's record covers the time in which the message should have arrived. */
   private boolean isKnownLost(Event event, Message message) {
     int to = members.indexOf(message.peer());
     if (to >= records.size() || lanes.get(to).isEmpty()) {
@@ -264,7 +263,7 @@ public final class Incident {
         && clock.nanos(there.get(there.size() - 1)) - sentNanos > LOST_AFTER_NANOS;
   }
 
-  /** From when on a record has all messages of a kind. */
+  /** Returns the time from which a record contains all messages of a kind. */
   private long begins(List<Event> lane, String kind) {
     return lane.stream()
         .filter(event -> event.line instanceof Message one && one.kind().equals(kind))
@@ -284,7 +283,7 @@ public final class Incident {
     @Nullable Object[] state = states.get(event.lane);
     boolean fromLeader =
         message.kind().equals("Heartbeat") || message.kind().equals("AppendEntries");
-    // A leader that hears a newer one steps down in a decision of its own.
+    // A leader's step-down is recorded as a separate decision.
     if (fromLeader && !Role.LEADER.name().equals(state[ROLE]) && enterTerm(state, message.term())) {
       state[LEADER] = message.peer().value();
     }

@@ -12,8 +12,7 @@ import java.util.List;
 import java.util.spi.ToolProvider;
 
 /**
- * Draws an incident, for {@code bin/raft incident}: the first argument is the file that is to have
- * the picture, the others have the members' records.
+ * Draws an incident for {@code bin/raft incident}. The first argument is the output file, and the others are the members' flight records.
  */
 public final class IncidentTool implements ToolProvider {
 

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Shows the checks in {@code safety} what the recorded headers of messages say. */
+/** Runs the checks in {@code safety} on the recorded message headers. */
 final class RecordChecks {
   private static final Set<String> OF_LEADERS =
       Set.of("Heartbeat", "AppendEntries", "InstallSnapshot", "TimeoutNow");
@@ -34,8 +34,8 @@ final class RecordChecks {
           "VoteReply");
 
   /**
-   * @param invariant its name
-   * @param how what a member did
+   * @param invariant the name of the invariant
+   * @param how a description of the member's action
    */
   record Violation(String invariant, String how) {}
 
@@ -53,7 +53,7 @@ final class RecordChecks {
     found.add(new Violation(invariant, member + " " + what));
   }
 
-  /** Looks at the next message; null if nothing is wrong. */
+  /** Checks the next event, and returns its first violation or null. */
   @Nullable Violation check(Event event) {
     Message message = event.message();
     if (message == null || message.way() == Way.REFUSED) {

@@ -1,7 +1,5 @@
 /**
- * An incident as a picture: the records of real members ({@link
- * io.pekkoraft.observe.FlightRecord}), put in one order and checked. Start reading at {@link
- * io.pekkoraft.testkit.incident.Incident}.
+ * Merges and checks the {@link io.pekkoraft.observe.FlightRecord}s of real members, and draws them as a picture. Start with {@link io.pekkoraft.testkit.incident.Incident}.
  */
 @InternalApi
 @NullMarked

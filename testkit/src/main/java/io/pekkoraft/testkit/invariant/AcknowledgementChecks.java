@@ -13,7 +13,7 @@ import io.pekkoraft.testkit.safety.AcknowledgementSafety.AppendId;
 import io.pekkoraft.testkit.safety.LogView;
 import org.jspecify.annotations.Nullable;
 
-/** Shows {@link AcknowledgementSafety} the appends, the replies and the disks of a run. */
+/** Passes the appends, the replies and the disk contents to {@link AcknowledgementSafety}. */
 final class AcknowledgementChecks {
   private final Simulator simulation;
   private final CommitChecks commits;
@@ -50,7 +50,7 @@ final class AcknowledgementChecks {
     }
   }
 
-  /** The part of a member's log that its disk has too. */
+  /** Returns the durable part of a member's in-memory log. */
   private LogView durablePart(SimulatedMember node) {
     LogView memory = LogView.of(node.state().log());
     SimulatedDisk disk = node.disk();

@@ -21,20 +21,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the membership changes that leaders make by themselves: I36. It counts independently which
- * members a leader hears.
+ * Checks the membership changes and leadership transfers of the autopilot: I36. It tracks independently which members answer a leader.
  */
 public final class AutopilotChecks {
-  /** Clocks that run wrong, and heartbeats that are late, bring a leader so far from the truth. */
+  /** The factor by which drift and late heartbeats may distort a leader's time measurements. */
   private static final int TOLERANCE = 2;
 
   private static final int MOST_DOUBLINGS = 6;
 
-  /** How often a leader has handed over to a member, and when last. */
+  /** The number of transfers from a leader to a member, and the time of the latest. */
   private record HandedOver(int times, long atNanos) {}
 
-  /** By the leader of a term, which had led for so long. */
-  private record Admitted(long term, long nanos) {}
+  /** An instant, given as a term and the time for which its leader had led. */
+  private record LeaderTime(long term, long nanos) {}
 
   private record Boot(NodeId member, long number) {}
 
@@ -46,13 +45,13 @@ public final class AutopilotChecks {
   private final Map<SimulatedMember, Change> decided = new HashMap<>();
   private final Map<Boot, Long> startedNanos = new HashMap<>();
 
-  /** The newest start of which a message has come: of a later one no leader can know. */
+  /** The start time of the newest sender process that the receiver has heard from. */
   private final Map<Link, Long> heardStartNanos = new HashMap<>();
 
-  private final Map<Member, Admitted> admitted = new HashMap<>();
+  private final Map<Member, LeaderTime> admitted = new HashMap<>();
 
   /** When each leader last changed the number of voters. */
-  private final Map<SimulatedMember, Admitted> resized = new HashMap<>();
+  private final Map<SimulatedMember, LeaderTime> resized = new HashMap<>();
 
   private final Map<SimulatedMember, Map<NodeId, HandedOver>> handedOver = new HashMap<>();
 
@@ -61,7 +60,7 @@ public final class AutopilotChecks {
     this.invariants = invariants;
   }
 
-  /** Somebody wants these members. */
+  /** Records a membership change that an operator has requested. */
   public void asked(WantedMembers members) {
     asked.add(members.wanted());
   }
@@ -78,7 +77,7 @@ public final class AutopilotChecks {
     }
   }
 
-  /** A leader says what it does. Its log is looked at a moment later. */
+  /** Checks a transfer at once. A membership change is checked when the leader appends it. */
   void decided(SimulatedMember leader, Decision decision) {
     simulation.note(leader, "autopilot: " + decision.reason());
     if (decision instanceof Change change) {
@@ -99,22 +98,22 @@ public final class AutopilotChecks {
   /**
    * A leader has appended a configuration.
    *
-   * @param before in force until then
+   * @param before the previous configuration
    */
   void appended(SimulatedMember leader, Configuration before, Configuration now) {
     for (Member member : now.members()) {
       if (!before.has(member.id(), member.incarnation())) {
         long led = invariants.elections().ledNanos(leader);
-        admitted.put(member, new Admitted(leader.state().term(), led));
+        admitted.put(member, new LeaderTime(leader.state().term(), led));
       }
     }
     Change change = decided.remove(leader);
-    Admitted counted = resized.getOrDefault(leader, new Admitted(0, 0));
+    LeaderTime counted = resized.getOrDefault(leader, new LeaderTime(0, 0));
     long ledNanos = invariants.elections().ledNanos(leader);
     long sameCountNanos =
         ledNanos - (counted.term() == leader.state().term() ? counted.nanos() : 0);
     if (before.voters().size() != now.voters().size()) {
-      resized.put(leader, new Admitted(leader.state().term(), ledNanos));
+      resized.put(leader, new LeaderTime(leader.state().term(), ledNanos));
     }
     if (before.isJoint() || asked.stream().anyMatch(wanted -> isStep(before, wanted, now))) {
       return;
@@ -147,7 +146,7 @@ public final class AutopilotChecks {
         || now.isSameAs(before.jointWith(replaces ? before.makingRoomFor(wanted) : wanted));
   }
 
-  /** Returns what is wrong with the decision, or null. */
+  /** Returns why a removal or replacement is wrong, or null if it is justified. */
   private @Nullable String faultOf(
       SimulatedMember leader, Configuration before, Configuration wanted) {
     AutopilotSettings settings = leader.settings().autopilot();
@@ -176,7 +175,7 @@ public final class AutopilotChecks {
     return faultOfVoters(leader, before, wanted);
   }
 
-  /** A standby is promoted, or a voter demoted, because of the number of voters alone. */
+  /** Returns why a change of only the number of voters is wrong, or null if it is justified. */
   private @Nullable String faultOfResizing(
       SimulatedMember leader, Configuration before, Configuration wanted, long sameCountNanos) {
     AutopilotSettings settings = leader.settings().autopilot();
@@ -204,7 +203,7 @@ public final class AutopilotChecks {
   }
 
   private long sinceAdmittedNanos(SimulatedMember leader, Member member) {
-    Admitted known = admitted.get(member);
+    LeaderTime known = admitted.get(member);
     return known == null || known.term() != leader.state().term()
         ? Long.MAX_VALUE
         : invariants.elections().ledNanos(leader)
@@ -212,7 +211,7 @@ public final class AutopilotChecks {
             + 2 * leader.settings().heartbeatInterval().toNanos();
   }
 
-  /** A heartbeat or two more than it may think itself. */
+  /** Returns how long the member has been silent, plus a margin of two heartbeat intervals. */
   private long silentNanos(SimulatedMember leader, NodeId member) {
     return invariants.elections().silentNanos(leader, simulation.node(member))
         + 2 * leader.settings().heartbeatInterval().toNanos();
@@ -226,8 +225,7 @@ public final class AutopilotChecks {
   // --- leaders
 
   /**
-   * Returns what is wrong with the decision, or null. Each time that it did not keep the leadership
-   * doubles the wait.
+   * Returns why a transfer is wrong, or null if it is justified. Each recent transfer to the same member doubles the required wait.
    */
   private @Nullable String faultOf(SimulatedMember leader, NodeId to) {
     AutopilotSettings settings = leader.settings().autopilot();

@@ -15,16 +15,16 @@ import io.pekkoraft.testkit.safety.AcknowledgementSafety;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** What is kept and what is under way has a bound: I31. */
+/** Checks the limits on uncommitted entries, message sizes and appends in flight: I31. */
 final class BoundChecks {
 
-  /** The ends of the appends that a leader has sent to one follower ahead of their answers. */
+  /** The last indexes of the unacknowledged appends from a leader to one follower. */
   private static final class Window {
     private final Deque<Long> ends = new ArrayDeque<>();
     private long term;
     private long acknowledged;
 
-    /** The same, of what the leader has let in: it knows from then on. */
+    /** The highest acknowledged index that the leader has accepted and processed. */
     private long known;
 
     int sent(AppendEntries append) {
@@ -34,10 +34,10 @@ final class BoundChecks {
         known = 0;
         ends.clear();
       }
-      boolean goesOn = ends.isEmpty() || append.slice().previous().index() == ends.peekLast();
+      boolean contiguous = ends.isEmpty() || append.slice().previous().index() == ends.peekLast();
       boolean empty = append.slice().entries().isEmpty();
-      if (!goesOn || empty) {
-        ends.clear(); // a probe, which takes the place of all that was under way
+      if (!contiguous || empty) {
+        ends.clear(); // a probe replaces all appends in flight
       }
       if (!empty) {
         ends.addLast(append.slice().lastIndex());
@@ -46,7 +46,7 @@ final class BoundChecks {
     }
 
     /**
-     * A new process that acknowledges is probed first: then what is sent is acknowledged already.
+     * Returns the number of unacknowledged appends. A probe to a restarted follower may already be acknowledged when it is sent.
      */
     private int waiting() {
       while (!ends.isEmpty() && ends.peekFirst() <= acknowledged) {
@@ -85,7 +85,7 @@ final class BoundChecks {
     }
   }
 
-  // --- what a leader keeps
+  // --- uncommitted entries
 
   void logChanged(SimulatedMember node, NodeState state) {
     if (!node.isLeader()) {
@@ -99,7 +99,7 @@ final class BoundChecks {
         () -> bytes + " B");
   }
 
-  /** Of entries of the own term; how much is inherited, others have bounded. */
+  /** Counts only the entries of the current term. Earlier leaders limited the inherited ones. */
   private static long uncommittedBytes(NodeState state) {
     RaftLog log = state.log();
     long bytes = 0;
@@ -113,19 +113,19 @@ final class BoundChecks {
     return bytes;
   }
 
-  // --- what is under way
+  // --- messages in flight
 
-  /** Of a message that its receiver will let in. */
+  /** Called before a leader handles a valid message. */
   void arrives(SimulatedMember node, SimulatedMember from, PeerMessage message) {
     windows[node.index()][from.index()].acknowledged(message);
   }
 
-  /** A leader has let it in. */
+  /** Called after a leader has accepted a message. */
   void handled(SimulatedMember leader, SimulatedMember from, PeerMessage message) {
     windows[leader.index()][from.index()].known(message);
   }
 
-  /** A member that is admitted under this name has acknowledged nothing yet. */
+  /** Resets the window, because a newly admitted member has acknowledged nothing. */
   void admitted(SimulatedMember leader, SimulatedMember newcomer) {
     windows[leader.index()][newcomer.index()] = new Window();
   }
@@ -144,7 +144,7 @@ final class BoundChecks {
       int inFlight = window.sent(append);
       invariants.check(
           append.slice().previous().index() >= window.known
-              || simulation.network().copies().isAny(), // whose answers do not count
+              || simulation.network().copies().isAny(), // replies of duplicates are ignored
           "conduct: what a follower has acknowledged is not sent again",
           node,
           () -> append.slice() + " to " + to.id() + ", which has " + window.known);
@@ -167,7 +167,7 @@ final class BoundChecks {
     }
   }
 
-  /** One entry may be as large as it is. */
+  /** An append with a single entry may exceed the limits. */
   private static boolean isSmall(AppendEntries append, NodeSettings settings) {
     int entries = append.slice().entries().size();
     if (entries <= 1) {

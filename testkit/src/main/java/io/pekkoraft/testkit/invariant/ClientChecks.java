@@ -54,7 +54,7 @@ public final class ClientChecks {
     long id = ByteBuffer.wrap(entry.payload()).getLong(timed ? 1 : 0);
     Operation operation = operations.get(id);
     if (operation == null && id >= HashedState.FIRST_FOR_TIMERS) {
-      return; // of clients that see to it themselves
+      return; // these clients check their own commands
     }
     safety.committed(id, entry.index());
     long known = answeredBefore.getOrDefault(id, 0L);
@@ -79,29 +79,29 @@ public final class ClientChecks {
     }
   }
 
-  /** A command that an operator has skipped is committed, and is still answered as not done. */
+  /** A skipped command is committed, but its client is told that it was rejected. */
   private boolean isSkipped(Operation operation, Outcome outcome) {
     return outcome instanceof Outcome.Rejected
         && operation.committedIndex() != 0
         && invariants.commits().isSkipped(operation.committedIndex());
   }
 
-  /** A read has shown the state of this entry. */
+  /** Records that a read has returned the state at this index. */
   void shown(long index) {
     answeredIndex = Math.max(answeredIndex, index);
   }
 
-  /** The last entry that a client knows to be committed. */
+  /** Returns the highest index that any client knows to be committed. */
   long answeredIndex() {
     return answeredIndex;
   }
 
-  /** How many there were. */
+  /** Returns the number of proposed operations. */
   public long proposed() {
     return operations.size();
   }
 
-  /** Operations whose client waits. */
+  /** Returns the number of pending operations. */
   public long unanswered() {
     return unanswered;
   }

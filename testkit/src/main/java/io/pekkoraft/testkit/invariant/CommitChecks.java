@@ -25,17 +25,17 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Keeps the committed log, from the moment the first member commits an entry, and shows it to
+ * Records each entry when the first member commits it, and passes the committed log to
  * {@link CommitSafety}. It checks the parts of I7 that need a member's role and state.
  */
 public final class CommitChecks {
 
-  /** The entry that is committed at an index for ever. */
+  /** A committed entry, with the term of the leader that committed it. */
   private static final class Committed {
     final LogEntry entry;
     final long leaderTerm;
 
-    /** In force from this entry on. */
+    /** The configuration in force after this entry. */
     final Configuration members;
 
     Committed(LogEntry entry, long leaderTerm, Configuration members) {
@@ -52,7 +52,7 @@ public final class CommitChecks {
   private final List<Committed> history = new ArrayList<>();
   private final List<LogEntry> skips = new ArrayList<>();
 
-  /** The names that each member says two processes to have. */
+  /** For each member, the ids that it suspects of being used by two processes. */
   private final Map<SimulatedMember, Set<NodeId>> doubted = new HashMap<>();
 
   CommitChecks(Simulator simulation, Invariants invariants, ClientChecks clients) {
@@ -66,7 +66,7 @@ public final class CommitChecks {
     doubted.put(node, new HashSet<>());
   }
 
-  /** What is passed on to the one whom it is about is the word of somebody else. */
+  /** Tracks the sender's suspicions. A notice to the suspect itself only relays another member's report. */
   void leaves(SimulatedMember node, Envelope envelope) {
     if (envelope.message() instanceof LivesHeard heard
         && !heard.member().equals(envelope.header().to())) {
@@ -79,12 +79,12 @@ public final class CommitChecks {
     }
   }
 
-  /** How much is committed in truth. */
+  /** Returns the highest index that any member has committed. */
   public long index() {
     return history.size();
   }
 
-  /** The committed entries that have a command skipped, in order. */
+  /** Returns the committed {@code SKIP} entries, in order. */
   List<LogEntry> skips() {
     return skips;
   }
@@ -97,17 +97,17 @@ public final class CommitChecks {
     return history.get((int) (index - 1));
   }
 
-  /** The chain hash up to an entry that is committed. */
+  /** Returns the chain hash at a committed index. */
   public long hashAt(long index) {
     return index == 0 ? ChainHash.EMPTY : committed(index).entry.hash();
   }
 
-  /** The members that are agreed on up to an entry. */
+  /** Returns the configuration at a committed index. */
   public Configuration membersAt(long index) {
     return index == 0 ? simulation.founding() : committed(index).members;
   }
 
-  /** Whether the group had agreed on this data directory of a member at any time. */
+  /** Returns whether any committed configuration contained this incarnation of a member. */
   boolean hasBeenMember(NodeId id, long incarnation) {
     return simulation.founding().has(id, incarnation)
         || history.stream().anyMatch(committed -> committed.members.has(id, incarnation));
@@ -123,7 +123,7 @@ public final class CommitChecks {
   }
 
   /**
-   * How far leaders of older terms have committed: one of a newer term may be ahead of a late one.
+   * Returns the highest index committed in an earlier term. Commits of later terms are excluded, because a stale leader need not have them.
    */
   private long indexBefore(long term) {
     long index = index();
@@ -133,7 +133,7 @@ public final class CommitChecks {
     return index;
   }
 
-  /** A leader has all that leaders before it have committed. */
+  /** Checks that a new leader has all entries that were committed in earlier terms. */
   public void elected(SimulatedMember node) {
     if (invariants.lies(node)) {
       return;
@@ -143,9 +143,9 @@ public final class CommitChecks {
   }
 
   /**
-   * A member's commit index is another.
+   * Checks a change of a member's commit index.
    *
-   * @param members in force before: a leader that has committed may at once append the next ones
+   * @param members the configuration before the event, because a leader may append the next one immediately after a commit
    */
   public void changed(SimulatedMember node, long before, NodeState state, Configuration members) {
     long commit = state.commitIndex();
@@ -158,7 +158,7 @@ public final class CommitChecks {
     long known = Math.min(commit, index());
     safety.commits(node, log, known, hashAt(known));
     if (commit > index()) {
-      news(node, state, commit, members);
+      firstCommitted(node, state, commit, members);
       invariants.reads().committed(commit);
     }
   }
@@ -169,7 +169,7 @@ public final class CommitChecks {
         && (before < log.base().index() || log.termAt(before) < state.term());
   }
 
-  private void news(SimulatedMember node, NodeState state, long commit, Configuration members) {
+  private void firstCommitted(SimulatedMember node, NodeState state, long commit, Configuration members) {
     invariants.check(
         node.isLeader() && state.log().termAt(commit) == state.term(),
         "I7 a leader commits first, and entries of its own term",
@@ -216,7 +216,7 @@ public final class CommitChecks {
     return holding;
   }
 
-  /** True if the snapshot is of what is committed in truth. */
+  /** Returns whether the snapshot matches a prefix of the committed log. */
   boolean covers(SnapshotDescriptor snapshot) {
     return snapshot.index() <= index() && snapshot.chainHash() == hashAt(snapshot.index());
   }

@@ -18,24 +18,23 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the behaviour that liveness depends on, before progress is lost. It also checks the part
- * of I26 that a pre-vote does not move the start of an election.
+ * Checks the rules that liveness depends on, so that a bug is found before the group stalls. It also checks the part of I26 that forbids a pre-vote to reset the election timer.
  */
 public final class ConductChecks {
 
-  /** What is known of one member beside its own word. */
+  /** The state that these checks track for one member. */
   private static final class Watched {
-    /** Since when a follower waits for a leader. */
+    /** The time at which the follower began to wait for a leader. */
     long waitsSinceNanos;
 
-    /** Its disk or its state machine hangs, as it says. */
+    /** Whether the member reports a stalled disk or state machine. */
     boolean hindered;
 
     // while a message is being handled
     @Nullable PeerMessage message;
     boolean followsOn;
 
-    // as a leader: what each follower was told to be committed, in this term
+    // as a leader: the commit index last sent to each follower in this term
     long toldTerm;
     final long[] told;
 
@@ -132,7 +131,7 @@ public final class ConductChecks {
         () -> verdict + " for " + candidate + " with " + last);
   }
 
-  /** A leader knows nothing of a follower's log that it has not had a moment ago. */
+  /** Resets the tracked progress of each member that the leader has just admitted. */
   void admitted(SimulatedMember leader, Configuration before, Configuration now) {
     for (Member member : now.members()) {
       if (!before.has(member.id(), member.incarnation())) {
@@ -143,7 +142,7 @@ public final class ConductChecks {
     }
   }
 
-  /** A heartbeat names what is committed, whether or not its follower has it. */
+  /** Checks a heartbeat's commit index, which may exceed the follower's log. */
   void leaves(SimulatedMember node, Envelope envelope) {
     SimulatedMember to = simulation.member(envelope.header().to());
     if (!(envelope.message() instanceof Heartbeat heartbeat)
@@ -197,7 +196,7 @@ public final class ConductChecks {
     watched[node.index()].hindered = hindered;
   }
 
-  /** A leader waits an election timeout for its peers, in which it could hear them. */
+  /** Checks that a leader steps down after an election timeout without a majority, and not earlier. */
   private void heartbeat(SimulatedMember node) {
     long quiet = elections.quietNanosAtBeat(node);
     boolean lost = quiet >= node.electionTimeoutNanos();
@@ -211,7 +210,7 @@ public final class ConductChecks {
             || node.kind() != RaftStatus.Role.FOLLOWER
             || watched[node.index()].hindered
             || !node.state().configuration().isVoter(node.id())
-            || simulation.network().copies().isAny(), // whose answers do not count
+            || simulation.network().copies().isAny(), // replies of duplicates are ignored
         "conduct: a leader gives its peers time to answer",
         node,
         () -> "it gave up after " + quiet / 1_000_000 + " ms");

@@ -12,8 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Checks that a member is dismissed only if it may lack what was promised in its name: I34. So of
- * two duplicate processes, the one that the others know stays.
+ * Checks that a member is dismissed only if it may have lost votes or entries that were acknowledged under its id: I34. If two processes share an id, the one that the other members know must stay.
  */
 final class DismissalChecks {
 
@@ -24,7 +23,7 @@ final class DismissalChecks {
     }
   }
 
-  /** One start, the disk as it found it, and the newest that it has promised. */
+  /** One start of a process, with the position it recovered and the highest it acknowledged. */
   private static final class Start {
     final LogPosition recovered;
     final long before;
@@ -63,7 +62,7 @@ final class DismissalChecks {
         .put(bootId, new Start(node, simulation.nowNanos(), disk, knownStart(node, node), bootId));
   }
 
-  /** Of a member, as it is written down on a disk. */
+  /** Returns the start number of member {@code of} that is stored on the disk of {@code by}. */
   private static long knownStart(SimulatedMember by, SimulatedMember of) {
     return by.disk().hardState().startOf(of.id(), of.incarnation());
   }

@@ -28,12 +28,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ElectionChecks {
 
-  /** What is known of one member beside its own word. */
+  /** The state that these checks track for one member. */
   private static final class Watched {
     long bootId;
     long contactNanos;
 
-    /** What earlier processes may have promised, for how long from the start. */
+    /** How long after its start the member must refuse votes, to keep its earlier promises. */
     long owedNanos;
 
     @Nullable NodeId contactLeader;
@@ -43,18 +43,18 @@ public final class ElectionChecks {
     long votes;
     long stoodNanos;
 
-    /** How long it took to win its last election, with the pre-vote. */
+    /** The duration of the member's last successful election, including the pre-vote. */
     long electionNanos;
 
-    /** As a leader: for how long it could hear others, in this term, up to its last heartbeat. */
+    /** The time as leader in this term, up to the last heartbeat and excluding pauses. */
     long ranNanos;
 
     long beatAtNanos;
 
-    /** How long that was when each other answered last. */
+    /** The value of {@code ranNanos} at each peer's latest reply. */
     final long[] heardNanos;
 
-    /** The send time of the newest heartbeat that each other has answered. */
+    /** The send time of the newest heartbeat that each peer has answered. */
     final long[] answeredBeatNanos;
 
     /** Whether a majority has answered within half an election timeout, in this term. */
@@ -96,7 +96,7 @@ public final class ElectionChecks {
     Arrays.setAll(promises, index -> new StickinessPromises());
   }
 
-  /** The members are made to vote in spite of the stickiness rule. */
+  /** Disables the stickiness checks, for tests that make members ignore that rule. */
   public void withoutStickiness() {
     sticky = false;
   }
@@ -109,7 +109,7 @@ public final class ElectionChecks {
     watched[node.index()] = w;
   }
 
-  /** Another identity at this place: what was promised before was promised by somebody else. */
+  /** Forgets the member's promises, which belonged to its previous disk. */
   void wiped(SimulatedMember node) {
     promises[node.index()].clear();
     safety.diskReplaced(node);
@@ -123,7 +123,7 @@ public final class ElectionChecks {
     return 1L << simulation.node(node.id()).index();
   }
 
-  /** Of the members, as the one who counts knows them. */
+  /** Returns whether the bit set is a majority in the counting member's configuration. */
   private boolean isMajority(SimulatedMember counting, long nodes) {
     return Quorums.isMajority(
         counting.state().configuration(), id -> (nodes & bit(simulation.node(id))) != 0);
@@ -190,7 +190,7 @@ public final class ElectionChecks {
   /**
    * A leader's heartbeat timer has fired.
    *
-   * @return for how long it has heard no majority; a heartbeat that is late counts for two at most
+   * @return the time since a majority last answered. A late timer adds at most two intervals
    */
   long quietNanosAtBeat(SimulatedMember leader) {
     Watched w = watched[leader.index()];
@@ -200,7 +200,7 @@ public final class ElectionChecks {
     w.beatAtNanos = now;
     w.hadQuickAnswers |=
         now - byQuorum(leader, w.answeredBeatNanos, now) < leader.electionTimeoutNanos() / 2
-            && !simulation.network().copies().isAny(); // whose answers do not count
+            && !simulation.network().copies().isAny(); // replies of duplicates are ignored
     return w.ranNanos - byQuorum(leader, w.heardNanos, w.ranNanos);
   }
 
@@ -210,7 +210,7 @@ public final class ElectionChecks {
         id -> id.equals(leader.id()) ? own : ofOthers[simulation.node(id).index()]);
   }
 
-  /** Whether a majority acknowledged something that this leader sent less than a lease ago. */
+  /** Returns whether a majority acknowledged a message that was sent within the lease duration. */
   private boolean hasLease(SimulatedMember leader) {
     long quorum = byQuorum(leader, watched[leader.index()].provenNanos, leader.localNanos());
     return quorum > leaderships.namedSentNanos(leader)
@@ -221,20 +221,19 @@ public final class ElectionChecks {
     return LeaderLease.durationNanos(leader.electionTimeoutNanos(), leader.settings().driftBound());
   }
 
-  /** For how long this leader has not heard another member, of the time in which it could. */
+  /** Returns the time since a peer's last reply, excluding the leader's own pauses. */
   long silentNanos(SimulatedMember leader, SimulatedMember other) {
     Watched w = watched[leader.index()];
     return other == leader ? 0 : w.ranNanos - w.heardNanos[other.index()];
   }
 
-  /** For how long this leader has led, of the time in which it could hear. */
+  /** Returns how long the member has led in this term, excluding pauses. */
   long ledNanos(SimulatedMember leader) {
     return watched[leader.index()].ranNanos;
   }
 
   /**
-   * Whether it has waited for less than twice the time of its election, and than eight timeouts.
-   * The wait counts from the election, or from the last answers if none has been quick yet.
+   * Returns whether the leader may keep waiting for a majority because its election was slow. It may wait twice as long as the election took, up to eight election timeouts. The wait counts from the election if a majority has ever answered quickly, and otherwise from the last answers.
    */
   boolean isExcusedBySlowElection(SimulatedMember leader, long quietNanos) {
     Watched w = watched[leader.index()];
@@ -267,21 +266,21 @@ public final class ElectionChecks {
     if (believable && !dropped && from != null && node.isLeader()) {
       invariants.bounds().handled(node, from, message);
     }
-    String innocent = innocent(w, envelope, believable, dropped);
-    if (innocent != null) {
+    String noChangeRule = noChangeRule(w, envelope, believable, dropped);
+    if (noChangeRule != null) {
       invariants.check(
           state.hardState().equals(w.hardState)
               && state.commitIndex() == w.commitIndex
               && state.log().lastHash() == w.lastHash
               && node.kind() == w.kind,
-          innocent,
+          noChangeRule,
           node,
           () -> message.toString());
     }
   }
 
-  /** What says that this message changes nothing; null if it may. */
-  private static @Nullable String innocent(
+  /** Returns the invariant that forbids this message to change the member, or null. */
+  private static @Nullable String noChangeRule(
       Watched w, Envelope envelope, boolean believable, boolean dropped) {
     PeerMessage message = envelope.message();
     if (!believable && !dropped) {
@@ -415,7 +414,7 @@ public final class ElectionChecks {
     invariants.commits().elected(node);
   }
 
-  /** A leader commits: no older one may still have a lease. */
+  /** Checks that no leader of an earlier term holds a lease when a leader commits. */
   public void checkLeases(SimulatedMember committing) {
     for (SimulatedMember other : simulation.nodes()) {
       boolean older =
@@ -432,7 +431,7 @@ public final class ElectionChecks {
     }
   }
 
-  /** Of all that were ever taken, by members that are down too: it may still be under way. */
+  /** Returns the highest term that any member has entered. Messages with that term may still be in flight after the member has crashed. */
   public long highestTerm() {
     return highestTerm;
   }

@@ -16,9 +16,7 @@ final class ForeignSenders {
   private ForeignSenders() {}
 
   /**
-   * True for what must change nothing: of another group or data directory, for another data
-   * directory, or of somebody who has never been a member, unless it asks for a vote of one who
-   * does not know it. The boot id is not looked at here.
+   * Returns whether the message must have no effect, because it names another group, the wrong incarnation of its sender or receiver, or a sender that was never a member. Vote requests from unknown senders are allowed. Boot ids are not checked here.
    */
   static boolean isForeign(Simulator simulation, SimulatedMember node, Envelope envelope) {
     Header header = envelope.header();
@@ -36,7 +34,7 @@ final class ForeignSenders {
       return false;
     }
     if (known != null) {
-      // A receiver that lags believes a later data directory that was admitted meanwhile.
+      // A lagging receiver may accept a newer incarnation that the group has admitted.
       return header.fromIncarnation() < known.incarnation()
           || !Invariants.of(simulation)
               .commits()

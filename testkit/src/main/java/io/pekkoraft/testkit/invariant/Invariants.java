@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Passes the events of the protocol simulator to all checks. They run after every event and, where
- * possible, at the cause: when a promise leaves, a role begins or a batch reaches the disk. They
+ * possible, at the cause: when a reply is sent, a role begins or a batch reaches the disk. They
  * rely on the simulator's knowledge of the whole run, not on what members believe. The package
  * {@code safety} has the invariants that other observers check too.
  */
@@ -86,7 +86,7 @@ public final class Invariants implements Checks {
     this.conduct = new ConductChecks(simulation, this, elections);
   }
 
-  /** The invariants of a simulator that {@link CheckedSimulator} has made. */
+  /** Returns the invariants of a simulator that {@link CheckedSimulator} has created. */
   public static Invariants of(Simulator simulation) {
     return (Invariants) simulation.invariants();
   }
@@ -157,7 +157,7 @@ public final class Invariants implements Checks {
   }
 
   /**
-   * @param node where it was noticed, if on one member
+   * @param node the member on which the violation was detected, if any
    */
   InvariantViolation violation(@Nullable SimulatedMember node, String invariant, String what) {
     return violation(node, invariant, invariant, what, null);
@@ -189,7 +189,7 @@ public final class Invariants implements Checks {
     return violation;
   }
 
-  /** The frames nearest to the cause. */
+  /** Formats the top frames of a stack trace. */
   static String at(Throwable cause) {
     return Arrays.stream(cause.getStackTrace())
         .limit(FRAMES_SHOWN)
@@ -198,7 +198,7 @@ public final class Invariants implements Checks {
   }
 
   /**
-   * @param what told only if it does not hold: checks are many
+   * @param what the details, which are computed only for a violation
    */
   public void check(boolean holds, String invariant, SimulatedMember node, Supplier<String> what) {
     if (!holds) {
@@ -207,14 +207,14 @@ public final class Invariants implements Checks {
   }
 
   /** Ends the run. The checks in {@code safety} report here. */
-  @SuppressWarnings("DoNotCallSuggester") // to throw is its job
+  @SuppressWarnings("DoNotCallSuggester") // always throws by design
   void violated(SimulatedMember node, String invariant, String what) {
     throw violation(node, invariant, node + "  --  " + what);
   }
 
   // --- process starts
 
-  /** The checks of the member's present process, or of its last one. */
+  /** Returns the checks of the member's latest process. */
   private ProcessChecks processOf(SimulatedMember node) {
     return Objects.requireNonNull(processes.get(node), "the member was never started");
   }
@@ -244,7 +244,7 @@ public final class Invariants implements Checks {
     processOf(node).expectFailure();
   }
 
-  /** This member lies about its log: Raft does not promise that it is not elected. */
+  /** Declares that the member lies about its log, so it may be elected without all committed entries. */
   public void expectLies(SimulatedMember node) {
     liars.add(node);
   }
@@ -395,7 +395,7 @@ public final class Invariants implements Checks {
   @Override
   public void handed(SimulatedMember node, SnapshotDescriptor snapshot) {
     if (snapshot.index() < states.handedIndex(node)) {
-      logs.look(node); // the entry that leads back to an older state was committed just now
+      logs.look(node); // the skip entry that causes this rollback was committed just now
     }
     states.handed(node, snapshot);
   }

@@ -18,17 +18,17 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What members publish of their leadership, and how they hand it over: I23, I30. */
+/** Checks the leaderships that members publish, and leadership transfers: I23, I30. */
 public final class LeadershipChecks {
 
-  /** What is known of one member beside its own word. */
+  /** The state that these checks track for one member. */
   private static final class Watched {
     long bootNanos;
-    // what the newest message said, by the leader's clock, of the leader heard last
+    // from the latest leader's newest message, by send time
     long heardTerm;
     long heardSentNanos;
     long heardTransfer;
-    // what is asked in the message that is being handled
+    // the request that is being handled
     @Nullable VoteRequest asked;
     @Nullable TimeoutNow ordered;
     // as a leader
@@ -78,14 +78,14 @@ public final class LeadershipChecks {
     w.ordered = null;
   }
 
-  /** A leader's message was accepted. Of two that were sent at once, neither is the newer. */
+  /** Records an accepted message of a leader, if it was sent later than all previous ones. */
   void accepted(SimulatedMember node, PeerMessage message) {
     Watched w = of(node);
     long sent = sentNanos(message);
     if (message.term() > w.heardTerm || sent > w.heardSentNanos) {
       w.heardTerm = message.term();
       w.heardSentNanos = sent;
-      w.heardTransfer = named(message);
+      w.heardTransfer = transferIdOf(message);
     }
   }
 
@@ -93,12 +93,12 @@ public final class LeadershipChecks {
     PeerMessage message = envelope.message();
     Watched w = of(node);
     if (leaderSpeaks(message)) {
-      w.namedNow = named(message);
+      w.namedNow = transferIdOf(message);
       if (w.namedNow != 0) {
         w.namedSentNanos = Math.max(w.namedSentNanos, sentNanos(message));
       }
     }
-    if (named(message) != 0 || message instanceof TimeoutNow) {
+    if (transferIdOf(message) != 0 || message instanceof TimeoutNow) {
       Leadership leadership = node.running().leadership();
       invariants.check(
           leadership == null && (w.published == null || w.published.isOver()),
@@ -122,7 +122,7 @@ public final class LeadershipChecks {
             : ((InstallSnapshot) message).sentNanos();
   }
 
-  private static long named(PeerMessage message) {
+  private static long transferIdOf(PeerMessage message) {
     return message instanceof Heartbeat heartbeat
         ? heartbeat.transferId()
         : message instanceof AppendEntries append
@@ -132,7 +132,7 @@ public final class LeadershipChecks {
 
   // --- the stickiness rule and its one exception
 
-  /** Whether the candidate that asks was made by a transfer that is alive, as far as is heard. */
+  /** Returns whether the current vote request belongs to a transfer that this member believes active. */
   boolean isLiftedFor(SimulatedMember node) {
     VoteRequest asked = of(node).asked;
     return asked != null && isLive(node, asked.transferId(), asked.term());
@@ -146,7 +146,7 @@ public final class LeadershipChecks {
         && node.localNanos() - w.bootNanos >= node.electionTimeoutNanos();
   }
 
-  /** Whether this node stands for election because of a live transfer. */
+  /** Returns whether the member stands for election because of an active transfer. */
   boolean isOrdered(SimulatedMember node) {
     TimeoutNow ordered = of(node).ordered;
     return ordered != null && isLive(node, ordered.transferId(), ordered.term() + 1);
@@ -182,12 +182,12 @@ public final class LeadershipChecks {
     }
   }
 
-  /** When this leader last said that it gives its leadership away. */
+  /** Returns the send time of the leader's latest message that announced a transfer. */
   public long namedSentNanos(SimulatedMember leader) {
     return of(leader).namedSentNanos;
   }
 
-  // --- what is published
+  // --- published leaderships
 
   public void published(SimulatedMember node, @Nullable Leadership now) {
     Watched w = of(node);
@@ -211,7 +211,7 @@ public final class LeadershipChecks {
     w.published = now;
   }
 
-  /** At every instant: nobody holds a leadership while somebody else has won a later term. */
+  /** Checks that no member holds a leader lease once a later term has a leader. */
   void afterEvent() {
     for (SimulatedMember node : simulation.network().copies().andMembers()) {
       Leadership published = node.isRunning() ? of(node).published : null;
@@ -230,7 +230,7 @@ public final class LeadershipChecks {
       invariants.check(
           published.quorumSentNanos() >= of(node).electedNanos
               || !published.holds(node.localNanos()) // a voter may have promised nothing yet
-              || simulation.options().membersDiffer(), // who promises less counts as sent earlier
+              || simulation.options().membersDiffer(), // a shorter promise backdates the send
           "I23 a leadership does not count its election",
           node,
           () -> "term " + published.term());

@@ -27,21 +27,19 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Logs, and the snapshots below them: I2, I8, I15, I24, I27. Rests on the chain hash: two logs with
- * the same hash at an index are equal up to there, so that each check costs no more than what has
- * changed.
+ * Checks logs and their snapshots: I2, I8, I15, I24, I27. Two logs with the same chain hash at an index are equal up to that index, so each check only needs to read the changed entries.
  */
 final class LogChecks {
 
   /** The log of one member as it was after its last event. */
   private static final class Watched {
-    /** In force when the last event was over. */
+    /** The configuration after the last event. */
     @Nullable Configuration inForce;
 
     long[] hashes = new long[64];
     long[] terms = new long[64];
 
-    /** In force from each entry on, and where that began. */
+    /** The configuration at each index. {@code membersSince} has the index of its entry. */
     @Nullable Configuration[] members = new Configuration[64];
 
     long[] membersSince = new long[64];
@@ -75,9 +73,7 @@ final class LogChecks {
       membersSince[index] = changes ? index : membersSince[index - 1];
     }
 
-    /**
-     * The entry that the append which is being handled has at this index; null if there is none.
-     */
+    /** Returns the current append's entry at this index, or null if there is none. */
     @Nullable LogEntry offeredAt(long index) {
       AppendEntries handled = append;
       if (handled == null) {
@@ -123,10 +119,10 @@ final class LogChecks {
     watched[node.index()] = new Watched();
   }
 
-  /** What the node makes of its journal is what was durable when it crashed. */
+  /** Checks that the recovered log and hard state equal the durable ones. */
   void recovered(SimulatedMember node) {
     if (node.isDamaged()) {
-      return; // it must have failed, which is looked at elsewhere
+      return; // ProcessChecks verifies that a damaged member fails
     }
     Watched w = watched[node.index()];
     NodeState state = node.state();
@@ -225,7 +221,7 @@ final class LogChecks {
     bounds.logChanged(node, state);
   }
 
-  /** What is no longer in the log is committed, and so are the members there. */
+  /** Compacted entries are committed, so the base has the committed configuration. */
   private void setBase(Watched w, RaftLog log) {
     long base = log.base().index();
     w.set(base, log.base().term(), log.hashAt(base));
@@ -236,7 +232,7 @@ final class LogChecks {
     }
   }
 
-  /** What its own log says: the members now, and those before the newest change of them. */
+  /** Returns the newest configuration in the member's log, or the previous one if {@code before}. */
   Configuration members(SimulatedMember node, boolean before) {
     Watched w = watched[node.index()];
     long since = w.membersSince[(int) w.lastIndex];
@@ -245,7 +241,7 @@ final class LogChecks {
     return earlier == null ? Objects.requireNonNull(now) : earlier;
   }
 
-  /** Up to where the log is as it was; its base at the least, unless it was shorter. */
+  /** Returns the last index at which the log is unchanged. The search stops at the log's base. */
   private static long lastSame(Watched w, RaftLog log) {
     long same = Math.min(log.lastIndex(), w.lastIndex);
     while (same > log.base().index() && log.hashAt(same) != w.hashes[(int) same]) {
@@ -288,7 +284,7 @@ final class LogChecks {
     w.snapshotIndex = state.snapshotIndex();
   }
 
-  /** No hole between the snapshot and the log, and where they overlap they say the same. */
+  /** Checks that the log continues the snapshot without a gap, and agrees with it. */
   private void checkContinuity(SimulatedMember node, NodeState state) {
     RaftLog log = state.log();
     SnapshotDescriptor snapshot = state.snapshot();

@@ -19,18 +19,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Who the members are, and how they change: I24, I25. */
+/** Checks configurations and membership changes: I24, I25. */
 public final class MembersChecks {
   private final Simulator simulation;
   private final Invariants invariants;
 
-  /** What leaders have appended, by its place, and may yet be committed. */
+  /** The configurations that leaders have appended and that may still be committed. */
   private final Map<LogPosition, Configuration> appended = new HashMap<>();
 
   /** The changes that wait for an answer, each with the member that was asked. */
   private final Map<MembersOperation, SimulatedMember> open = new HashMap<>();
 
-  /** Those of them whose members that member has appended as the leader. */
+  /** The pending changes that the asked member has appended as the leader. */
   private final Set<MembersOperation> begun = new HashSet<>();
 
   MembersChecks(Simulator simulation, Invariants invariants) {
@@ -45,8 +45,8 @@ public final class MembersChecks {
   /**
    * A leader has appended a configuration.
    *
-   * @param before in force until then
-   * @param beforeIndex its entry
+   * @param before the previous configuration
+   * @param beforeIndex the index of the previous configuration's entry
    */
   void appended(SimulatedMember leader, LogEntry entry, Configuration before, long beforeIndex) {
     NodeState state = leader.state();
@@ -88,7 +88,7 @@ public final class MembersChecks {
     return !Quorums.isMajority(members, members::isWitness);
   }
 
-  /** The members that are agreed on, and those that may take their place without a new entry. */
+  /** Returns the committed configuration, and all appended ones that may still be committed. */
   public List<Configuration> possible() {
     long committed = invariants.commits().index();
     appended.keySet().removeIf(position -> position.index() <= committed);

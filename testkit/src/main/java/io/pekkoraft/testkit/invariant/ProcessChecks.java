@@ -26,11 +26,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives what one process of a member says about itself. It checks its failures and alarms, and
+ * Observes one process of a member. This class checks the process's failures and alarms, and
  * passes its decisions to the other checks and to the simulator's listeners.
  */
 public final class ProcessChecks implements NodeObserver {
-  /** A received snapshot of so many parts counts as large: several times what is in flight. */
+  /** The number of parts from which a snapshot counts as large: several windows of parts in flight. */
   public static final int MANY_PARTS = 24;
 
   private final Simulator simulation;
@@ -90,7 +90,7 @@ public final class ProcessChecks implements NodeObserver {
     return dropped;
   }
 
-  // --- what the simulator reports
+  // --- events from the simulator
 
   void arrives(Envelope envelope) {
     arrived = envelope;
@@ -118,7 +118,7 @@ public final class ProcessChecks implements NodeObserver {
     }
   }
 
-  // --- what the process reports
+  // --- events from the process
 
   @Override
   public void roleChanged(RaftStatus.Role from, RaftStatus.Role to, long term, String reason) {
@@ -212,7 +212,7 @@ public final class ProcessChecks implements NodeObserver {
         () -> what);
   }
 
-  /** Whether the alarm is about a leader's election timeout: the member notes those just before. */
+  /** Returns whether the member has just recorded a mismatch, which it does before raising the alarm. */
   private boolean isNewTimeoutMismatch() {
     Map<NodeId, Long> now = node.reportedTimeouts();
     boolean isNew = !now.equals(reportedTimeouts);

@@ -20,10 +20,10 @@ public final class ReadChecks {
   private final Invariants invariants;
   private final ClientSafety<ReadOperation> safety;
 
-  /** The last entry that any member knew to be committed, by when that was news. */
+  /** The group's commit index, keyed by the time at which it was first reached. */
   private final TreeMap<Long, Long> committed = new TreeMap<>();
 
-  /** The newest state that reads were shown in one process of a member. */
+  /** The highest index that reads have returned, by the process's boot id. */
   private final Map<Long, Long> shown = new HashMap<>();
 
   ReadChecks(Simulator simulation, Invariants invariants) {
@@ -45,7 +45,7 @@ public final class ReadChecks {
     return last == null ? 0 : last.getValue();
   }
 
-  /** Asked when the read is. */
+  /** Returns the lowest index that a read must see if it begins now. */
   public long mustSee(SimulatedMember node, ReadConsistency consistency) {
     if (consistency instanceof ReadConsistency.NotBefore bound) {
       return bound.index();

@@ -15,12 +15,12 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Commands of sessions take effect once, and every answer is that of the first time: I20. */
+/** Checks that a session's command takes effect once, and that retries get the same result: I20. */
 public final class SessionChecks {
   private final Invariants invariants;
   private final ClientSafety<Long> safety;
 
-  /** A hash over the sessions after an entry, as the first member has them that applied it. */
+  /** For each index, a hash of the sessions on the first member that applied the entry. */
   private final Map<Long, Long> tables = new HashMap<>();
 
   SessionChecks(Invariants invariants) {
@@ -35,7 +35,7 @@ public final class SessionChecks {
   /**
    * A member has applied an entry of a session.
    *
-   * @param command what its state machine was given; null if it was given nothing
+   * @param command the command that the state machine received, or null if it was not called
    */
   public void applied(
       SimulatedMember node, LogEntry entry, @Nullable LogEntry command, ProtocolState own) {
@@ -53,7 +53,7 @@ public final class SessionChecks {
   }
 
   private void checkTable(SimulatedMember node, LogEntry entry, ProtocolState own) {
-    if (invariants.commits().skips().isEmpty()) { // else answers may be those of another history
+    if (invariants.commits().skips().isEmpty()) { // a skip can make stored replies differ
       long hash = hash(own);
       Long first = tables.putIfAbsent(entry.index(), hash);
       invariants.check(
@@ -75,9 +75,9 @@ public final class SessionChecks {
   }
 
   /**
-   * A client knows how its command ended, and asks no more.
+   * Checks the final outcome that a client has received.
    *
-   * @param operation its number
+   * @param operation the command's number
    * @param doubtful whether an earlier attempt may have had the effect
    */
   public void answered(long operation, Outcome outcome, boolean doubtful) {

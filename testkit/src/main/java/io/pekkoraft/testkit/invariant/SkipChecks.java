@@ -20,7 +20,7 @@ final class SkipChecks {
   private final CommitChecks commits;
   private final List<Set<Long>> lacking = new ArrayList<>();
 
-  /** The entry that names a command, by the index of the command. */
+  /** Maps the index of a skipped command to the index of its skip entry. */
   private final Map<Long, Long> namedAt = new HashMap<>();
 
   private int known;
@@ -41,7 +41,7 @@ final class SkipChecks {
     return namedAt;
   }
 
-  /** A member goes on after a command without having applied it. */
+  /** Records that a member has skipped a command. */
   void skipped(SimulatedMember node, LogEntry command) {
     invariants.check(
         namedAt().containsKey(command.index()),
@@ -53,7 +53,7 @@ final class SkipChecks {
     lacking.set(node.index(), more);
   }
 
-  /** A member has gone past an entry. */
+  /** Checks that a member that applies a skip entry has skipped the command. */
   void passed(SimulatedMember node, LogEntry entry) {
     if (entry.kind() != LogEntry.Kind.SKIP) {
       return;
@@ -66,7 +66,7 @@ final class SkipChecks {
         () -> "it holds " + named + " after " + entry);
   }
 
-  /** A member's state is that of a snapshot now, which holds what was not skipped before it. */
+  /** Records a restored snapshot, which lacks the commands of all skip entries up to its index. */
   void restored(SimulatedMember node, long index) {
     Set<Long> without = new TreeSet<>();
     namedAt()
@@ -79,7 +79,7 @@ final class SkipChecks {
     lacking.set(node.index(), without);
   }
 
-  /** What the member's state lacks, though others may hold it at this index. */
+  /** Returns the commands that the member has skipped but whose skip entries follow this index. */
   Set<Long> early(SimulatedMember node, long index) {
     Set<Long> without = lacking.get(node.index());
     if (without.isEmpty()) {
@@ -90,7 +90,7 @@ final class SkipChecks {
     return early;
   }
 
-  /** Only what is skipped and was tried leads back to a state from before it. */
+  /** Returns whether a rollback is allowed, which it is only to undo a command that is now skipped. */
   boolean mayGoBack(SimulatedMember node, long toIndex, long tried) {
     return namedAt().keySet().stream()
         .anyMatch(

@@ -21,20 +21,20 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks what is handed to the state machines (I16), that all members reach the same state at an
- * index (I5), and what snapshots hold (I27). The first member to apply an entry sets the result
+ * Checks the entries passed to the state machines (I16), the equality of their states at each
+ * index (I5), and the contents of snapshots (I27). The first member to apply an entry sets the result
  * with which the others are compared.
  */
 public final class StateChecks {
-  /** So many of the newest states are kept in words; of older ones a difference shows one side. */
+  /** The number of recent states that are kept as text. Reports show older ones as a hash. */
   private static final int KEPT_IN_WORDS = 64;
 
   /**
-   * A process of a member, as far as it bears on its state.
+   * The origin of a process's state, for failure reports.
    *
-   * @param number of its starts
-   * @param restored the index of the snapshot that its state was restored from; 0 for none
-   * @param over what it had applied before that, in this process; 0 for nothing
+   * @param number how often the member has started
+   * @param restored the index of the snapshot that the state was restored from, or 0
+   * @param over the index that this process had applied before the restore, or 0
    */
   private record Boot(String member, int number, long restored, long over) {
     String restoredFrom() {
@@ -51,7 +51,7 @@ public final class StateChecks {
     }
   }
 
-  /** What the first member that applied an entry got. */
+  /** The result and state of the first member that applied an entry. */
   private static final class First {
     final Boot by;
     final byte[] result;
@@ -74,13 +74,13 @@ public final class StateChecks {
   private final CommitChecks commits;
   private final SkipChecks skips;
 
-  /** By index; null where nobody has such a state. */
+  /** The expected values by index, or null where all members so far have skipped ahead. */
   private final List<@Nullable First> firsts = new ArrayList<>();
 
-  /** The same for those that lack a command already which is skipped further on. */
+  /** The expected values for members that skipped commands before reaching their skip entries. */
   private final Map<Long, Map<Set<Long>, First>> early = new HashMap<>();
 
-  /** How far each member has handed its log over, and how far its state machine is. */
+  /** The last index that each member has passed to its state machine. */
   private final long[] handed;
 
   private final long[] applied;
@@ -119,7 +119,7 @@ public final class StateChecks {
     return handed[node.index()];
   }
 
-  // --- what is handed over, before it is applied
+  // --- entries passed to the state machine
 
   public void handed(SimulatedMember node, List<LogEntry> entries) {
     for (LogEntry entry : entries) {
@@ -148,9 +148,9 @@ public final class StateChecks {
     handed[node.index()] = snapshot.index();
   }
 
-  // --- what is applied
+  // --- applied entries
 
-  /** The next entry that is applied is a command which has no effect on this member. */
+  /** Records that the member skips the next entry, which is a command. */
   public void skipped(SimulatedMember node, LogEntry command) {
     simulation.counters().add(Counters.Kind.SKIPPED);
     skips.skipped(node, command);
@@ -171,9 +171,9 @@ public final class StateChecks {
   }
 
   /**
-   * An entry went by whose effect the state holds since an earlier process.
+   * Checks an entry that is not applied, because the member's database already contains its effect.
    *
-   * @param stateIndex up to where it goes
+   * @param stateIndex the last index that the database contains
    */
   public void held(SimulatedMember node, LogEntry entry, SimulatedState state, long stateIndex) {
     long before = applied[node.index()];
@@ -242,7 +242,7 @@ public final class StateChecks {
     }
   }
 
-  /** A state machine that goes on using its result's array must not change what is compared. */
+  /** Copies an application's result, because its state machine may reuse the array. */
   private byte[] kept(byte[] result) {
     return simulation.workload().runsApplication() ? result.clone() : result;
   }
@@ -252,9 +252,9 @@ public final class StateChecks {
   }
 
   /**
-   * A member's state is that of a snapshot now.
+   * Checks a member's state after it has restored a snapshot.
    *
-   * @param stateIndex that of the snapshot, or of a later one if the member had it
+   * @param stateIndex the snapshot's index, or a higher one if the member already had a newer state
    */
   public void restored(
       SimulatedMember node, SnapshotDescriptor snapshot, SimulatedState state, long stateIndex) {
@@ -302,7 +302,7 @@ public final class StateChecks {
             .anyMatch(other -> Arrays.equals(other.result, result));
   }
 
-  /** Whether an answer is the state that some member had there, as far as anybody can tell. */
+  /** Returns whether a read matches a member's state at this index, or true if that cannot be checked. */
   boolean isState(long index, byte[] answer) {
     if (index == 0 || simulation.workload().runsApplication()) {
       return true;
@@ -325,13 +325,13 @@ public final class StateChecks {
             simulation.workload().runsApplication() ? ApplicationState.describe(entry) : entry);
   }
 
-  /** Who was first, told apart from the same member's present process. */
+  /** Names the first process, so that it cannot be confused with a later one of the same member. */
   private static String before(Boot first, Boot now) {
     String who = first.toString();
     return first.member.equals(now.member) ? who + " before its restart" : who;
   }
 
-  /** What stands before a value of one of two, so that both are told apart. */
+  /** Returns a label that distinguishes one process's value from the other's in a report. */
   private static String label(Boot boot, Boot other) {
     if (!boot.member.equals(other.member)) {
       return boot.member + ": ";

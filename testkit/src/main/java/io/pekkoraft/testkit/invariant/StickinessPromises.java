@@ -8,20 +8,19 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Until when a member has told leaders that it votes for nobody else, on its own clock. A restart
- * changes nothing about it.
+ * Tracks until when a member has promised each leader not to vote for another candidate. The times are on the member's clock, and the promises survive restarts.
  */
 final class StickinessPromises {
   private final Map<NodeId, Long> untilNanos = new HashMap<>();
 
-  /** What this answer promises, or 0. */
+  /** Returns the duration that a reply promises, or 0. */
   static long of(PeerMessage message) {
     return message instanceof HeartbeatReply reply
         ? reply.holdOffNanos()
         : message instanceof AppendReply reply ? reply.holdOffNanos() : 0;
   }
 
-  /** An answer leaves for the leader that was heard last, at that time. */
+  /** Records the promise in a reply, which counts from the leader's last message. */
   void given(NodeId leader, long heardNanos, PeerMessage message) {
     long promised = of(message);
     if (promised > 0) {
@@ -29,7 +28,7 @@ final class StickinessPromises {
     }
   }
 
-  /** How much longer somebody else was promised that this one gets no vote; 0: it may have it. */
+  /** Returns how much longer the member must refuse to vote for this candidate, or 0. */
   long leftNanos(NodeId asker, long nowNanos) {
     return untilNanos.entrySet().stream()
         .filter(promise -> !promise.getKey().equals(asker))

@@ -14,8 +14,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Timers are due once, at the same entry on all members, and neither before their time by any clock
- * nor later than the log knows: I37. Counts again what was started and cancelled.
+ * Checks the timers of state machines: I37. Each timer must fire once, at the same entry on all members. It must not fire early, and it must fire as soon as the log time passes its deadline. This class tracks the running timers independently of the members.
  */
 public final class TimerChecks {
   private static final long UNKNOWN = -1;
@@ -26,7 +25,7 @@ public final class TimerChecks {
     DUE
   }
 
-  /** What happened to a timer while an entry was applied. */
+  /** A change to a timer while an entry was applied. */
   private record Event(Kind kind, String name, long afterNanos, long operation) {
     @Override
     public String toString() {
@@ -35,8 +34,8 @@ public final class TimerChecks {
   }
 
   /**
-   * @param sinceNanos the virtual time at which it was started, at the earliest
-   * @param startedNanos the log time, or {@link #UNKNOWN}
+   * @param sinceNanos the earliest virtual time at which the timer can have started
+   * @param startedNanos the log time of its start, or {@link #UNKNOWN}
    */
   private record Running(long sinceNanos, long startedNanos, long afterNanos) {}
 
@@ -45,7 +44,7 @@ public final class TimerChecks {
   private final Map<Long, Long> asked = new HashMap<>();
   private final Map<String, Running> running = new HashMap<>();
 
-  /** What the first member did that applied an entry. */
+  /** For each index, the timer events on the first member that applied the entry. */
   private final Map<Long, List<Event>> firsts = new HashMap<>();
 
   TimerChecks(Simulator simulation, Invariants invariants) {
@@ -53,16 +52,16 @@ public final class TimerChecks {
     this.invariants = invariants;
   }
 
-  /** A client asks for a command for the first time. */
+  /** Records the time at which a client first sends a command. */
   public void asked(long operation) {
     asked.put(operation, simulation.nowNanos());
   }
 
-  /** What one entry does to the timers of one member. */
+  /** Collects the timer events of one member while it applies an entry. */
   public final class Watch {
     private List<Event> events = new ArrayList<>();
 
-    /** The same context, whose timers are noted. */
+    /** Returns a wrapper of the context that records started and cancelled timers. */
     public CommandContext of(CommandContext context, long operation) {
       return new CommandContext() {
         @Override
@@ -118,7 +117,7 @@ public final class TimerChecks {
       events.add(new Event(Kind.DUE, name, 0, 0));
     }
 
-    /** Another state takes the place of that in which it happened. */
+    /** Discards the collected events, because a snapshot replaces the state. */
     public void restored() {
       events = new ArrayList<>();
     }
@@ -127,7 +126,7 @@ public final class TimerChecks {
       List<Event> happened = events;
       events = new ArrayList<>();
       if (!invariants.commits().skips().isEmpty()) {
-        return; // it may be what happened in another history
+        return; // a skip can make the members' timers differ
       }
       List<Event> first = firsts.putIfAbsent(entry.index(), happened);
       if (first == null) {
@@ -173,7 +172,7 @@ public final class TimerChecks {
     }
   }
 
-  /** One that was started by another that was due began at the end of that, at the earliest. */
+  /** Returns the earliest possible start: the sending of the command, or the end of the timer that fired. */
   private long since(Event start, @Nullable Running last) {
     Long byCommand = asked.get(start.operation());
     if (byCommand != null) {
@@ -196,7 +195,7 @@ public final class TimerChecks {
         () -> event + ", " + timer + ", at log time " + now + ", really " + simulation.nowNanos());
   }
 
-  /** What the fastest clock takes for so long. */
+  /** Returns the virtual time in which the fastest clock advances by this duration. */
   private long shortest(long nanos) {
     double fastest = 1;
     for (SimulatedMember node : simulation.nodes()) {

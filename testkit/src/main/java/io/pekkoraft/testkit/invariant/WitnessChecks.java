@@ -9,8 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What a witness is sent: I35. A witness that is ahead of the disks of all full members refuses its
- * vote to each of them after a crash, and cannot lead itself.
+ * Checks the entries that are sent to a witness: I35. A witness must not get ahead of all full members' disks. After a crash it would refuse to vote for any of them, and it cannot lead itself.
  */
 final class WitnessChecks {
   private final Invariants invariants;

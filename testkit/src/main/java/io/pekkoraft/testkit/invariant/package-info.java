@@ -1,5 +1,5 @@
 /**
- * What must hold in every run, whatever goes wrong. Start with {@link
+ * The invariants that the protocol simulator checks in every run. Start with {@link
  * io.pekkoraft.testkit.invariant.Invariants}; docs/internals/simulation.md lists them by number.
  */
 @InternalApi

@@ -30,7 +30,7 @@ public final class ApplicationExtension extends ClusterExtension {
           ApplicationExtension::seeds,
           DeclaredKit::ofApplicationTest);
 
-  /** For {@link ApplicationTest}, which says itself what it needs. */
+  /** Used by {@link ApplicationTest}, which takes the kit from the test class. */
   ApplicationExtension() {
     super(KIND, null, false);
   }

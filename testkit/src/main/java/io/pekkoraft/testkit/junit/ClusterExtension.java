@@ -22,8 +22,7 @@ import org.junit.jupiter.api.extension.TestTemplateInvocationContext;
 import org.junit.jupiter.api.extension.TestTemplateInvocationContextProvider;
 
 /**
- * Gives tests a cluster as parameter, one for each test or for each of its seeds. What {@link
- * RaftExtension} and {@link ApplicationExtension} have in common.
+ * The base of {@link RaftExtension} and {@link ApplicationExtension}. It passes a new cluster to each test, or to each seed of a test.
  */
 class ClusterExtension
     implements ParameterResolver,
@@ -33,12 +32,12 @@ class ClusterExtension
         TestTemplateInvocationContextProvider {
 
   /**
-   * One kind of clusters.
+   * The parts that differ between the two extensions.
    *
-   * @param cluster the type of the parameter
-   * @param annotation of tests that run for many seeds
-   * @param seeds with which such a test runs
-   * @param declared what such a test, of that class, runs on; given an instance of the class
+   * @param cluster the type of the test's parameter
+   * @param annotation the annotation of tests that run once per seed
+   * @param seeds returns the seeds of an annotated method
+   * @param declared given a test's method and class, returns a function from a test instance to its kit
    */
   record Kind(
       Class<?> cluster,
@@ -51,8 +50,8 @@ class ClusterExtension
   private final boolean forOneSeed;
 
   /**
-   * @param kit of the instance of a test's class; null in the extension that finds it out
-   * @param forOneSeed false if it serves plain {@code @Test} methods
+   * @param kit returns the kit for a test instance. It is null in the extension that only expands a test into its seeds
+   * @param forOneSeed false if the extension serves plain {@code @Test} methods
    */
   ClusterExtension(Kind kind, @Nullable Function<Object, SeededKit> kit, boolean forOneSeed) {
     this.kind = kind;
@@ -64,7 +63,7 @@ class ClusterExtension
     return context.getRequiredTestMethod().isAnnotationPresent(kind.annotation());
   }
 
-  // --- one seed after the other
+  // --- one invocation per seed
 
   @Override
   public boolean supportsTestTemplate(ExtensionContext context) {
@@ -102,7 +101,7 @@ class ClusterExtension
 
   // --- one test
 
-  /** A class may have both kinds of tests; each is served by one extension. */
+  /** A class may have both plain and annotated tests. Exactly one extension serves each test. */
   private boolean serves(ExtensionContext context) {
     return kit != null && isAnnotated(context) == forOneSeed;
   }
@@ -163,7 +162,7 @@ class ClusterExtension
     throw failure;
   }
 
-  /** What the test did last may have left something wrong that it did not wait for. */
+  /** Checks the invariants once more, because the test's last action may have violated one. */
   @Override
   public void afterTestExecution(ExtensionContext context) {
     Run run = run(context);

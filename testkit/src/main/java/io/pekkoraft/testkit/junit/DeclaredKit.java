@@ -14,14 +14,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 
-/** What a {@link RaftTest} or an {@link ApplicationTest} says it runs on. */
+/** Finds the kit of a {@link RaftTest} or an {@link ApplicationTest}. */
 final class DeclaredKit {
 
   private DeclaredKit() {}
 
-  /**
-   * @return given an instance of the test's class
-   */
+  /** Returns a function from a test instance to the kit that the annotation or a field defines. */
   static Function<Object, SeededKit> ofRaftTest(Method method, Class<?> testClass) {
     @Nullable RaftTest test = method.getAnnotation(RaftTest.class);
     if (test != null && test.replicated() != Replicated.class) {
@@ -45,9 +43,7 @@ final class DeclaredKit {
     return instance -> new SeededKit.OfRaft(kit);
   }
 
-  /**
-   * @return given an instance of the test's class
-   */
+  /** Returns a function from a test instance to the kit in its field. */
   static Function<Object, SeededKit> ofApplicationTest(Method method, Class<?> testClass) {
     return field(
         ApplicationTestKit.class,

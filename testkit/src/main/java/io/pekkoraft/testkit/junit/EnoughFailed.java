@@ -8,8 +8,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 
 /**
- * Skips the seeds that are left when several of a test have failed: one mistake mostly fails them
- * all, and each tells a long story.
+ * Skips the remaining seeds of a test after several have failed. One bug usually fails all seeds, and each failure prints a long report.
  */
 final class EnoughFailed implements ExecutionCondition, AfterTestExecutionCallback {
   private static final Namespace NAMESPACE = Namespace.create(EnoughFailed.class);
@@ -30,7 +29,7 @@ final class EnoughFailed implements ExecutionCondition, AfterTestExecutionCallba
     }
   }
 
-  /** Of all seeds of the test, whose context is the parent. */
+  /** Returns the failure count that all seeds of a test share through their parent context. */
   private static AtomicInteger failed(ExtensionContext seed) {
     ExtensionContext test = seed.getParent().orElse(seed);
     return test.getStore(NAMESPACE)

@@ -7,10 +7,10 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** What a person is told when a test on a cluster fails: the one place where that is made. */
+/** Reports a failed test with its seed, its replay command, its picture and its last events. */
 record FailureReport(long seed, ExtensionContext context) {
 
-  /** Stands with a failure, so that code that prints that prints this too. */
+  /** A suppressed exception that adds the replay command to a failure's stack trace. */
   private static final class HowToSeeItAgain extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -19,7 +19,7 @@ record FailureReport(long seed, ExtensionContext context) {
     }
   }
 
-  /** The command that runs this test with this seed again. */
+  /** Returns the command that repeats this test with this seed. */
   String replay() {
     return "mvn test -Dtest='"
         + context.getRequiredTestClass().getSimpleName()
@@ -30,7 +30,7 @@ record FailureReport(long seed, ExtensionContext context) {
   }
 
   /**
-   * @param report the end of the run, below what is said
+   * @param report returns the run's last events under a given headline
    */
   void tell(UnaryOperator<String> report, @Nullable Picture picture, Throwable failure) {
     StringBuilder how = new StringBuilder("seed " + seed);
@@ -46,7 +46,7 @@ record FailureReport(long seed, ExtensionContext context) {
     }
   }
 
-  /** A picture of a run that passed, if one of every run is wanted. */
+  /** Writes the picture of a passed run, if pictures of all runs are enabled. */
   void passed(@Nullable Picture picture) {
     if (picture != null && Pictures.wanted() == Pictures.Wanted.ALL) {
       write(picture);

@@ -25,7 +25,7 @@ public final class RaftExtension extends ClusterExtension {
   private static final Kind KIND =
       new Kind(Cluster.class, RaftTest.class, RaftExtension::seeds, DeclaredKit::ofRaftTest);
 
-  /** For {@link RaftTest}, which says itself what it needs. */
+  /** Used by {@link RaftTest}, which takes the kit from the annotation or the test class. */
   RaftExtension() {
     super(KIND, null, false);
   }

@@ -6,7 +6,7 @@ import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import io.pekkoraft.testkit.fullstack.ApplicationTestKit;
 import java.util.function.UnaryOperator;
 
-/** A kit of any kind, as JUnit needs it. */
+/** The common interface of both test kits, for the JUnit extensions. */
 interface SeededKit {
 
   long seed();
@@ -16,19 +16,19 @@ interface SeededKit {
   /**
    * Starts a cluster.
    *
-   * @param replay the command that does the same again
+   * @param replay the command that repeats the run
    */
   Started start(String replay);
 
   /**
-   * A cluster that a test is given.
+   * A started cluster.
    *
-   * @param check throws if something is wrong in the end
-   * @param report the end of the run, below what is said
+   * @param check checks the invariants at the end of the test
+   * @param report returns the run's last events under a given headline
    */
   record Started(Object cluster, Runnable check, UnaryOperator<String> report, Runnable close) {}
 
-  /** Groups on the protocol simulation; they hold nothing that has to be given back. */
+  /** Adapts a {@link RaftTestKit}, whose clusters need no closing. */
   record OfRaft(RaftTestKit kit) implements SeededKit {
 
     @Override
@@ -48,7 +48,7 @@ interface SeededKit {
     }
   }
 
-  /** Applications in whole actor systems. */
+  /** Adapts an {@link ApplicationTestKit}. */
   record OfApplication(ApplicationTestKit kit) implements SeededKit {
 
     @Override

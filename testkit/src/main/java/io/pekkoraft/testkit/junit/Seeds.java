@@ -4,14 +4,13 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 
-/** Which seeds a test runs with: its annotation says, unless the command line does. */
+/** Selects a test's seeds. System properties override the values of the annotation. */
 final class Seeds {
 
   private Seeds() {}
 
   /**
-   * @throws ExtensionConfigurationException if what the command line or the annotation says is no
-   *     number, or no seed at all
+   * @throws ExtensionConfigurationException if a property is not a number, or the number of seeds is less than 1
    */
   static LongStream wanted(int annotated, long firstAnnotated) {
     Long only = property("raft.seed");

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
  * that is unknown. {@code checkLease} does not block, and returns true only if the lease is
  * certainly held. The callback for a lost lease is called only after the acquisition has completed.
  */
-@SuppressWarnings("MemberName") // the sentences of a test
+@SuppressWarnings("MemberName") // test names are sentences in snake_case
 @StableApi
 public abstract class LeaseContract {
   private static final AtomicInteger NAMES = new AtomicInteger();
@@ -149,12 +149,12 @@ public abstract class LeaseContract {
   @Test
   public void releasing_what_is_not_held_takes_it_from_nobody() {
     assertTrue(acquire(left("a")));
-    ending(right("b").release().toCompletableFuture());
+    resultOrFalse(right("b").release().toCompletableFuture());
     assertTrue(left("a").checkLease());
     assertFalse(acquire(right("b")));
 
     Lease unknown = harness().lease(RIGHT, name + "-never-acquired", "b");
-    ending(unknown.release().toCompletableFuture());
+    resultOrFalse(unknown.release().toCompletableFuture());
     assertFalse(unknown.checkLease());
     assertTrue(acquire(unknown));
   }
@@ -164,7 +164,7 @@ public abstract class LeaseContract {
     Losses losses = losses();
     assertTrue(result(losses.acquire(left("a"))));
     harness().cutOff(LEFT);
-    acquireInTheEnd(right("b"));
+    acquireEventually(right("b"));
     assertFalse(left("a").checkLease(), "two hold it");
     until("the holder is told", () -> losses.calls() > 0);
     reconnectAndUse(LEFT);
@@ -184,7 +184,7 @@ public abstract class LeaseContract {
     assertFalse(lease.checkLease());
     reconnectAndUse(LEFT);
 
-    Losses second = acquireInTheEnd(lease);
+    Losses second = acquireEventually(lease);
     assertTrue(lease.checkLease());
     harness().cutOff(LEFT);
     until("the holder is told again", () -> second.calls() > 0);
@@ -196,14 +196,14 @@ public abstract class LeaseContract {
     Losses losses = losses();
     CompletableFuture<Boolean> acquisition = losses.acquire(left("a"));
     harness().cutOff(LEFT);
-    if (ending(acquisition)) {
+    if (resultOrFalse(acquisition)) {
       until("the holder is told", () -> losses.calls() > 0);
     }
-    acquireInTheEnd(right("b"));
+    acquireEventually(right("b"));
     assertFalse(left("a").checkLease());
     reconnectAndUse(LEFT);
     assertTrue(right("b").checkLease());
-    assertEquals(ending(acquisition) ? 1 : 0, losses.calls());
+    assertEquals(resultOrFalse(acquisition) ? 1 : 0, losses.calls());
   }
 
   @Test
@@ -215,7 +215,7 @@ public abstract class LeaseContract {
     assertFalse(lease.checkLease());
     reconnectAndUse(LEFT);
     assertEquals(0, losses.calls());
-    acquireInTheEnd(lease);
+    acquireEventually(lease);
     assertTrue(lease.checkLease());
   }
 
@@ -225,8 +225,8 @@ public abstract class LeaseContract {
     Losses losses = losses();
     assertTrue(result(losses.acquire(lease)));
     harness().cutOff(LEFT);
-    assertFalse(ending(lease.release().toCompletableFuture()), "nobody can have confirmed it");
-    acquireInTheEnd(right("b"));
+    assertFalse(resultOrFalse(lease.release().toCompletableFuture()), "nobody can have confirmed it");
+    acquireEventually(right("b"));
     assertFalse(lease.checkLease());
     reconnectAndUse(LEFT);
     assertTrue(right("b").checkLease());
@@ -240,7 +240,7 @@ public abstract class LeaseContract {
     long limit = Math.min(TimeUnit.SECONDS.toNanos(1), harness().operationTimeout().toNanos() / 2);
     long nanos = slowestCheck(held);
     if (nanos >= limit) {
-      nanos = slowestCheck(held); // What blocks does so again; a busy machine hardly twice.
+      nanos = slowestCheck(held); // Retry once, in case the machine was only busy.
     }
     assertTrue(nanos < limit, "checkLease blocked for " + nanos / 1_000_000 + " ms");
   }
@@ -264,7 +264,7 @@ public abstract class LeaseContract {
     }
   }
 
-  /** The longest that one check takes while the backend gives no answer to anything. */
+  /** Returns the duration of the slowest check while an operation is pending. */
   private static long slowestCheck(List<Lease> leases, CompletableFuture<?> pending) {
     long slowest = 0;
     while (!pending.isDone()) {
@@ -294,11 +294,11 @@ public abstract class LeaseContract {
     assertTrue(possessions.count("a") > 0 && possessions.count("b") > 0, "one never had it");
   }
 
-  /** Has the lease again and again, for a moment each time; now and then it falls silent. */
+  /** Acquires the lease repeatedly and holds it briefly. In some rounds the holder is cut off. */
   private void contend(Side side, String owner, Possessions possessions) {
     Lease lease = harness().lease(side, name, owner);
     for (int round = 0; round < rounds(); round++) {
-      Losses losses = acquireInTheEnd(lease);
+      Losses losses = acquireEventually(lease);
       Possessions.Observed observed = possessions.observe(owner);
       if (round % (rounds() / 2 + 1) == rounds() / 3) {
         harness().cutOff(side);
@@ -307,7 +307,7 @@ public abstract class LeaseContract {
         reconnectAndUse(side);
       } else {
         hold(lease, observed, Duration.ofMillis(5L * (round % 5)));
-        boolean unused = ending(lease.release().toCompletableFuture());
+        boolean unused = resultOrFalse(lease.release().toCompletableFuture());
       }
     }
   }
@@ -320,7 +320,7 @@ public abstract class LeaseContract {
     observed.end();
   }
 
-  // --- what the tests are told in
+  // --- helpers
 
   private Lease left(String owner) {
     return harness().lease(LEFT, name, owner);
@@ -342,14 +342,14 @@ public abstract class LeaseContract {
     return result(losses().acquire(lease));
   }
 
-  /** Who is told of the loss of the acquisition that succeeded. */
-  private Losses acquireInTheEnd(Lease lease) {
+  /** Retries until the lease is acquired, and returns the loss callback of that acquisition. */
+  private Losses acquireEventually(Lease lease) {
     Losses[] latest = {losses()};
     until(
         "it is acquired",
         () -> {
           latest[0] = losses();
-          return ending(latest[0].acquire(lease));
+          return resultOrFalse(latest[0].acquire(lease));
         });
     return latest[0];
   }
@@ -358,10 +358,10 @@ public abstract class LeaseContract {
     harness().reconnect(side);
   }
 
-  /** Until the side is served again, whatever that takes. */
+  /** Reconnects a side, and waits until it can acquire a lease again. */
   private void reconnectAndUse(Side side) {
     reconnect(side);
-    acquireInTheEnd(harness().lease(side, "probe-" + NAMES.incrementAndGet(), "probe"));
+    acquireEventually(harness().lease(side, "probe-" + NAMES.incrementAndGet(), "probe"));
   }
 
   private boolean result(CompletableFuture<Boolean> operation) {
@@ -374,8 +374,8 @@ public abstract class LeaseContract {
     }
   }
 
-  /** True only if the operation succeeded; false also if it failed. */
-  private boolean ending(CompletableFuture<Boolean> operation) {
+  /** Returns the operation's result, or false if it failed. */
+  private boolean resultOrFalse(CompletableFuture<Boolean> operation) {
     try {
       return operation.get(patience().toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
 
-/** Who is told when one acquisition is lost, and whether he was told out of order. */
+/** The lease-lost callback of one acquisition. It counts its calls, and detects premature ones. */
 final class Losses implements Consumer<Optional<Throwable>> {
   private static final long STAGE_KNOWN_WITHIN_SECONDS = 2;
 
@@ -19,7 +19,7 @@ final class Losses implements Consumer<Optional<Throwable>> {
   private final AtomicInteger calls = new AtomicInteger();
   private final AtomicInteger callsBeforeAcquisition = new AtomicInteger();
 
-  /** Asks for the lease, to be told here of its loss. */
+  /** Acquires the lease with this callback. */
   CompletableFuture<Boolean> acquire(Lease lease) {
     CompletionStage<Boolean> stage = lease.acquire(this);
     acquisition.complete(stage);
@@ -30,7 +30,7 @@ final class Losses implements Consumer<Optional<Throwable>> {
     return calls.get();
   }
 
-  /** Calls that came before the acquisition had completed with true. */
+  /** Returns the number of calls before the acquisition had completed with true. */
   int callsBeforeAcquisition() {
     return callsBeforeAcquisition.get();
   }
@@ -44,8 +44,7 @@ final class Losses implements Consumer<Optional<Throwable>> {
   }
 
   /**
-   * Told by another thread before {@code acquire} has returned here: perhaps only because this
-   * thread was held up. The stage itself is asked, not one derived from it, which may be late.
+   * Returns whether the acquisition has succeeded. A callback on another thread waits for {@code acquire} to return, because the acquiring thread may only be slow. The original stage is inspected, because a derived one may complete later.
    */
   private boolean isAcquired() {
     boolean inside = Thread.currentThread() == acquirer && !acquisition.isDone();

@@ -7,9 +7,7 @@ import java.util.Optional;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
 
 /**
- * When owners held a lease for certain. If one acquisition was seen held by two checks, it was held
- * all the time from the end of the first to the begin of the last; such times of two owners must
- * not overlap. How long a thread was held up does not matter, so there are no false alarms.
+ * Records the intervals in which owners certainly held a lease, to detect overlaps. An interval lasts from the end of an acquisition's first successful check to the start of its last one. A delayed thread can only shorten an interval, so there are no false alarms.
  */
 final class Possessions {
   private final List<Possession> all = new ArrayList<>();
@@ -31,7 +29,7 @@ final class Possessions {
       this.owner = owner;
     }
 
-    /** Looks whether it is held; not to be called any more once it was not. */
+    /** Returns whether the lease is held. Do not call this again after it has returned false. */
     boolean check(Lease lease) {
       long begin = System.nanoTime();
       boolean held = lease.checkLease();
@@ -44,7 +42,7 @@ final class Possessions {
       return held;
     }
 
-    /** Before it is given up, or after it was seen not to be held any more. */
+    /** Records the interval. Call this before releasing the lease, or after a failed check. */
     void end() {
       if (seen && to > from) {
         add(new Possession(owner, from, to));
@@ -64,7 +62,7 @@ final class Possessions {
     return all.stream().filter(possession -> possession.owner.equals(owner)).count();
   }
 
-  /** What went wrong, for people. */
+  /** Returns a description of the first overlap between two owners, if there is one. */
   synchronized Optional<String> overlap() {
     all.sort(Comparator.comparingLong(Possession::fromNanos));
     for (int i = 1; i < all.size(); i++) {

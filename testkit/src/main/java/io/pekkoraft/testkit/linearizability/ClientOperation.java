@@ -46,7 +46,7 @@ public record ClientOperation<I, O>(
     }
   }
 
-  /** The same, if nobody had heard how it ended. */
+  /** Returns a copy with an unknown outcome. */
   ClientOperation<I, O> withoutOutcome() {
     return new ClientOperation<>(client, input, Outcome.UNKNOWN, null, invoked, NEVER);
   }

@@ -15,11 +15,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for an order of one partition's operations. The calls and returns of those that returned
- * are a doubly linked list in the order of their ticks; an operation that is given its place in the
- * order is lifted out of it (Lowe, "Testing for linearizability"). What may come next is what was
- * called before the first return that is left. Operations of unknown outcome are tried after the
- * others, so that they go where they are needed.
+ * Searches for a linearization of one partition's operations (Lowe, "Testing for linearizability"). The calls and returns of the completed operations form a doubly linked list in tick order. An operation is removed from the list when it is placed in the linearization.
+ *
+ * <p>The candidates for the next place are the operations that were called before the first remaining return. Operations with an unknown outcome are tried last, so that they are placed only where they are needed.
  */
 final class Search<S, I, O> {
   enum Result {
@@ -28,7 +26,7 @@ final class Search<S, I, O> {
     GAVE_UP
   }
 
-  /** A choice that can be taken back: who was placed, and the state before it. */
+  /** A backtracking point: the placed operation, and the state before it. */
   private record Choice<S>(int operation, S before) {}
 
   private static final int NOBODY = -1;
@@ -36,7 +34,7 @@ final class Search<S, I, O> {
   private final Specification<S, I, O> specification;
   private final long budget;
 
-  /** First those that returned, then the others; both in the order of their calls. */
+  /** The completed operations, followed by those with an unknown outcome, each in call order. */
   private final List<ClientOperation<I, O>> operations;
 
   private final int known;
@@ -100,7 +98,7 @@ final class Search<S, I, O> {
     previous[next[event]] = previous[event];
   }
 
-  /** In the opposite order of {@link #lift}: each neighbour is then where it was. */
+  /** Undoes {@link #lift}. The reverse order restores the neighbours' links. */
   private void putBack(int operation) {
     relink(2 * operation + 1);
     relink(2 * operation);
@@ -131,10 +129,10 @@ final class Search<S, I, O> {
     return Result.FOUND;
   }
 
-  /** Gives the next place to the first that fits, of those that come after this one. */
+  /** Places the first fitting candidate after the given one, and returns it or {@link #NOBODY}. */
   private int place(int after) {
     int event = next[head];
-    // Past what was tried: an operation that was put back is linked where it was.
+    // Skip the candidates already tried. Backtracking has relinked the last one in its place.
     if (after != NOBODY && after < known) {
       event = next[2 * after];
     }
@@ -157,7 +155,7 @@ final class Search<S, I, O> {
     return NOBODY;
   }
 
-  /** Places an operation, if its output allows it and this leads to something new. */
+  /** Places an operation if its output matches and the resulting configuration is new. */
   private boolean fits(int index) {
     ClientOperation<I, O> operation = operations.get(index);
     Step<S, O> step = specification.step(state, operation.input());
@@ -190,15 +188,14 @@ final class Search<S, I, O> {
     return last.operation();
   }
 
-  // --- what came of it
+  // --- results
 
   long configurations() {
     return seen.size();
   }
 
   /**
-   * If there is none: the last return that an order got to, and none gets past. What returned
-   * before it is linearizable; what was called before it is not, once all of it has returned.
+   * After a failed search, returns the tick of the first return that no order gets past. The history before that tick is linearizable. The operations called before it are not, once all their results are known.
    */
   long blockedAt() {
     return blockedAt;
@@ -216,12 +213,11 @@ final class Search<S, I, O> {
         + " of unknown outcome";
   }
 
-  /** Who has a place, and the state that this order leads to. */
+  /** The set of placed operations, and the resulting state. */
   private record Configuration<S>(Placed.Snapshot placed, S state) {}
 
   /**
-   * A set of operations. Those that returned are placed nearly in order, so that all before some
-   * point are in it and none after another: a snapshot keeps what is between.
+   * A bit set of operations. Completed operations are placed nearly in order, so the set begins with ones and ends with zeros. A snapshot stores only the words in between.
    */
   private static final class Placed {
     private final long[] words;

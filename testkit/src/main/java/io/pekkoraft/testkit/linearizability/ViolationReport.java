@@ -9,12 +9,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says to people why a history is not linearizable: of its shortest part that is not, a few
- * operations that conflict. Leaving out one more of them, the rest would be linearizable; none of
- * those left out, wherever it were put, would explain the rest.
+ * Explains why a history is not linearizable. It finds the shortest failing prefix, and shrinks that to a minimal set of conflicting operations. Adding back any single omitted operation does not resolve the conflict.
  */
 final class ViolationReport<S, I, O> {
-  /** Configurations to spend; after that the explanation is longer than needed. */
+  /** The budget of search configurations. If it runs out, the explanation is not minimal. */
   private static final long EFFORT = 4_000_000;
 
   private static final long EFFORT_OF_A_SEARCH = 200_000;
@@ -29,7 +27,7 @@ final class ViolationReport<S, I, O> {
   }
 
   /**
-   * @param operations that are not linearizable
+   * @param operations a history that is not linearizable
    * @param blockedAt see {@link Search#blockedAt}
    */
   String of(Object partition, List<ClientOperation<I, O>> operations, long blockedAt) {
@@ -38,9 +36,9 @@ final class ViolationReport<S, I, O> {
     return text(partition, operations.size(), part.size(), conflict(part), end);
   }
 
-  // --- the shortest part
+  // --- the shortest failing prefix
 
-  /** The first return at which the history until then is not linearizable. */
+  /** Returns the tick of the first return at which the history stops being linearizable. */
   long shortest(List<ClientOperation<I, O>> operations, long blockedAt) {
     List<Long> returns =
         operations.stream()
@@ -61,7 +59,7 @@ final class ViolationReport<S, I, O> {
     return returns.get(high);
   }
 
-  /** As it was known at that tick, in the order of the calls. */
+  /** Returns the history as it was known at this tick, in call order. */
   static <I, O> List<ClientOperation<I, O>> until(
       long tick, List<ClientOperation<I, O>> operations) {
     List<ClientOperation<I, O>> part = new ArrayList<>();
@@ -100,7 +98,7 @@ final class ViolationReport<S, I, O> {
     }
   }
 
-  /** What was needed on the way to this conflict need not be part of it. */
+  /** Removes operations that were needed during shrinking, but not for the final conflict. */
   private List<ClientOperation<I, O>> withoutDetours(
       List<ClientOperation<I, O>> found, List<ClientOperation<I, O>> part) {
     List<ClientOperation<I, O>> conflict = found;
@@ -117,7 +115,7 @@ final class ViolationReport<S, I, O> {
     return conflict;
   }
 
-  /** Leaves out as many as possible: first half of them at once, in the end one by one. */
+  /** Removes as many operations as possible, in chunks that halve in size. */
   private List<ClientOperation<I, O>> shrink(
       List<ClientOperation<I, O>> part, Set<ClientOperation<I, O>> needed) {
     List<ClientOperation<I, O>> conflict = new ArrayList<>(part);
@@ -136,7 +134,7 @@ final class ViolationReport<S, I, O> {
     return conflict;
   }
 
-  /** The last of those left out without which the conflict is only that it is missing. */
+  /** Returns the last omitted operation that would resolve the conflict, or null. */
   private @Nullable ClientOperation<I, O> whatExplains(
       List<ClientOperation<I, O>> conflict, List<ClientOperation<I, O>> part) {
     Set<ClientOperation<I, O>> kept = new HashSet<>(conflict);

@@ -1,6 +1,6 @@
 package io.pekkoraft.testkit.picture;
 
-/** Something that was so for a while. */
+/** A condition that lasts for an interval, such as a network cut. */
 final class Band {
   final String what;
   final long startNanos;

@@ -4,7 +4,7 @@ import java.util.List;
 
 /** The links that are cut, as bands of a {@link Recording}: one for each pair of lanes. */
 final class Cuts {
-  /** Whether the second hears nothing of the first; both are lanes. */
+  /** Tells whether the link from one lane to another is cut. */
   @FunctionalInterface
   interface Links {
     boolean isCut(int from, int to);
@@ -16,7 +16,7 @@ final class Cuts {
     this.recording = recording;
   }
 
-  /** Links may have been cut or healed. */
+  /** Updates the bands to match the current cuts. */
   void changed(long timeNanos, Links links) {
     List<String> lanes = recording.lanes();
     for (int one = 0; one < lanes.size(); one++) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** The state that a picture shows of one member: its process, its role, its log and its disk. */
 @InternalApi
 public final class MemberRow {
-  /** The page knows these names. */
+  /** The page's scripts depend on these names. */
   static final List<String> FIELDS =
       List.of(
           "process",
@@ -36,7 +36,7 @@ public final class MemberRow {
   private final @Nullable Object[] values;
   private @Nullable NodeId leader;
 
-  /** The text is kept as long as the position is, since a row is filled after every event. */
+  /** The position whose text is cached, because a row is filled after every event. */
   private @Nullable LogPosition last;
 
   private @Nullable String lastInWords;
@@ -46,7 +46,7 @@ public final class MemberRow {
     this.values = new @Nullable Object[fields.size()];
   }
 
-  /** One value for each field; the same array each time. */
+  /** Returns one value for each field. The array is reused. */
   @Nullable Object[] values() {
     return values;
   }
@@ -84,7 +84,7 @@ public final class MemberRow {
 
   /**
    * @param lastIndex null, like {@code hardState}, if the content of the disk is not known
-   * @param trouble what is wrong with the disk; empty if nothing is
+   * @param trouble the disk's fault, or an empty string
    */
   public void disk(@Nullable Long lastIndex, @Nullable HardState hardState, String trouble) {
     set("disk last", lastIndex);

@@ -19,7 +19,7 @@ final class MessageDescription<M extends PeerMessage> {
     @Nullable Object read(M message);
   }
 
-  /** The same for a field that shows an application's commands, which it is told how to read. */
+  /** Reads a field that shows commands, using the given function to describe them. */
   @FunctionalInterface
   interface FromCommands<M> {
     @Nullable Object read(M message, Function<byte[], String> commands);
@@ -48,9 +48,9 @@ final class MessageDescription<M extends PeerMessage> {
   }
 
   /**
-   * A message that is no reply. Its first field is the term.
+   * Describes a request. Its first field is the term.
    *
-   * @param label the text at its arrow, in which the name of a field may stand in braces
+   * @param label the text at its arrow, which may contain field names in braces
    * @param family messages of one family have one colour
    */
   static <M extends PeerMessage> MessageDescription<M> request(
@@ -58,7 +58,7 @@ final class MessageDescription<M extends PeerMessage> {
     return new MessageDescription<>(type, label, family, false);
   }
 
-  /** The same for a reply. */
+  /** Like {@link #request}, for a reply. */
   static <M extends PeerMessage> MessageDescription<M> reply(
       Class<M> type, String label, String family) {
     return new MessageDescription<>(type, label, family, true);

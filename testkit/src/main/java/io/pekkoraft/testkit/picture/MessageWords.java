@@ -46,8 +46,7 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages of the protocol in a picture, one description each. Pictures of both simulators and
- * of incidents use them.
+ * Describes how each protocol message appears in the pictures of both simulators and of incidents.
  */
 @InternalApi
 public final class MessageWords {
@@ -171,7 +170,7 @@ public final class MessageWords {
           request(WakeUp.class, "wake up", "other"),
           request(Resignation.class, "resign", "other"));
 
-  /** What a {@link Recording} is told of each kind of message. */
+  /** The kinds of messages, as a {@link Recording} needs them. */
   public static final List<Kind> KINDS =
       DESCRIPTIONS.stream().map(MessageDescription::kind).toList();
 
@@ -187,7 +186,7 @@ public final class MessageWords {
   private MessageWords() {}
 
   /**
-   * @param commands an application's command in words, from the payload of an entry; empty for none
+   * @param commands describes the command in a payload, or returns an empty string if there is none
    */
   public static Words of(PeerMessage message, Function<byte[], String> commands) {
     int kind = kindNamed(message.getClass().getSimpleName());
@@ -195,9 +194,9 @@ public final class MessageWords {
   }
 
   /**
-   * The same for a message of which a flight recorder has kept the header only.
+   * Describes a message from the header that a flight recorder has kept.
    *
-   * @throws IllegalArgumentException if no message has its name
+   * @throws IllegalArgumentException if the kind of message is unknown
    */
   public static Words of(FlightRecord.Message header) {
     int kind = kindNamed(header.kind());
@@ -244,7 +243,7 @@ public final class MessageWords {
     return fetch.from().stream().map(one -> one.member().value()).collect(Collectors.joining(", "));
   }
 
-  /** Null, and so not shown, if there are none. */
+  /** Joins the first few texts. Returns null, which hides the field, if there are none. */
   private static @Nullable String firstFew(Stream<String> all) {
     List<String> words = all.toList();
     if (words.isEmpty()) {
@@ -255,12 +254,12 @@ public final class MessageWords {
     return more > 0 ? first + ", and " + more + " more" : first;
   }
 
-  /** Null, and so not shown, if no transfer is under way. */
+  /** Returns null, which hides the field, if there is no transfer. */
   private static @Nullable Long transfer(long id) {
     return id == PeerMessage.NO_TRANSFER ? null : (Long) id;
   }
 
-  /** First and last: terms never fall. */
+  /** Returns the range of the entries' terms. */
   private static @Nullable String terms(EntrySlice slice) {
     List<LogEntry> entries = slice.entries();
     if (entries.isEmpty()) {

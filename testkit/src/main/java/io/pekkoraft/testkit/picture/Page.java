@@ -81,7 +81,7 @@ public record Page(String title, String invariant, String what, String replay) {
     }
   }
 
-  /** Texts that come again and again are written once and named by their number. */
+  /** A string table, so that repeated texts are written only once. */
   private static final class Texts {
     private final Map<String, Integer> numbers = new LinkedHashMap<>();
 
@@ -176,7 +176,7 @@ public record Page(String title, String invariant, String what, String replay) {
     return value.ordinal();
   }
 
-  /** Where a step stands among those that are kept; -1 if it does not. */
+  /** Returns a step's position among the retained steps, or -1 if it was discarded. */
   private static long place(long step, long firstStep) {
     return step < firstStep ? -1 : step - firstStep;
   }

@@ -4,8 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compact JSON that may stand inside a {@code script} element: whatever a browser could take for a
- * tag, an entity or a line end is escaped.
+ * Writes compact JSON that is safe inside a {@code script} element. It escapes all characters that a browser could read as a tag, an entity or a line break.
  */
 final class PictureJson {
   private final StringBuilder out = new StringBuilder(1 << 16);
@@ -25,7 +24,7 @@ final class PictureJson {
     return this;
   }
 
-  /** What comes next is on a line of its own: a person may look at the source. */
+  /** Starts the next value on a new line, to keep the HTML source readable. */
   PictureJson line() {
     newLine = true;
     return this;

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Something that happened at one instant. */
+/** One step of a recording, with its notes and state changes. */
 final class PictureStep {
   /** A change of a lane's state. */
   record Change(int lane, int field, @Nullable Object value) {}

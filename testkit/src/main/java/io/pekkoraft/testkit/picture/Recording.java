@@ -24,7 +24,7 @@ public final class Recording {
   /** The lane number for a step that concerns the whole run and not one lane. */
   public static final int WORLD = -1;
 
-  /** Time 0 is the beginning of the run. */
+  /** Marks a time or step that is not set. Real values start at 0. */
   static final long NOT_YET = -1;
 
   /** The kind of a step, which determines how it is drawn and whether it can be hidden. */
@@ -246,7 +246,7 @@ public final class Recording {
     }
   }
 
-  /** The present step, once there is one: the last that was begun. */
+  /** Returns the most recent step. */
   private PictureStep step() {
     PictureStep last = steps.peekLast();
     if (last == null) {
@@ -366,7 +366,7 @@ public final class Recording {
     operation.endStep = nextNumber - 1;
   }
 
-  // --- what is so for a while
+  // --- bands
 
   /**
    * Begins a band, which shows a condition that lasts for some time. Does nothing if that band is
@@ -390,7 +390,7 @@ public final class Recording {
 
   // --- bounds
 
-  /** Forgets what ended before the first step that is kept. */
+  /** Discards the messages, operations and bands that ended before the oldest retained step. */
   private void sweep() {
     long from = firstNanos();
     messages.removeIf(message -> message.isEnded() && message.endNanos < from);
@@ -399,7 +399,7 @@ public final class Recording {
     nextSweep = kept() + 2 * maxSteps;
   }
 
-  /** How much is kept beside the steps. */
+  /** Returns the number of retained messages, operations and bands. */
   int kept() {
     return messages.size() + operations.size() + bands.size();
   }

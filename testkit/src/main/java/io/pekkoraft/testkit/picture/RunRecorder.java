@@ -23,8 +23,7 @@ import org.jspecify.annotations.Nullable;
  * events into steps, and has the texts for decisions and answers and a {@link MemberRow} for each
  * lane. A subclass translates the events of its simulator, and reads the state of its members.
  *
- * <p>What happens on one lane at one instant is one step. A simulator that knows where an event
- * begins and ends can say so, and then all that happens in between is one step.
+ * <p>By default, all activity on one lane at one instant is one step. A simulator can instead delimit a step with {@link #beginEvent} and {@link #endStep}.
  */
 @InternalApi
 public abstract class RunRecorder implements Recorder {
@@ -52,7 +51,7 @@ public abstract class RunRecorder implements Recorder {
   /** Fills the row of a lane with the present state of its member. */
   protected abstract void read(int lane, MemberRow row);
 
-  /** Whether the second lane hears nothing of the first. */
+  /** Returns whether the link from one lane to another is cut. */
   protected abstract boolean isCut(int from, int to);
 
   @Override
@@ -69,13 +68,12 @@ public abstract class RunRecorder implements Recorder {
     stepNanos = nowNanos();
   }
 
-  /** Begins a step that takes all that happens, on any lane, until {@link #endStep}. */
+  /** Begins a step that includes the activity of all lanes until {@link #endStep}. */
   protected final void beginEvent(int lane, Sort sort, String text, @Nullable Message message) {
     step(lane, sort, text, message);
     inEvent = true;
   }
 
-  /** Nothing more is added to the present step. */
   protected final void endStep() {
     inEvent = false;
     stepLane = NO_LANE;
@@ -85,12 +83,12 @@ public abstract class RunRecorder implements Recorder {
     return inEvent;
   }
 
-  /** Whether what happens on this lane now belongs to the present step. */
+  /** Returns whether new activity on this lane belongs to the current step. */
   protected final boolean continuesStep(int lane) {
     return inEvent || (stepLane == lane && stepNanos == nowNanos());
   }
 
-  /** The lane of the present step, if that began at this instant and has not ended. */
+  /** Returns the lane of the step that is open at this instant, or the default if none is. */
   protected final int stepLaneOr(int otherwise) {
     return stepLane != NO_LANE && stepNanos == nowNanos() ? stepLane : otherwise;
   }
@@ -136,7 +134,7 @@ public abstract class RunRecorder implements Recorder {
   // --- messages
 
   /**
-   * @param commands an application's command in words; empty if it cannot be read
+   * @param commands describes a command, or returns an empty string if it cannot
    */
   protected final Message sent(
       int from, int to, PeerMessage message, Function<byte[], String> commands) {
@@ -156,9 +154,9 @@ public abstract class RunRecorder implements Recorder {
   // --- decisions and answers
 
   /**
-   * Records what a member decides.
+   * Returns an observer that records a member's decisions.
    *
-   * @param prefix empty for the member that the lane shows; else it names the member's group
+   * @param prefix the name of the member's group, or empty for the member that the lane shows
    */
   protected final NodeObserver decisionsOf(int lane, String prefix) {
     boolean shown = prefix.isEmpty();
@@ -209,7 +207,7 @@ public abstract class RunRecorder implements Recorder {
     tell(lane, Sort.OWN, prefix + "not let in: " + verdict);
   }
 
-  /** A step of its own, unless that would split an event. */
+  /** Records the text as a separate step, unless that would split an event. */
   private void standOut(int lane, String text) {
     if (inEvent) {
       recording.note(text);
@@ -219,7 +217,7 @@ public abstract class RunRecorder implements Recorder {
   }
 
   /**
-   * @param request what the line calls the request
+   * @param request the request's name in the text
    */
   protected final void recordAnswer(
       int lane, Recording.Operation operation, String request, Outcome outcome) {
@@ -228,7 +226,7 @@ public abstract class RunRecorder implements Recorder {
     recording.answered(nowNanos(), operation, OutcomeWords.answer(outcome), text);
   }
 
-  // --- the end
+  // --- failures
 
   /** Records the states of all lanes and then the failure, unless the run has failed before. */
   protected final void recordFailure(int lane, String violated, String how) {

@@ -12,9 +12,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What followers acknowledge to their leaders: I13 and I14. */
+/** Checks the acknowledgements that followers send to their leaders: I13 and I14. */
 public final class AcknowledgementSafety<M> {
-  /** So many appends are remembered for each follower; far more than can wait for an answer. */
+  /** The number of appends remembered per follower, which is far more than can be in flight. */
   static final int REMEMBERED = 16_384;
 
   private static final String WITHIN_REQUEST =
@@ -30,7 +30,7 @@ public final class AcknowledgementSafety<M> {
       return new AppendId(reply.term(), reply.sentNanos(), reply.previousIndex());
     }
 
-    /** The times are of one leader's clock, so they can be compared only within a term. */
+    /** Send times come from the leader's clock, so they are comparable only within a term. */
     private boolean isSentAfter(AppendId other) {
       return term == other.term ? sentNanos - other.sentNanos > 0 : term > other.term;
     }
@@ -42,7 +42,7 @@ public final class AcknowledgementSafety<M> {
   private static final class Offers {
     final Map<AppendId, Offer> byId = new LinkedHashMap<>();
 
-    /** Of the forgotten appends, the one that was sent last; null if none is forgotten. */
+    /** The evicted append with the latest send time, or null if none was evicted. */
     @Nullable AppendId lastForgotten;
 
     boolean mayHaveForgotten(AppendId append) {
@@ -76,10 +76,10 @@ public final class AcknowledgementSafety<M> {
   }
 
   /**
-   * A message leaves a follower.
+   * Checks a message that a follower sends.
    *
-   * @param durable the term and vote that it would find if it lost its power now
-   * @param disk the log that it would find
+   * @param durable the follower's durable term and vote
+   * @param disk the follower's durable log
    * @param leaders the log of the leader of the message's term
    */
   public void leaves(
@@ -106,7 +106,7 @@ public final class AcknowledgementSafety<M> {
     }
   }
 
-  /** A follower is sent, or receives, an append that ends at this index. */
+  /** Records an append to a follower, with the index of its last entry. */
   public void offered(M follower, NodeId leader, AppendId append, long lastIndex) {
     Offers own = offersOf(follower);
     own.byId.merge(
@@ -122,7 +122,7 @@ public final class AcknowledgementSafety<M> {
     }
   }
 
-  /** A follower accepts an append, up to this index. It passes if the append is not known. */
+  /** Checks that a reply acknowledges no more than its append. Unknown appends are ignored. */
   public void accepted(M follower, AppendId append, long index) {
     Offer offer = offersOf(follower).byId.get(append);
     if (offer != null && index > offer.lastIndex()) {
@@ -133,7 +133,7 @@ public final class AcknowledgementSafety<M> {
     }
   }
 
-  /** For an observer that sees every append: the one that is answered was sent by this leader. */
+  /** Checks that this leader sent the answered append. The caller must report every append. */
   public void requireOffered(M follower, NodeId leader, AppendId append) {
     Offers own = offersOf(follower);
     Offer offer = own.byId.get(append);
@@ -143,7 +143,7 @@ public final class AcknowledgementSafety<M> {
     }
   }
 
-  /** A member's new process has received none of the appends that were offered so far. */
+  /** Forgets a member's appends at a restart, because the new process has received none. */
   public void forgetAppends(M follower) {
     offers.remove(follower);
   }

@@ -8,13 +8,13 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares what clients were told with what took effect: I17, I19, I20 and I22. Commands are
+ * Compares the outcomes that clients received with the actual effects: I17, I19, I20 and I22. Commands are
  * counted, so an observer that cannot tell two proposals apart may give them the same key.
  */
 public final class ClientSafety<K> {
   private static final String NO_EFFECT = "I19 what certainly failed has no effect";
 
-  /** What became of the commands with one key. */
+  /** The outcomes of all commands with one key. */
   private static final class Tally {
     int proposed;
     int failed;
@@ -43,7 +43,7 @@ public final class ClientSafety<K> {
     tally(command).proposed++;
   }
 
-  /** A command is in a committed entry. Each entry is to be reported once. */
+  /** Checks a committed command. Call this once per entry. */
   public void committed(K command, long index) {
     Tally tally = tally(command);
     tally.committedAt.add(index);
@@ -88,7 +88,7 @@ public final class ClientSafety<K> {
     }
   }
 
-  /** A member's state machine is given a command of a session, at this index. */
+  /** Checks that all members apply a session's command at one and the same index. */
   public void tookEffect(K command, long index) {
     Long first = effects.putIfAbsent(command, index);
     if (first != null && first != index) {

@@ -5,7 +5,7 @@ import io.pekkoraft.log.NodeId;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What is committed, and in which order it is applied: I4, I6, I7, I8, I16 and I18. */
+/** Checks committed entries and the order in which they are applied: I4, I6, I7, I8, I16, I18. */
 public final class CommitSafety<M> {
   private final Violations<M> violations;
 
@@ -13,7 +13,7 @@ public final class CommitSafety<M> {
     this.violations = violations;
   }
 
-  /** A member leads, and earlier leaders have committed up to this entry. */
+  /** Checks that a leader has an entry that an earlier leader committed. */
   public void leadsAfterCommit(M leader, LogView log, long index, long chainHash) {
     if (!log.has(index, chainHash)) {
       violations.report(
@@ -22,7 +22,7 @@ public final class CommitSafety<M> {
   }
 
   /**
-   * A member leads, and a client of an earlier leader was told that this entry is committed.
+   * Checks that a leader has an entry that an earlier leader confirmed to a client.
    *
    * @param chainHash null if the observer does not know it
    */
@@ -35,7 +35,7 @@ public final class CommitSafety<M> {
     }
   }
 
-  /** A member has committed up to an index at which this entry is known to be committed. */
+  /** Checks that a member commits the same entry at this index as the other members. */
   public void commits(M member, LogView log, long index, long chainHash) {
     if (log.differs(index, chainHash)) {
       violations.report(
@@ -46,7 +46,7 @@ public final class CommitSafety<M> {
   }
 
   /**
-   * A member is the first to say that an entry is committed.
+   * Checks that an entry is durable on a majority when the first member commits it.
    *
    * @param holders the members that have the entry on disk
    */
@@ -59,7 +59,7 @@ public final class CommitSafety<M> {
     }
   }
 
-  /** The commit index of one process is seen twice. */
+  /** Checks that the commit index of one process does not decrease. */
   public void commitIndexMoved(M member, long before, long now) {
     if (now < before) {
       violations.report(
@@ -67,7 +67,7 @@ public final class CommitSafety<M> {
     }
   }
 
-  /** The indexes of one member at one instant. */
+  /** Checks the order of a member's indexes. */
   public void indexes(M member, long snapshot, long applied, long commit, long last) {
     if (snapshot > commit || applied > commit || commit > last) {
       violations.report(
@@ -79,9 +79,9 @@ public final class CommitSafety<M> {
   }
 
   /**
-   * A state machine applies an entry.
+   * Checks that a state machine applies entries in order.
    *
-   * @param commandsOnly whether the observer misses the entries that are no commands
+   * @param commandsOnly whether the observer sees only commands, so that gaps are allowed
    */
   public void applies(M member, long previous, long index, boolean commandsOnly) {
     if (commandsOnly ? index <= previous : index != previous + 1) {

@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Terms, votes and leaders: I1 and I9 to I12. */
+/** Checks terms, votes and leaders: I1 and I9 to I12. */
 public final class ElectionSafety<M> {
   private final Violations<M> violations;
   private final Map<Long, NodeId> leaders = new HashMap<>();
@@ -19,7 +19,7 @@ public final class ElectionSafety<M> {
     this.violations = violations;
   }
 
-  /** A member has won an election. Each election is to be reported once. */
+  /** Checks that a term has only one leader. Call this once per election. */
   public void elected(M member, NodeId id, long term) {
     NodeId earlier = leaders.putIfAbsent(term, id);
     if (earlier != null) {
@@ -28,7 +28,7 @@ public final class ElectionSafety<M> {
     }
   }
 
-  /** A member is in this term now. */
+  /** Checks that a member's term does not decrease. */
   public void inTerm(M member, long term) {
     Long before = terms.put(member, term);
     if (before != null && term < before) {
@@ -38,7 +38,7 @@ public final class ElectionSafety<M> {
   }
 
   /**
-   * A member's vote in a term is seen.
+   * Checks that a member does not change or withdraw its vote within a term.
    *
    * @param vote null if the member has none
    */
@@ -54,28 +54,28 @@ public final class ElectionSafety<M> {
     }
   }
 
-  /** A member's disk has this term and vote now. */
+  /** Checks the term and vote that a member has stored. */
   public void stored(M member, HardState durable) {
     inTerm(member, durable.term());
     voted(member, durable.term(), durable.votedFor());
   }
 
-  /** A member has another disk, which is not bound by what the previous one had. */
+  /** Forgets a member's terms and votes, because its disk was replaced. */
   public void diskReplaced(M member) {
     terms.remove(member);
     votes.remove(member);
   }
 
   /**
-   * A reply that grants a vote leaves a member.
+   * Checks that a vote is durable when the reply that grants it is sent.
    *
-   * @param durable what the member would find on its disk if it lost its power now
+   * @param durable the voter's durable term and vote
    */
   public void granted(M voter, long term, NodeId candidate, HardState durable) {
     requireDurable(voter, term, candidate, durable, "I11 a vote that is granted is durable");
   }
 
-  /** A member has counted its own vote, and leads. */
+  /** Checks that a new leader's own vote is durable. */
   public void countedOwnVote(M leader, long term, NodeId id, HardState durable) {
     requireDurable(leader, term, id, durable, "I12 a leader's own vote is durable");
   }

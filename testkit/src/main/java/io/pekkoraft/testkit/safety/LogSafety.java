@@ -8,8 +8,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How logs may change: I2, I3 and I15. Two logs with the same chain hash at an index are equal up
- * to that index, so one entry stands for all before it.
+ * Checks changes to logs: I2, I3 and I15. Two logs with the same chain hash at an index are equal up to that index, so comparing one entry compares the whole prefix.
  */
 public final class LogSafety<M> {
   private final Violations<M> violations;
@@ -19,7 +18,7 @@ public final class LogSafety<M> {
     this.violations = violations;
   }
 
-  /** The log of a leader has changed. Earlier in its term it had this entry. */
+  /** Checks that a leader still has an entry that it had earlier in its term. */
   public void leaderChanged(M leader, LogView now, long index, long chainHash) {
     Long hash = now.hash(index);
     if (hash == null || hash != chainHash) {
@@ -28,9 +27,9 @@ public final class LogSafety<M> {
   }
 
   /**
-   * An entry is seen in a member's log, on its disk or in one of its messages.
+   * Checks that all entries with the same index and term have the same chain hash.
    *
-   * @param where for the report
+   * @param where describes the log, disk or message that has the entry, for the report
    */
   public void entrySeen(M member, LogPosition position, long chainHash, Supplier<String> where) {
     Long known = hashes.putIfAbsent(position, chainHash);
@@ -40,7 +39,7 @@ public final class LogSafety<M> {
     }
   }
 
-  /** The log of a member has changed. Before, it had this committed entry. */
+  /** Checks that a member still has a committed entry after its log has changed. */
   public void keepsCommitted(M member, LogView now, long index, long chainHash) {
     if (!now.has(index, chainHash)) {
       violations.report(
@@ -49,10 +48,10 @@ public final class LogSafety<M> {
   }
 
   /**
-   * A member has truncated its log.
+   * Checks that a member truncates its log only for a conflicting entry.
    *
    * @param first the first entry that was removed
-   * @param replacement what its leader has sent in that place; null if nothing
+   * @param replacement the entry that the leader sent for that index, or null
    */
   public void truncated(M member, LogPosition first, @Nullable LogEntry replacement) {
     boolean conflict =

@@ -4,7 +4,7 @@ import io.pekkoraft.state.RaftLog;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What an observer knows of a log, whether that is in memory, on a disk or in messages. */
+/** An observer's possibly partial view of a log, taken from memory, a disk or messages. */
 public interface LogView {
   /** A log of which nothing is known. */
   LogView UNKNOWN = of(Map.of());
@@ -41,7 +41,7 @@ public interface LogView {
     };
   }
 
-  /** Single entries, given by their chain hashes. */
+  /** Returns a view of individual entries, given their chain hashes. */
   static LogView of(Map<Long, Long> hashesByIndex) {
     return new LogView() {
       @Override

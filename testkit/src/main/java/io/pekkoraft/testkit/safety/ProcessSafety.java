@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Boot ids, and members that may not take part: I28 and I29. */
+/** Checks boot ids, and that failed or damaged members do not take part: I28 and I29. */
 public final class ProcessSafety<M> {
   private final Violations<M> violations;
   private final Map<M, Long> presentBootIds = new HashMap<>();
@@ -22,7 +22,7 @@ public final class ProcessSafety<M> {
     presentBootIds.remove(member);
   }
 
-  /** The member's present run uses this boot id. */
+  /** Checks that a process uses a single boot id, which no earlier process of the member used. */
   public void usesBootId(M member, long bootId) {
     Long present = presentBootIds.putIfAbsent(member, bootId);
     boolean own =
@@ -38,10 +38,10 @@ public final class ProcessSafety<M> {
   }
 
   /**
-   * A member takes part in its group.
+   * Checks that a member that takes part in its group has an intact log.
    *
-   * @param damage what has happened to its log; null if it is whole
-   * @param how for the report
+   * @param damage a description of the damage to its log, or null
+   * @param how the member's action, for the report
    */
   public void takesPart(M member, @Nullable String damage, Object how) {
     if (damage != null) {
@@ -52,7 +52,7 @@ public final class ProcessSafety<M> {
     }
   }
 
-  /** A member that has failed, and has not been started again, is seen in this role. */
+  /** Checks that a failed member keeps the role {@code FAILED} until it restarts. */
   public void roleAfterFailure(M member, RaftStatus.Role role) {
     if (role != RaftStatus.Role.FAILED) {
       violations.report(member, "I28 a failed member stays so", "has failed, and is " + role);

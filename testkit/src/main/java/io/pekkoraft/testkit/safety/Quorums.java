@@ -12,7 +12,7 @@ import java.util.function.ToLongFunction;
 public final class Quorums {
   private Quorums() {}
 
-  /** Of the voters and, while joint, of the old ones too. */
+  /** Returns whether a majority of the voters match. A joint configuration needs both majorities. */
   public static boolean isMajority(Configuration members, Predicate<NodeId> counts) {
     return isMajority(members.voters(), counts)
         && (members.outgoing().isEmpty() || isMajority(members.outgoing(), counts));
@@ -22,7 +22,7 @@ public final class Quorums {
     return 2 * voters.stream().filter(voter -> counts.test(voter.id())).count() > voters.size();
   }
 
-  /** What a majority has reached. */
+  /** Returns the highest value that a majority has reached. */
   public static long reached(Configuration members, ToLongFunction<NodeId> value) {
     long reached = reached(members.voters(), value);
     return members.outgoing().isEmpty()
@@ -38,8 +38,7 @@ public final class Quorums {
   }
 
   /**
-   * Whether any majority of one has a member in any majority of the other, as the steps of a change
-   * have to see to (Raft 6).
+   * Returns whether one configuration may follow the other. Every majority of the first must intersect every majority of the second (Raft 6).
    */
   public static boolean isStep(Configuration from, Configuration to) {
     boolean sameVoters = ids(from.voters()).equals(ids(to.voters()));

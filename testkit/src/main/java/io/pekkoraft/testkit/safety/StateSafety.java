@@ -4,9 +4,7 @@ import java.util.Arrays;
 import java.util.function.Supplier;
 
 /**
- * The states of the state machines, and their snapshots: I5 and I27. The first member that applies
- * an entry sets the result and the state with which the others are compared. The observer words the
- * report, because only it can show the states.
+ * Checks the states of state machines and their snapshots: I5 and I27. The first member that applies an entry sets the expected result and state. The caller supplies the report, because only the caller can describe the states.
  */
 public final class StateSafety<M> {
   private static final String AGREE = "I5 all state machines agree";
@@ -17,14 +15,14 @@ public final class StateSafety<M> {
     this.violations = violations;
   }
 
-  /** A member has applied an entry that another one applied first. */
+  /** Checks a member's result against that of the first member that applied the entry. */
   public void sameResult(M member, byte[] first, byte[] own, Supplier<String> report) {
     if (!Arrays.equals(first, own)) {
       violations.report(member, AGREE, report.get());
     }
   }
 
-  /** The same for the hashes of the states after that entry. */
+  /** Like {@link #sameResult}, for the hash of the state after the entry. */
   public void sameState(M member, long firstHash, long ownHash, Supplier<String> report) {
     if (firstHash != ownHash) {
       violations.report(member, AGREE, report.get());
@@ -32,9 +30,9 @@ public final class StateSafety<M> {
   }
 
   /**
-   * A member has written or restored a snapshot.
+   * Checks a snapshot that a member has written or restored.
    *
-   * @param applied identifies the state that applying the log up to the snapshot's index led to
+   * @param applied identifies the expected state at the snapshot's index
    * @param found identifies the state in the snapshot
    */
   public <S> void snapshotState(M member, S applied, S found, Supplier<String> report) {
@@ -43,7 +41,7 @@ public final class StateSafety<M> {
     }
   }
 
-  /** A member needs the file of a snapshot, now or at its next start. */
+  /** Checks that a snapshot file exists when a member needs it, now or at its next start. */
   public void needsSnapshotFile(M member, boolean exists, Supplier<String> report) {
     if (!exists) {
       violations.report(member, "a snapshot's file is there", report.get());

@@ -10,7 +10,7 @@ public interface Violations<S> {
   /**
    * Ends the run, by throwing or by remembering the violation.
    *
-   * @param what the subject did, in words that follow its name
+   * @param what the subject's action, phrased to follow the subject's name
    */
   void report(S subject, String invariant, String what);
 }

@@ -1,5 +1,5 @@
 /**
- * The invariants that can be seen from more than one place. Each is written here once, with its
+ * The invariants that several observers check. Each is defined here once, with its
  * name and its condition. Three observers collect the evidence and pass it in: {@code invariant}
  * from the memory of the protocol simulator's members, {@code fullstack.check} from the disks and
  * messages of whole actor systems, and {@code incident} from flight records.

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Names, time, and what is expected. */
+/** Parses the steps that define names, let time pass, check conditions and control the trace. */
 final class CheckVerbs {
   private final ScenarioNames names;
   private final MemberArguments members;
@@ -39,7 +39,7 @@ final class CheckVerbs {
     };
   }
 
-  /** Somebody leads, a command is committed, and everybody has it; not shown. */
+  /** Elects a leader, commits a command and waits for convergence, without trace output. */
   private static Step formed(Words words) {
     words.expect("formed");
     return run -> {
@@ -80,7 +80,7 @@ final class CheckVerbs {
     };
   }
 
-  /** Looks ahead: what is on the right says what the names on the left are of. */
+  /** Looks past the {@code =} to see whether the names denote members or numbers. */
   private boolean isMemberAfterEquals(Words words) {
     Words ahead = words.copy();
     while (!ahead.isAtEnd() && !ahead.skip("=")) {
@@ -114,7 +114,7 @@ final class CheckVerbs {
     return members.some(words);
   }
 
-  /** Waits for one. */
+  /** Waits until one of the members has the role, and returns all that have it. */
   private static List<String> withRole(Run run, List<String> among, String role, Duration limit) {
     Stage stage = run.stage;
     boolean there =
@@ -158,7 +158,7 @@ final class CheckVerbs {
     };
   }
 
-  /** Looked at after every event. */
+  /** Parses a step whose condition is checked after every event. */
   private Step throughout(Words words) {
     words.expect("throughout");
     Duration time = words.duration();

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What clients ask for. */
+/** Parses the steps that send client requests. */
 final class ClientVerbs {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
   static final int BYTES = 16;
@@ -26,7 +26,7 @@ final class ClientVerbs {
     return switch (words.peek()) {
       case "propose" -> propose(words);
       case "commit" -> commit(words);
-      case "read" -> ask(words);
+      case "read" -> readQuery(words);
       case "transfer" -> transfer(words);
       default -> null;
     };
@@ -52,8 +52,7 @@ final class ClientVerbs {
     };
   }
 
-  /** A read that costs no entry. */
-  private Step ask(Words words) {
+  private Step readQuery(Words words) {
     words.expect("read");
     String name = names.declare(words, ScenarioNames.Kind.REQUEST);
     words.expect("at");
@@ -113,7 +112,7 @@ final class ClientVerbs {
     return bytes;
   }
 
-  /** One after the other, each committed before the next. */
+  /** Parses a step that proposes commands one at a time, and waits for each to commit. */
   private Step commit(Words words) {
     words.expect("commit", "at");
     Function<Run, String> member = members.one(words);

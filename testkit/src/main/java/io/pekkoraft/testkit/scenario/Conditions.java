@@ -10,14 +10,14 @@ import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Words for what may be so: {@code L is leader}, {@code commit(F) = 5}, {@code x committed}. */
+/** Parses conditions, such as {@code L is leader}, {@code commit(F) = 5} or {@code x committed}. */
 final class Conditions {
 
-  /** Something that is so or not, and what is so. */
+  /** A predicate on a run. */
   interface Condition {
     boolean holds(Run run);
 
-    /** What was found. */
+    /** Describes the actual state, for a failure message. */
     String found(Run run);
   }
 
@@ -141,7 +141,7 @@ final class Conditions {
     return stage.cluster().isRunning(name) ? StageTrace.name(stage.cluster().role(name)) : DOWN;
   }
 
-  /** A role, or {@code down}. */
+  /** Parses a role, or {@code down}. */
   static String role(Words words) {
     List<String> roles =
         Stream.concat(
@@ -185,7 +185,7 @@ final class Conditions {
                 ", ", some.apply(run).stream().map(n -> n + " " + roleOf(run.stage, n)).toList()));
   }
 
-  /** What is on disk. */
+  /** Parses a condition on a member's durable vote. */
   private Condition vote(Words words) {
     Function<Run, String> voter = members.one(words);
     words.expect("is");

@@ -7,10 +7,10 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Links, processes, disks and clocks. */
+/** Parses the steps that inject faults into links, processes, disks and clocks. */
 final class FaultVerbs {
 
-  /** What is done to one direction of a link. */
+  /** An action on one direction of a link. */
   private interface OnLink {
     void apply(Stage stage, String from, String to);
   }
@@ -53,7 +53,7 @@ final class FaultVerbs {
 
   // --- links
 
-  /** {@code a | b c}: all links between the two sides; {@code a -> b}: one direction. */
+  /** Parses {@code a | b c} for both directions between two sides, or {@code a -> b} for one. */
   private Step links(Words words, OnLink action) {
     Function<Run, List<String>> left = members.some(words);
     boolean oneWay = words.skip("->");

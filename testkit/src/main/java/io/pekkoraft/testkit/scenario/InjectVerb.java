@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Messages that nobody sent. What the text does not say of them fits the receiver's log. */
+/** Parses the step that injects a fabricated message. Omitted fields match the receiver's log. */
 final class InjectVerb {
   private static final String OUTSIDER = "outsider";
 
@@ -153,7 +153,7 @@ final class InjectVerb {
       };
     }
 
-    /** New entries of the message's term after {@code previous}. */
+    /** Creates entries of the message's term that follow {@code previous}. */
     private EntrySlice slice(long term) {
       long previous = get("previous", log.lastIndex());
       boolean known = log.reaches(previous);

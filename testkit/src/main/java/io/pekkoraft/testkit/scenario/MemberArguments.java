@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 
-/** Words for members: names, {@code all}, {@code others(L F)}. */
+/** Parses references to members: names, {@code all} and {@code others(L F)}. */
 final class MemberArguments {
   private final ScenarioNames names;
 
@@ -25,7 +25,7 @@ final class MemberArguments {
     return run -> run.member(name);
   }
 
-  /** One or more. */
+  /** Parses one or more members. */
   Function<Run, List<String>> some(Words words) {
     List<Function<Run, List<String>>> parts = new ArrayList<>();
     do {

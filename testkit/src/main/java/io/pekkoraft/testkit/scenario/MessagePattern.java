@@ -11,7 +11,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Words for messages: {@code AppendEntries from L to F}, {@code grants to C}, {@code messages}. */
+/** Parses message patterns, such as {@code AppendEntries from L to F} or {@code grants to C}. */
 final class MessagePattern {
   private static final TreeMap<String, Class<?>> KINDS = new TreeMap<>();
 
@@ -40,7 +40,7 @@ final class MessagePattern {
         || KINDS.containsKey(words.peek());
   }
 
-  /** The class of the next word. */
+  /** Parses the name of a message class. */
   static Class<?> kind(Words words) {
     Class<?> kind = KINDS.get(words.peek());
     if (kind == null) {

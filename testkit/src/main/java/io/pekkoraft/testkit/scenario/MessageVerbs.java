@@ -7,7 +7,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Messages and writes that are kept back, late, lost, repeated or made up. */
+/** Parses the steps that hold, delay, drop, repeat or inject messages, and that hold writes. */
 final class MessageVerbs {
   private final MemberArguments members;
   private final MessagePattern pattern;
@@ -101,7 +101,7 @@ final class MessageVerbs {
     return on(pattern.read(words), StageMessages::lose);
   }
 
-  /** The newest such message that was sent, lost or not, is delivered now. */
+  /** Parses a step that redelivers the newest or the first matching message, even a lost one. */
   private Step again(Words words) {
     words.expect("again");
     boolean first = words.skip("first");

@@ -12,16 +12,14 @@ import io.pekkoraft.testkit.invariant.Invariants;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes Pre-Vote and the stickiness rule away from a simulated group, so that scenarios show what
- * they are for. The production code is as always: only what it hears, and once what its clock
- * shows, is not true.
+ * Disables pre-vote or leader stickiness in a simulated group, so that scenarios can show why they are needed. The production code is unchanged: this class fakes its incoming messages and its clock.
  */
 final class NaiveGroup {
   private final Simulator simulation;
   private boolean preVote = true;
   private boolean sticky = true;
   private @Nullable SimulatedMember asked;
-  private int looks;
+  private int clockReads;
 
   NaiveGroup(Simulator simulation) {
     this.simulation = simulation;
@@ -38,8 +36,9 @@ final class NaiveGroup {
   }
 
   /**
-   * Answers a pre-vote request in the receiver's name, at once, with yes: so the member is a
-   * candidate as soon as its timeout is over. True if it was one.
+   * Grants a pre-vote request on the receiver's behalf if pre-vote is disabled. The sender then becomes a candidate as soon as its timeout expires.
+   *
+   * @return whether the message was intercepted
    */
   boolean answers(SimulatedMember asker, Envelope envelope) {
     if (preVote || !(envelope.message() instanceof PreVoteRequest request)) {
@@ -62,18 +61,17 @@ final class NaiveGroup {
   }
 
   /**
-   * A vote request arrives: the clock is looked at first to note when its sender was heard, and
-   * then for the stickiness rule.
+   * Prepares to fake the clock for a vote request. The member reads its clock twice: first to record the arrival, and then for the stickiness rule.
    */
   Envelope onArrival(SimulatedMember node, Envelope envelope) {
     asked = !sticky && envelope.message() instanceof VoteRequest ? node : null;
-    looks = 0;
+    clockReads = 0;
     return envelope;
   }
 
-  /** That second look shows a time at which any leader was heard long ago. */
+  /** Moves the second reading ahead, so that the leader's last message seems old. */
   long clock(SimulatedMember node, long honest) {
-    if (asked != node || ++looks < 2) {
+    if (asked != node || ++clockReads < 2) {
       return honest;
     }
     asked = null;

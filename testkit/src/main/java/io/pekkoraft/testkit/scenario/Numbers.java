@@ -14,16 +14,16 @@ import java.util.function.Supplier;
 import java.util.function.ToLongBiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Words for numbers: {@code 3}, {@code term(L) + 1}, {@code sent(VoteReply from F)}. */
+/** Parses numeric expressions, such as {@code term(L) + 1} or {@code sent(VoteReply from F)}. */
 final class Numbers {
 
-  /** A number, at some time in some run. */
+  /** An expression that is evaluated against the current state of a run. */
   @FunctionalInterface
   interface Expression {
     long in(Run run);
   }
 
-  /** What a member can be asked for. */
+  /** The functions that take one member. */
   private static final Map<String, ToLongBiFunction<Stage, String>> OF_MEMBERS =
       new TreeMap<>(
           Map.ofEntries(
@@ -153,7 +153,7 @@ final class Numbers {
     };
   }
 
-  /** What stands at an index of a member's log: its chain hash, or its term. */
+  /** Parses a function that returns the chain hash or the term of a log entry. */
   private Expression readEntry(boolean hash, Words words) {
     Function<Run, String> member = members.one(words);
     words.expect(",");
@@ -174,7 +174,7 @@ final class Numbers {
     return run -> run.requests(request).stream().filter(o -> Outcomes.is(o.get(), how)).count();
   }
 
-  /** Up to where the newest read of this name has shown the log; 0 if it has no answer. */
+  /** Returns the index that the latest read with this name saw, or 0 if it has no result. */
   private static long shown(Run run, String name) {
     List<Supplier<@Nullable Outcome>> reads = run.requests(name);
     return reads.get(reads.size() - 1).get() instanceof Outcome.Committed answer

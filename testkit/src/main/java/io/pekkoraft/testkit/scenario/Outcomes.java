@@ -6,9 +6,8 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** How requests and transfers end, in the words of scenarios: those of the API. */
+/** The scenario keywords for the outcomes of requests and transfers. They follow the API's names. */
 final class Outcomes {
-  /** All words for how a request is. */
   static final List<String> OF_REQUESTS =
       List.of(
           "waiting",
@@ -22,10 +21,9 @@ final class Outcomes {
           "rejected",
           "too-large",
           "member-failed",
-          "storage-failed", // its name before
+          "storage-failed", // the former name of member-failed
           "timed-out");
 
-  /** All words for how a transfer is. */
   static final List<String> OF_TRANSFERS =
       List.of("waiting", "answered", "transferred", "not-leader", "refused", "aborted");
 
@@ -39,7 +37,7 @@ final class Outcomes {
         .toLowerCase(Locale.ROOT);
   }
 
-  /** Whether the word is true of an outcome, or of none yet. */
+  /** Returns whether the keyword matches an outcome, which is null for a pending request. */
   static boolean is(@Nullable Object outcome, String word) {
     return switch (word) {
       case "waiting" -> outcome == null;

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** One run of a scenario: its stage, and what its names stand for now. */
+/** One run of a scenario, with its stage and the current values of its names. */
 final class Run {
   final Stage stage;
   final StageTrace trace;
@@ -22,7 +22,7 @@ final class Run {
   private List<String> told = new ArrayList<>();
 
   /**
-   * @param scripted nothing is left to chance
+   * @param scripted whether the run uses fixed values instead of random ones
    */
   Run(Stage stage, boolean scripted) {
     this.stage = stage;
@@ -49,7 +49,7 @@ final class Run {
     }
   }
 
-  /** Members that a name was given to. */
+  /** Returns the members that have an alias. */
   List<String> named() {
     return members.entrySet().stream()
         .filter(entry -> !entry.getKey().equals(entry.getValue()))
@@ -65,7 +65,7 @@ final class Run {
     numbers.put(name, number);
   }
 
-  /** What became of those of this name: null of one that waits. */
+  /** Returns the outcomes of the requests with this name. A pending request supplies null. */
   List<Supplier<@Nullable Outcome>> requests(String name) {
     return get(requests, name, "request");
   }
@@ -110,7 +110,7 @@ final class Run {
     }
   }
 
-  /** What was told since the last call. */
+  /** Returns the trace lines since the previous call. */
   List<String> takeTold() {
     tellTransfers();
     List<String> lines = told;

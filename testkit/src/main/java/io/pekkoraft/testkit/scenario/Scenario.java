@@ -15,18 +15,17 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A scenario as text: what is so at first, then one step a line, and below each step, in lines that
- * begin with {@code >}, what happened. The language is described in {@code docs/scenarios.md}.
+ * A parsed scenario. Its text has a setup, followed by one step per line. The expected trace follows each step, in lines that begin with {@code >}. {@code docs/scenarios.md} describes the language.
  */
 @InternalApi
 public final class Scenario {
   private static final String TRACE = ">";
   private static final int MAX_DEPTH = 3;
 
-  /** Some editors begin a file with it; it is no part of the text. */
+  /** Some editors put this mark at the start of a file. */
   private static final String BYTE_ORDER_MARK = "\uFEFF";
 
-  /** A line that is no trace; with a step unless it is a comment, or of the setup. */
+  /** A line other than a trace line. Comments and setup lines have no step. */
   private record Line(int number, String text, @Nullable Step step) {}
 
   private final String file;
@@ -44,15 +43,15 @@ public final class Scenario {
   }
 
   /**
-   * @param file for messages
-   * @throws ScenarioSyntaxException if it cannot be read
+   * @param file the file name for error messages
+   * @throws ScenarioSyntaxException if the text cannot be parsed
    */
   public static Scenario parse(String file, String text) {
     return new Scenario(file, text);
   }
 
   /**
-   * @throws ScenarioSyntaxException if it cannot be read
+   * @throws ScenarioSyntaxException if the text cannot be parsed
    * @throws UncheckedIOException if there is no such file, or it is not saved as UTF-8
    */
   public static Scenario parse(Path file) {
@@ -69,12 +68,12 @@ public final class Scenario {
     return file;
   }
 
-  /** All of it, with the trace that it was read with; its lines end as on Linux. */
+  /** Returns the whole text, including the expected trace, with Unix line endings. */
   public String text() {
     return text;
   }
 
-  /** Ids of what it shows, such as E02. */
+  /** Returns the ids of the cases that the scenario covers, such as E02. */
   public List<String> covers() {
     return List.copyOf(setup.covers());
   }
@@ -129,7 +128,7 @@ public final class Scenario {
     return at < 0 ? line : line.substring(0, at);
   }
 
-  /** Null for a line of the setup. */
+  /** Parses a line, and returns null if it belongs to the setup. */
   private @Nullable Step readStep(Words words, boolean begun) {
     Words again = words.copy();
     Step step = verbs.read(words);
@@ -166,7 +165,7 @@ public final class Scenario {
     };
   }
 
-  /** Whatever goes wrong says where. */
+  /** Wraps a step so that its failures name the file and the line. */
   private Step located(int number, String line, Step step) {
     return run -> {
       try {
@@ -183,11 +182,10 @@ public final class Scenario {
   // --- playing
 
   /**
-   * Plays it once.
+   * Runs the scenario once.
    *
-   * @param seed what chance decides is drawn from this; 0: nothing is left to chance
-   * @param made told of the simulation before anything happens in it
-   * @return its text with the trace of this run, and why it ended early, if so
+   * @param seed the seed for random choices, or 0 to use fixed values
+   * @param made receives the simulator before the members start
    */
   ScenarioResult play(long seed, Consumer<Simulator> made) {
     Stage stage = setup.open(seed, file + (seed == 0 ? "" : ", seed " + seed), made);

@@ -1,6 +1,6 @@
 package io.pekkoraft.testkit.scenario;
 
-/** Something was not as a scenario says. */
+/** Thrown when a step of a scenario fails. */
 final class ScenarioFailure extends AssertionError {
   private static final long serialVersionUID = 1L;
 

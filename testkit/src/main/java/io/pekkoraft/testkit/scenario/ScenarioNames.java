@@ -6,10 +6,10 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** What the words of a scenario stand for, as far as it has been read. */
+/** The symbol table of the scenario parser. */
 final class ScenarioNames {
 
-  /** What a name stands for. */
+  /** The type of a name's value. */
   enum Kind {
     MEMBER("member"),
     NUMBER("number"),
@@ -25,7 +25,7 @@ final class ScenarioNames {
 
   private final Map<String, Kind> kinds = new HashMap<>();
 
-  /** Members a, b, c…, instead of those before. */
+  /** Declares the members a, b, c and so on, replacing any earlier ones. */
   void members(long size) {
     kinds.values().removeIf(kind -> kind == Kind.MEMBER);
     memberNames(size).forEach(name -> kinds.put(name, Kind.MEMBER));
@@ -43,7 +43,7 @@ final class ScenarioNames {
     return kinds.get(name) == kind;
   }
 
-  /** A new name; one of the same kind may be given again. */
+  /** Parses and declares a name. A name may be declared again with the same kind. */
   String declare(Words words, Kind kind) {
     String taken = words.peek();
     boolean member =
@@ -57,7 +57,7 @@ final class ScenarioNames {
     return name;
   }
 
-  /** A name that stands for this. */
+  /** Parses a name, which must have been declared with this kind. */
   String use(Words words, Kind kind) {
     if (!is(words.peek(), kind)) {
       throw words.error("the name of a " + kind.word);

@@ -4,10 +4,10 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What became of a scenario.
+ * The result of one run of a scenario.
  *
- * @param text its lines, and below each what happened
- * @param failure why it ended early; null if all was as it says
+ * @param text the scenario's lines, each followed by its actual trace
+ * @param failure the failure that ended the run, or null if all steps passed
  */
 @InternalApi
 public record ScenarioResult(String text, @Nullable AssertionError failure) {}

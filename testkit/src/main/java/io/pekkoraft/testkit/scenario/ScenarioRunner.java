@@ -7,31 +7,30 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.pekko.annotation.InternalApi;
 
-/** Plays scenarios and compares what happened with what they say. */
+/** Runs scenarios, and compares their actual traces with the expected ones. */
 @InternalApi
 public final class ScenarioRunner {
   /**
-   * Set to {@code write}, this system property lets the files be written again with what happened.
+   * If this system property is {@code write}, the files are updated with the actual traces.
    */
   public static final String PROPERTY = "raft.scenarios";
 
   private ScenarioRunner() {}
 
   /**
-   * Plays the scenario once.
+   * Runs the scenario once.
    *
-   * @param seed what chance decides is drawn from this; 0: nothing is left to chance
+   * @param seed the seed for random choices, or 0 to use fixed values
    */
   public static ScenarioResult run(Scenario scenario, long seed) {
     return scenario.play(seed, simulation -> {});
   }
 
   /**
-   * Plays a scenario, compares its trace, and plays it for as many other seeds as it says, then
-   * with its expectations alone.
+   * Runs a scenario and compares its trace. If the scenario asks for more seeds, those runs check only its expectations, and not the trace.
    *
-   * @throws ScenarioSyntaxException if it cannot be read
-   * @throws AssertionError if anything is not as it says
+   * @throws ScenarioSyntaxException if the file cannot be parsed
+   * @throws AssertionError if a step fails or the trace differs
    */
   public static void check(Path file) {
     Scenario scenario = Scenario.parse(file);
@@ -55,7 +54,7 @@ public final class ScenarioRunner {
     return first;
   }
 
-  /** If it fails there is a picture of it: see {@link Pictures}. */
+  /** Runs one seed, and writes a picture if it fails; see {@link Pictures}. */
   private static ScenarioResult check(Scenario scenario, long seed) {
     return Pictures.ofSimulator(
         scenario.file() + (seed == 0 ? "" : "-seed-" + seed),

@@ -2,7 +2,7 @@ package io.pekkoraft.testkit.scenario;
 
 import org.apache.pekko.annotation.InternalApi;
 
-/** A scenario cannot be read. The message names the file, the line and what is wrong. */
+/** Thrown when a scenario is invalid. The message names the file, the line and the problem. */
 @InternalApi
 public final class ScenarioSyntaxException extends IllegalArgumentException {
   private static final long serialVersionUID = 1L;
@@ -26,7 +26,7 @@ public final class ScenarioSyntaxException extends IllegalArgumentException {
     return file;
   }
 
-  /** From 1. */
+  /** Returns the line number, counted from 1. */
   public int line() {
     return line;
   }

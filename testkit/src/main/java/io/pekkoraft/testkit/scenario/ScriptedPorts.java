@@ -21,25 +21,24 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Honest ports, but for three things that a script may say: how long the node waits for a leader,
- * what becomes of a message that leaves, and what the clock shows.
+ * Wraps a member's ports, so that a scenario can control its election timeouts, its outgoing messages and its clock.
  */
 final class ScriptedPorts implements NodePorts {
-  private final NodePorts honest;
+  private final NodePorts delegate;
   private final RandomGenerator random;
   private final Predicate<Envelope> leaves;
   private final LongUnaryOperator clock;
 
   /**
-   * @param leaves false if the message has been taken care of
-   * @param clock what is shown instead of what the honest clock shows
+   * @param leaves returns false to suppress an outgoing message
+   * @param clock maps the real clock reading to the one that the member sees
    */
   ScriptedPorts(
-      NodePorts honest,
+      NodePorts delegate,
       RandomGenerator random,
       Predicate<Envelope> leaves,
       LongUnaryOperator clock) {
-    this.honest = honest;
+    this.delegate = delegate;
     this.random = random;
     this.leaves = leaves;
     this.clock = clock;
@@ -53,193 +52,193 @@ final class ScriptedPorts implements NodePorts {
   @Override
   public void transmit(Envelope envelope) {
     if (leaves.test(envelope)) {
-      honest.transmit(envelope);
+      delegate.transmit(envelope);
     }
   }
 
   @Override
   public long monotonicNanos() {
-    return clock.applyAsLong(honest.monotonicNanos());
+    return clock.applyAsLong(delegate.monotonicNanos());
   }
 
   @Override
   public int version() {
-    return honest.version();
+    return delegate.version();
   }
 
   @Override
   public long storedIndex() {
-    return honest.storedIndex();
+    return delegate.storedIndex();
   }
 
   @Override
   public long storedBytes() {
-    return honest.storedBytes();
+    return delegate.storedBytes();
   }
 
   @Override
   public void write(long ticket, LogBatch batch) {
-    honest.write(ticket, batch);
+    delegate.write(ticket, batch);
   }
 
   @Override
   public void compact(SnapshotDescriptor snapshot, Kept kept) {
-    honest.compact(snapshot, kept);
+    delegate.compact(snapshot, kept);
   }
 
   @Override
   public void readLog(long firstIndex, long maxBytes) {
-    honest.readLog(firstIndex, maxBytes);
+    delegate.readLog(firstIndex, maxBytes);
   }
 
   @Override
   public void arm(Timeout timer, long afterNanos) {
-    honest.arm(timer, afterNanos);
+    delegate.arm(timer, afterNanos);
   }
 
   @Override
   public void cancel(Timeout timer) {
-    honest.cancel(timer);
+    delegate.cancel(timer);
   }
 
   @Override
   public void apply(List<LogEntry> entries, List<@Nullable ClientRequest> requests) {
-    honest.apply(entries, requests);
+    delegate.apply(entries, requests);
   }
 
   @Override
   public void query(List<ReadRequest> reads) {
-    honest.query(reads);
+    delegate.query(reads);
   }
 
   @Override
   public void takeSnapshot() {
-    honest.takeSnapshot();
+    delegate.takeSnapshot();
   }
 
   @Override
   public void takeSnapshotToSend() {
-    honest.takeSnapshotToSend();
+    delegate.takeSnapshotToSend();
   }
 
   @Override
   public void takeStreamToSend() {
-    honest.takeStreamToSend();
+    delegate.takeStreamToSend();
   }
 
   @Override
   public void restore(SnapshotDescriptor snapshot) {
-    honest.restore(snapshot);
+    delegate.restore(snapshot);
   }
 
   @Override
   public void readSnapshotPart(
       NodeId follower, SnapshotDescriptor snapshot, long offset, int maxBytes) {
-    honest.readSnapshotPart(follower, snapshot, offset, maxBytes);
+    delegate.readSnapshotPart(follower, snapshot, offset, maxBytes);
   }
 
   @Override
   public void storeSnapshotPart(SnapshotDescriptor snapshot, long offset, Bytes bytes) {
-    honest.storeSnapshotPart(snapshot, offset, bytes);
+    delegate.storeSnapshotPart(snapshot, offset, bytes);
   }
 
   @Override
   public void leading(@Nullable Leadership leadership) {
-    honest.leading(leadership);
+    delegate.leading(leadership);
   }
 
   @Override
   public NodeObserver observer() {
-    return honest.observer();
+    return delegate.observer();
   }
 
   @Override
   public void heard(Envelope envelope, boolean isLetIn, long committedIndex) {
-    honest.heard(envelope, isLetIn, committedIndex);
+    delegate.heard(envelope, isLetIn, committedIndex);
   }
 
   @Override
   public boolean isWatched(NodeId peer) {
-    return honest.isWatched(peer);
+    return delegate.isWatched(peer);
   }
 
   @Override
   public boolean takeElectionTurn() {
-    return honest.takeElectionTurn();
+    return delegate.takeElectionTurn();
   }
 
   @Override
   public boolean hasManyElections() {
-    return honest.hasManyElections();
+    return delegate.hasManyElections();
   }
 
   @Override
   public long sleepAfterNanos() {
-    return honest.sleepAfterNanos();
+    return delegate.sleepAfterNanos();
   }
 
   @Override
   public boolean keepsLease() {
-    return honest.keepsLease();
+    return delegate.keepsLease();
   }
 
   @Override
   public long logAllowance(long logBytes, int multiple) {
-    return honest.logAllowance(logBytes, multiple);
+    return delegate.logAllowance(logBytes, multiple);
   }
 
   @Override
   public int allowedVersion() {
-    return honest.allowedVersion();
+    return delegate.allowedVersion();
   }
 
   @Override
   public KeyRoom keyRoom() {
-    return honest.keyRoom();
+    return delegate.keyRoom();
   }
 
   @Override
   public boolean awaitsStateCheck() {
-    return honest.awaitsStateCheck();
+    return delegate.awaitsStateCheck();
   }
 
   @Override
   public String stateFinding() {
-    return honest.stateFinding();
+    return delegate.stateFinding();
   }
 
   @Override
   public long features() {
-    return honest.features();
+    return delegate.features();
   }
 
   @Override
   public void carryOutEffects() {
-    honest.carryOutEffects();
+    delegate.carryOutEffects();
   }
 
   @Override
   public void hurrySnapshots(long forNanos) {
-    honest.hurrySnapshots(forNanos);
+    delegate.hurrySnapshots(forNanos);
   }
 
   @Override
   public long capturedBytesWritten() {
-    return honest.capturedBytesWritten();
+    return delegate.capturedBytesWritten();
   }
 
   @Override
   public void handlerReturned() {
-    honest.handlerReturned();
+    delegate.handlerReturned();
   }
 
   @Override
   public Leadership shown(Leadership own) {
-    return honest.shown(own);
+    return delegate.shown(own);
   }
 
   @Override
   public RequestTracer tracer() {
-    return honest.tracer();
+    return delegate.tracer();
   }
 }

@@ -3,8 +3,7 @@ package io.pekkoraft.testkit.scenario;
 import java.util.random.RandomGenerator;
 
 /**
- * Chance with nothing left to it: election timeouts are those of a list, one after the other, the
- * last one for ever.
+ * A fake random generator that yields a fixed list of election timeouts, and then repeats the last one.
  */
 final class ScriptedTimeouts implements RandomGenerator {
   private final long baseNanos;
@@ -12,15 +11,15 @@ final class ScriptedTimeouts implements RandomGenerator {
   private int next;
 
   /**
-   * @param baseNanos the least timeout there is
-   * @param timeoutNanos from {@code baseNanos} to less than twice that; at least one
+   * @param baseNanos the minimum election timeout
+   * @param timeoutNanos one or more timeouts, each at least {@code baseNanos} and less than twice that
    */
   ScriptedTimeouts(long baseNanos, long... timeoutNanos) {
     this.baseNanos = baseNanos;
     this.timeoutNanos = timeoutNanos.clone();
   }
 
-  /** How much longer than the least timeout the next one is. */
+  /** Returns the amount by which the next timeout exceeds the minimum. */
   @Override
   public long nextLong(long bound) {
     long timeout = timeoutNanos[Math.min(next++, timeoutNanos.length - 1)];

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** What a scenario says before its first step: how many members, and what they are like. */
+/** The lines before a scenario's first step, which define the members and their initial state. */
 final class Setup {
   private final ScenarioNames names;
   private final MemberArguments members;
@@ -25,23 +25,23 @@ final class Setup {
     names.members(size);
   }
 
-  /** Ids of what is shown. */
+  /** Returns the ids of the cases that the scenario covers. */
   List<String> covers() {
     return covers;
   }
 
-  /** 0: nothing is left to chance. */
+  /** Returns the seed of the first run, or 0 if it uses fixed values. */
   long seed() {
     return seed;
   }
 
-  /** How many runs there are beside the first, in which chance decides. */
+  /** Returns the number of additional, randomized runs. */
   long seeds() {
     return seeds;
   }
 
   /**
-   * @param made told of the simulation before anything happens in it
+   * @param made receives the simulator before the members start
    */
   Stage open(long withSeed, String replay, Consumer<Simulator> made) {
     Stage stage = new Stage((int) size, settings, withSeed, replay);
@@ -51,7 +51,7 @@ final class Setup {
     return stage;
   }
 
-  /** To be done before the members start; what cannot be is told with its line. */
+  /** Adds an action to run before the members start. Invalid values are reported with their line. */
   private void prepare(Words words, Consumer<Stage> preparation) {
     preparations.add(
         stage -> {
@@ -63,7 +63,7 @@ final class Setup {
         });
   }
 
-  /** Reads a line; false if it is none of these. */
+  /** Parses a line, or returns false if it is not a setup line. */
   boolean read(Words words) {
     switch (words.peek()) {
       case "covers" -> readCovers(words);

@@ -31,10 +31,9 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link Cluster} on which a scenario plays. Beside the words of that one there are those that
- * only a scenario needs: members as they would be without a rule of Raft, or that lie, links of any
- * kind, and what is on disk. Without a seed nothing is left to chance: each member has its own
- * election timeout, disks take 0.2 ms, messages 1 ms.
+ * A {@link Cluster} with the additional controls that scenarios need. A scenario can disable rules of Raft, make members lie, configure individual links and inspect disks.
+ *
+ * <p>With seed 0, all timings are fixed: each member has its own election timeout, a disk access takes 0.2 ms, and a message takes 1 ms.
  */
 @InternalApi
 public final class Stage {
@@ -49,10 +48,10 @@ public final class Stage {
   private final StageMessages messages;
 
   /**
-   * No member runs yet.
+   * Creates a group without starting its members.
    *
-   * @param size members, called a, b, c…
-   * @param seed what chance decides is drawn from this; 0: nothing is left to chance
+   * @param size the number of members, which are named a, b, c and so on
+   * @param seed the seed for random choices, or 0 to use fixed values
    */
   public Stage(int size, NodeSettings settings, long seed, String replay) {
     this.simulation = CheckedSimulator.of(size, settings, 0, Math.max(seed, 1), replay);
@@ -83,7 +82,7 @@ public final class Stage {
         honest, random, envelope -> leaves(node, envelope), time -> naive.clock(node, time));
   }
 
-  /** Says whether an honest port is to send it. */
+  /** Returns whether the message should be passed to the network. */
   private boolean leaves(SimulatedMember node, Envelope envelope) {
     return simulation.member(envelope.header().to()) != null && !naive.answers(node, envelope);
   }
@@ -92,7 +91,6 @@ public final class Stage {
     return simulation;
   }
 
-  /** The group, in the words that tests have for it. */
   public Cluster cluster() {
     return cluster;
   }
@@ -101,7 +99,7 @@ public final class Stage {
     return messages;
   }
 
-  /** Tells {@code line} what happens, of the kinds it shows. */
+  /** Starts a trace that passes its lines to the consumer. */
   public StageTrace trace(Consumer<String> line) {
     StageTrace trace = new StageTrace(simulation, line);
     simulation.listen(trace);
@@ -111,9 +109,9 @@ public final class Stage {
   // --- before the members start
 
   /**
-   * How long a member waits for a leader, time after time; the last one for ever.
+   * Sets a member's successive election timeouts. The last one repeats.
    *
-   * @throws IllegalArgumentException if no member of this group can wait so long, or so shortly
+   * @throws IllegalArgumentException if a timeout is outside the range that the settings allow
    */
   public void timeouts(String member, List<Duration> each) {
     Duration least = simulation.settings().electionTimeout();
@@ -127,17 +125,17 @@ public final class Stage {
     timeouts.put(member, each.stream().mapToLong(Duration::toNanos).toArray());
   }
 
-  /** Every round of asking is answered at once, in everybody's name: yes. */
+  /** Disables pre-vote, by granting every pre-vote request at once. */
   public void withoutPreVote() {
     naive.withoutPreVote();
   }
 
-  /** A member that is asked for a vote forgets that it hears a leader. */
+  /** Lets members vote even while they hear from a leader. */
   public void withoutStickiness() {
     naive.withoutStickiness();
   }
 
-  /** Says in elections that its log is the longest there is. */
+  /** Makes a member claim in elections that it has the most up-to-date log. */
   public void lies(String member) {
     Invariants.of(simulation).expectLies(node(member));
     messages.lies(node(member).id());
@@ -145,7 +143,7 @@ public final class Stage {
 
   // --- clocks and disks
 
-  /** Its clock runs so much faster than time from now on; slower, if negative. */
+  /** Makes a member's clock run fast by this fraction, or slow if the fraction is negative. */
   public void clock(String member, double faster) {
     node(member).clock().runAt(1 + faster, simulation.nowNanos());
     if (Math.abs(faster) > simulation.settings().driftBound()) {
@@ -154,9 +152,9 @@ public final class Stage {
   }
 
   /**
-   * Each access to its disk takes about so long.
+   * Sets the approximate latency of a member's disk.
    *
-   * @throws IllegalArgumentException if disks are never that fast
+   * @throws IllegalArgumentException if the latency is below 0.2 ms
    */
   public void slowDisk(String member, Duration time) {
     if (time.toNanos() < DISK_NANOS) {
@@ -165,7 +163,7 @@ public final class Stage {
     cluster.slowDisk(member, Math.toIntExact(time.toNanos() / DISK_NANOS));
   }
 
-  /** How long a state machine takes for one task. */
+  /** Sets the time that a state machine takes for one task. */
   public void applyTakes(Duration time) {
     simulation.options().setApply(time.toNanos());
   }
@@ -189,7 +187,7 @@ public final class Stage {
     simulation.network().link(node(from).index(), node(to).index()).cut = false;
   }
 
-  /** All links. */
+  /** Ends all cuts. */
   public void heal() {
     simulation.network().healAll();
   }
@@ -200,7 +198,7 @@ public final class Stage {
     link.maxDelayNanos = time.toNanos();
   }
 
-  /** Loses and doubles so much of what is sent, by chance. */
+  /** Sets the probabilities that a link loses or duplicates a message. */
   public void rates(String from, String to, double lost, double doubled) {
     SimulatedLinks.Link link = simulation.network().link(node(from).index(), node(to).index());
     link.drop = lost;
@@ -210,8 +208,8 @@ public final class Stage {
   // --- clients
 
   /**
-   * @param bytes of the command, 8 or more
-   * @param then told how it ended
+   * @param bytes the size of the command, at least 8
+   * @param then receives the outcome
    */
   public Operation propose(String member, int bytes, Duration timeout, Consumer<Outcome> then) {
     byte[] rest = new byte[bytes - Long.BYTES];
@@ -219,9 +217,9 @@ public final class Stage {
   }
 
   /**
-   * Asks a member's state machine.
+   * Queries a member's state machine.
    *
-   * @return what became of it; null while it waits
+   * @return a supplier of the outcome, which is null while the read is pending
    */
   public Supplier<@Nullable Outcome> read(
       String member, ReadConsistency consistency, Duration timeout, Consumer<Outcome> then) {
@@ -235,7 +233,7 @@ public final class Stage {
 
   // --- time
 
-  /** Called after every event that concerns a member. */
+  /** Runs an action after every event that a member handles. */
   public void afterEvents(Runnable action) {
     simulation.listen(
         new SimulationListener() {
@@ -254,7 +252,7 @@ public final class Stage {
     return simulation.await(condition, limit);
   }
 
-  // --- what is so
+  // --- inspection; the disk of a member that is down can be inspected too
 
   public RaftLog log(String member) {
     return node(member).state().log();
@@ -268,45 +266,42 @@ public final class Stage {
     return node(member).state().snapshotIndex();
   }
 
-  /** Where its state machine has stopped; 0 if it goes on. */
+  /** Returns the index at which the state machine has stopped, or 0 if it has not stopped. */
   public long stoppedAt(String member) {
     return node(member).stoppedAt();
   }
 
-  /** Also of a member that is down. */
   public long lastIndexOnDisk(String member) {
     return node(member).disk().lastIndex();
   }
 
-  /** Also of a member that is down. */
   public long termOnDisk(String member) {
     return node(member).disk().hardState().term();
   }
 
-  /** Also of a member that is down; null: it has voted for nobody in the term that is on disk. */
+  /** Returns the member's durable vote, or null if it has not voted in its durable term. */
   public @Nullable String voteOnDisk(String member) {
     NodeId vote = node(member).disk().hardState().votedFor();
     return vote == null ? null : vote.value();
   }
 
-  /** Whether nobody else can lead yet, as far as the member itself can prove. */
+  /** Returns whether the member holds a leader lease according to its own clock. */
   public boolean hasLease(String member) {
     SimulatedProcess process = node(member).process();
     Leadership leadership = process == null ? null : process.leadership();
     return leadership != null && leadership.holds(node(member).localNanos());
   }
 
-  /** What a person needs to find out why something is not as expected. */
+  /** Returns a failure report with the members' states and the last events. */
   public String report(String expected, String found) {
     return simulation.report(expected, found);
   }
 
-  /** How often something was counted. */
   public long counted(Counters.Kind kind) {
     return simulation.counters().get(kind);
   }
 
-  /** True if these members run, and have the same log, committed, applied and on disk. */
+  /** Returns whether these members are running, and have stored and applied the same whole log. */
   public boolean isConverged(List<String> members) {
     SimulatedMember first = node(members.get(0));
     if (!first.isRunning()) {

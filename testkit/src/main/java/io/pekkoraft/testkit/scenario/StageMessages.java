@@ -20,12 +20,12 @@ import java.util.function.Predicate;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
-/** The messages of a {@link Stage}: kept back, late, lost, repeated, made up. */
+/** Holds, delays, drops and injects the messages of a {@link Stage}. */
 @InternalApi
 public final class StageMessages {
   private static final long LIE = 1_000;
 
-  /** Messages that match come late; null: never. */
+  /** Delays the matching messages, or drops them if {@code late} is null. */
   private record Rule(Predicate<Envelope> matches, @Nullable Duration late) {}
 
   private final Simulator simulation;
@@ -67,7 +67,7 @@ public final class StageMessages {
     return new LogPosition(asking.term() - 1, last.index() + LIE);
   }
 
-  @SuppressWarnings("ReferenceEquality") // of two equal messages, this one
+  @SuppressWarnings("ReferenceEquality") // equal messages must be told apart
   private static Predicate<Envelope> is(Envelope envelope) {
     return other -> other == envelope;
   }
@@ -94,13 +94,13 @@ public final class StageMessages {
     return false;
   }
 
-  // --- rules for what is sent from now on
+  // --- rules for future messages
 
   public void hold(Predicate<Envelope> messages) {
     holds.add(messages);
   }
 
-  /** What is held stays so. */
+  /** Stops holding new messages. Messages that are already held stay held. */
   public void holdNoMore() {
     holds.clear();
   }
@@ -113,12 +113,12 @@ public final class StageMessages {
     rules.add(new Rule(messages, null));
   }
 
-  /** Nothing is late or lost any more, of what is sent from now on. */
+  /** Stops delaying and dropping new messages. */
   public void clearRules() {
     rules.clear();
   }
 
-  // --- what is held
+  // --- held messages
 
   public List<Envelope> held(Predicate<Envelope> messages) {
     return simulation.network().held().stream().filter(messages).toList();
@@ -129,9 +129,9 @@ public final class StageMessages {
   }
 
   /**
-   * Delivers held messages now: the oldest or the newest, or, oldest first, all.
+   * Delivers up to {@code limit} held messages now, starting with the oldest or the newest.
    *
-   * @return how many
+   * @return the number of delivered messages
    */
   public int release(Predicate<Envelope> messages, boolean newest, int limit) {
     List<Envelope> held = held(messages);
@@ -144,18 +144,18 @@ public final class StageMessages {
     return released;
   }
 
-  // --- what was sent, and what was not
+  // --- sent and injected messages
 
-  /** What has left the members since the start, lost or not, oldest first. */
+  /** Returns the matching messages sent since the start, including lost ones, oldest first. */
   public List<Envelope> sent(Predicate<Envelope> messages) {
     return cluster.left().stream().filter(messages).toList();
   }
 
   /**
-   * Delivers now a message that nobody sent.
+   * Delivers a fabricated message now.
    *
-   * @param from a member, or anybody
-   * @param group whose, or null for this one
+   * @param from the sender, which need not be a member
+   * @param group the group to name in the header, or null for this group
    */
   public void inject(String from, String to, PeerMessage message, @Nullable GroupIdentity group) {
     SimulatedMember receiver = simulation.node(NodeId.of(to));

@@ -22,41 +22,41 @@ import java.util.function.Consumer;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
-/** What matters of what happens on a {@link Stage}, a line each. */
+/** Writes one trace line for each selected event on a {@link Stage}. */
 @InternalApi
 public final class StageTrace implements SimulationListener {
 
-  /** What can be shown. */
+  /** The kinds of events that a trace can show. */
   public enum Kind {
-    /** A member's role changes, and why; but not that it has read its journal. */
+    /** A member's role changes, except for becoming a follower after recovery. */
     ROLES,
     /** A member decides on a vote. */
     VOTES,
     /** A member decides on a pre-vote. */
     PRE_VOTES,
-    /** A member knows more to be committed. */
+    /** A member's commit index advances. */
     COMMITS,
     /** A follower refuses an append. */
     CONFLICTS,
-    /** A member cuts its log. */
+    /** A member truncates its log. */
     TRUNCATIONS,
-    /** A member takes a snapshot, or puts its leader's in place. */
+    /** A member takes or installs a snapshot. */
     SNAPSHOTS,
-    /** A member sees what no correct one does. */
+    /** A member raises an alarm. */
     ALARMS,
     /** A request ends. */
     REQUESTS,
     /** A leadership transfer ends. */
     TRANSFERS,
-    /** A message is not let in. */
+    /** A member rejects a message because of its header. */
     DROPPED,
-    /** A member starts, crashes, is paused, goes on. */
+    /** A member starts, crashes, is paused or resumes. */
     LIVES,
     /** A message arrives. */
     MESSAGES
   }
 
-  /** What was seen of a member last. */
+  /** A member's state after its previous event. */
   private static final class Seen {
     long commitIndex;
     long lastIndex;
@@ -107,12 +107,12 @@ public final class StageTrace implements SimulationListener {
     tell(kind, node.id().value(), what);
   }
 
-  /** As scenarios write it. */
+  /** Returns the scenario keyword for an enum constant. */
   public static String name(Enum<?> value) {
     return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  // --- what is heard
+  // --- events
 
   @Override
   public void roleChanged(
@@ -236,7 +236,7 @@ public final class StageTrace implements SimulationListener {
         node,
         received ? "installs the snapshot up to " + index : "takes a snapshot up to " + index);
     if (received) {
-      before.look(node.state().log()); // in place of whatever was there
+      before.look(node.state().log()); // so that the replaced log is not shown as a truncation
     }
   }
 

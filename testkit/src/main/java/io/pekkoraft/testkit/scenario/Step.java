@@ -1,10 +1,10 @@
 package io.pekkoraft.testkit.scenario;
 
-/** What a line does. */
+/** The action of one line of a scenario. */
 @FunctionalInterface
 interface Step {
   /**
-   * @throws AssertionError if something is not as the line says
+   * @throws AssertionError if the line's expectation is not met
    */
   void run(Run run);
 }

@@ -2,7 +2,7 @@ package io.pekkoraft.testkit.scenario;
 
 import org.jspecify.annotations.Nullable;
 
-/** Reads the steps of one scenario; each kind of step has its class. */
+/** Parses the steps of a scenario, by delegating to one class per family of verbs. */
 final class Verbs {
   private final FaultVerbs faults;
   private final MessageVerbs messages;
@@ -19,7 +19,7 @@ final class Verbs {
     this.checks = new CheckVerbs(names, members, numbers, conditions);
   }
 
-  /** Null if the first word is none of a step. */
+  /** Returns the step, or null if the line does not begin with a known verb. */
   @Nullable Step read(Words words) {
     Step step = faults.read(words);
     if (step == null) {

@@ -19,7 +19,7 @@ final class Words {
   private int next;
 
   /**
-   * @param text without its comment
+   * @param text the line without its comment
    */
   Words(String file, int line, String text) {
     this.file = file;
@@ -29,7 +29,7 @@ final class Words {
     while (at < text.length()) {
       char c = text.charAt(at);
       if (Character.isWhitespace(c)
-          || Character.isSpaceChar(c)) { // also one copied from a web page
+          || Character.isSpaceChar(c)) { // includes non-breaking spaces
         at++;
       } else if (matcher.find(at) && matcher.start() == at) {
         words.add(matcher.group());
@@ -48,7 +48,7 @@ final class Words {
     this.next = other.next;
   }
 
-  /** To look ahead. */
+  /** Returns an independent cursor, for looking ahead. */
   Words copy() {
     return new Words(this);
   }
@@ -93,7 +93,7 @@ final class Words {
     return is;
   }
 
-  /** Takes these words if they come next, all of them. */
+  /** Takes the given sequence of words if it comes next. */
   boolean skipAll(String... expected) {
     for (int i = 0; i < expected.length; i++) {
       if (next + i >= words.size() || !words.get(next + i).equals(expected[i])) {
@@ -142,7 +142,7 @@ final class Words {
     return matcher.group(2).equals("s") ? Duration.ofSeconds(amount) : Duration.ofMillis(amount);
   }
 
-  /** What the line says can be read, but not be. */
+  /** Returns the error for a line that is well-formed but has an invalid value. */
   ScenarioSyntaxException refused(IllegalArgumentException why) {
     return new ScenarioSyntaxException(file, line, why);
   }

@@ -16,8 +16,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An application's state machine. Its commands come after the simulation's number of each, which it
- * does not see; its state is compared by the bytes of its snapshot, or by a view that it gives.
+ * Adapts an application's state machine to the simulator. It strips the operation number from each command. States are compared by their snapshot bytes, or by a view that the test supplies.
  */
 public final class ApplicationState implements SimulatedState {
   private final StateMachine machine;
@@ -27,8 +26,8 @@ public final class ApplicationState implements SimulatedState {
   private long restoredIndex;
 
   /**
-   * @param view what to compare in place of the bytes of snapshots, by {@code equals}; or null
-   * @param comparedEvery so many entries
+   * @param view returns the value to compare instead of the snapshot bytes; may be null
+   * @param comparedEvery the number of entries between two comparisons
    */
   public ApplicationState(
       StateMachine machine, @Nullable Function<? super StateMachine, ?> view, int comparedEvery) {
@@ -37,7 +36,7 @@ public final class ApplicationState implements SimulatedState {
     this.comparedEvery = comparedEvery;
   }
 
-  /** The same for another state machine. */
+  /** Returns an adapter with the same options for another state machine. */
   public ApplicationState with(StateMachine other) {
     return new ApplicationState(other, view, comparedEvery);
   }
@@ -46,7 +45,7 @@ public final class ApplicationState implements SimulatedState {
     return machine;
   }
 
-  /** What the application proposed with this entry. */
+  /** Returns the application's command in an entry, without the operation number. */
   public static byte[] commandOf(LogEntry entry) {
     return Arrays.copyOfRange(entry.payload(), Long.BYTES, entry.payload().length);
   }
@@ -79,7 +78,7 @@ public final class ApplicationState implements SimulatedState {
   }
 
   /**
-   * @throws StateMachineFailure as the other methods: whatever the application's code throws
+   * @throws StateMachineFailure if the state machine throws, returns null or modifies the command
    */
   @Override
   public byte[] apply(CommandContext context, LogEntry entry) {
@@ -158,7 +157,7 @@ public final class ApplicationState implements SimulatedState {
         });
   }
 
-  /** How far it is, in words. */
+  /** Describes the last applied entry or restored snapshot, for error messages. */
   private String place() {
     LogEntry entry = newest;
     return entry == null

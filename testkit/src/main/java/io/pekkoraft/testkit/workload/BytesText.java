@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 
-/** Bytes as a person can read them: as text if they are such, else in hexadecimal. */
+/** Formats bytes for reports: as text if they are printable, and otherwise in hexadecimal. */
 public final class BytesText {
   private static final int LONGEST = 400;
   private static final int BEFORE = 40;
@@ -18,8 +18,7 @@ public final class BytesText {
   }
 
   /**
-   * Two values that differ, each in a line of its own behind its label, and from where on they do.
-   * What is long is shown from shortly before that place.
+   * Formats two values on labelled lines, with the offset of their first difference. Long values are shown from shortly before that offset.
    */
   public static String difference(String oneLabel, byte[] one, String otherLabel, byte[] other) {
     int at = Math.max(0, Arrays.mismatch(one, other));
@@ -37,7 +36,7 @@ public final class BytesText {
     return (start > 0 ? "..." : "") + shown + " (" + bytes.length + " B)";
   }
 
-  /** With line ends and tabs as in Java; empty if the bytes are no text. */
+  /** Decodes text and escapes its line breaks and tabs. Returns an empty string for binary data. */
   private static String asText(byte[] bytes) {
     try {
       String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();

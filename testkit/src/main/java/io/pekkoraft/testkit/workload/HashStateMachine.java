@@ -9,8 +9,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
 /**
- * A state that depends on every command and on their order: a running hash, and some registers that
- * give a snapshot a size. The answer to a command is the hash after it.
+ * A state machine whose state is a running hash of all commands in their order. Additional registers make its snapshots larger. Each command returns the new hash.
  */
 public final class HashStateMachine implements StateMachine {
   private static final int REGISTERS = 48;
@@ -44,7 +43,7 @@ public final class HashStateMachine implements StateMachine {
     }
   }
 
-  /** Equal on all members that have applied the same commands. */
+  /** Returns a hash that is equal on all members that have applied the same commands. */
   long stateHash() {
     long all = hash;
     for (long register : registers) {

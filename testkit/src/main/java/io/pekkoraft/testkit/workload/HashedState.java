@@ -16,8 +16,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 
 /**
- * What a member keeps when the test is about Raft itself: a hash over all commands, cheap to
- * compare; and, if commands are such, a coordination table, made of what comes after their numbers.
+ * The state for tests of Raft itself: a hash of all commands, which is cheap to compare. Optionally, the commands are also applied to a coordination table.
  */
 public final class HashedState implements SimulatedState {
   private final HashStateMachine machine = new HashStateMachine();
@@ -28,15 +27,15 @@ public final class HashedState implements SimulatedState {
   private int inForce = 1;
   private int attempts;
 
-  /** Commands with such a number, or a higher one, start and cancel timers too. */
+  /** Commands with this number or a higher one also start and cancel timers. */
   public static final long FIRST_FOR_TIMERS = 1L << 41;
 
   private static final int TIMERS = 5;
   private static final int LONGEST_MILLIS = 8_000;
 
   /**
-   * @param version the newest that it knows: each leads to other hashes
-   * @param ballastBytes by so much its snapshots are larger than they need to be
+   * @param version the newest supported version. Each version produces different hashes
+   * @param ballastBytes the number of padding bytes in each snapshot
    */
   public HashedState(boolean commandsAreForTheTable, int version, int ballastBytes) {
     this.commandsAreForTheTable = commandsAreForTheTable;
@@ -88,7 +87,7 @@ public final class HashedState implements SimulatedState {
     return result;
   }
 
-  /** One in three starts itself again. */
+  /** Hashes the timer's name, and restarts one timer in three. */
   @Override
   public void timer(CommandContext context, String name) {
     machine.apply(context.index(), bytes(name.hashCode()));
@@ -102,7 +101,7 @@ public final class HashedState implements SimulatedState {
     machine.apply(context.index(), bytes(session));
   }
 
-  /** Takes some time; now and then it does not work. */
+  /** Completes after a delay, and fails about one attempt in three. */
   @Override
   public CompletionStage<?> carryOut(Effect effect, BiConsumer<Long, Runnable> later) {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
@@ -123,7 +122,7 @@ public final class HashedState implements SimulatedState {
     return ByteBuffer.allocate(Long.BYTES).putLong(value).array();
   }
 
-  /** Whatever is asked, the answer is the whole state, in short. */
+  /** Answers every query with the hash of the state. */
   @Override
   public byte[] query(byte[] query) {
     return bytes(hash());
@@ -136,7 +135,7 @@ public final class HashedState implements SimulatedState {
     table.writeSnapshot(out);
   }
 
-  /** Differs from state to state and from place to place, so that no part passes for another. */
+  /** Returns pseudo-random padding that depends on the state, so that swapped parts are detected. */
   private byte[] ballast() {
     byte[] bytes = new byte[ballastBytes];
     new SplittableRandom(hash()).nextBytes(bytes);

@@ -16,15 +16,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Applies commands in a JVM of its own: what a state machine does there is written to a file. */
+/** Runs a state machine in a separate JVM. Commands and results are exchanged through files. */
 public final class OtherProcess {
   private static final long LONGEST_SECONDS = 100;
 
   private OtherProcess() {}
 
-  /**
-   * @return the result and the state after each command, one after the other
-   */
+  /** Returns the result and the state after each command, alternating. */
   public static List<byte[]> run(Class<? extends StateMachine> type, List<byte[]> commands) {
     try {
       Path directory = Files.createTempDirectory("determinism");
@@ -81,7 +79,7 @@ public final class OtherProcess {
     }
   }
 
-  /** The other process: type, file with commands, file for answers. */
+  /** Runs in the child JVM. The arguments are the class name, the input file and the output file. */
   public static void main(String[] args) throws Exception {
     Class<? extends StateMachine> type = Class.forName(args[0]).asSubclass(StateMachine.class);
     List<byte[]> commands = read(Path.of(args[1]));

@@ -13,23 +13,21 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state of one process of a member, and how it is compared with that of the others.
+ * The state machine of one simulated process, with methods to compare its state with other members' states.
  */
 public interface SimulatedState {
 
-  /**
-   * @return the answer to the command
-   */
+  /** Applies a command, and returns its result. */
   byte[] apply(CommandContext context, LogEntry entry);
 
-  /** The newest that it knows. */
+  /** Returns the newest supported version. */
   default int version() {
     return 1;
   }
 
   default void useVersion(int version) {}
 
-  /** What the state machine says about its state; 0 for nothing. */
+  /** Returns the hash that the state machine itself reports, or 0 if it reports none. */
   default long stateHash() {
     return 0;
   }
@@ -39,35 +37,32 @@ public interface SimulatedState {
   default void sessionEnded(CommandContext context, long session) {}
 
   /**
-   * @param later runs something after so many nanoseconds, unless the process ends before
+   * @param later runs a task after a delay in nanoseconds, unless the process ends first
    */
   default CompletionStage<?> carryOut(Effect effect, BiConsumer<Long, Runnable> later) {
     return CompletableFuture.completedStage(null);
   }
 
-  /**
-   * @return the answer to a read
-   */
   byte[] query(byte[] query);
 
   void writeSnapshot(OutputStream out) throws IOException;
 
-  /** As {@link io.pekkoraft.api.StateMachine#capture}. */
+  /** See {@link io.pekkoraft.api.StateMachine#capture}. */
   default @Nullable CapturedState capture() {
     return null;
   }
 
-  /** Replaces the whole state by that of a snapshot, which was written at this index. */
+  /** Replaces the whole state with the snapshot that was taken at this index. */
   void restore(long index, InputStream in) throws IOException;
 
-  /** False where it would cost too much to look at the state after every entry. */
+  /** Returns whether to compare the state at this index. Large states may skip some indexes. */
   default boolean isComparedAt(long index) {
     return true;
   }
 
-  /** Equal on all members that have applied the same. */
+  /** Returns a hash that is equal on all members that have applied the same entries. */
   long hash();
 
-  /** The state as a person can read it, for the report of a difference. */
+  /** Returns a readable form of the state, for failure reports. */
   String describe();
 }

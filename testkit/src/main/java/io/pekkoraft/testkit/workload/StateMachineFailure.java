@@ -5,11 +5,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An application's state machine threw, or did what it must not: told in a line that names the
- * method and the command, with the exception as the cause.
+ * Reports that an application's state machine threw or broke its contract. The message names the method and the command, and the cause is the application's exception.
  */
 public final class StateMachineFailure extends RuntimeException {
-  /** What is violated: a rule for the application, and no invariant of the protocol. */
+  /** The name under which this failure is reported as an invariant violation. */
   public static final String RULE = "a state machine throws nothing";
 
   private static final long serialVersionUID = 1L;
@@ -24,9 +23,9 @@ public final class StateMachineFailure extends RuntimeException {
   }
 
   /**
-   * No stream that a state machine is given here fails, so an {@code IOException} is its own too.
+   * Calls a method of a state machine. An {@code IOException} also counts as the application's failure, because the test kit's streams never fail.
    *
-   * @param where at which command, asked for only if it is needed
+   * @param where describes the current command, and is called only on failure
    * @throws StateMachineFailure if the method throws anything, or returns null
    */
   public static <T> T watch(String method, Supplier<String> where, Call<T> call) {
@@ -43,7 +42,7 @@ public final class StateMachineFailure extends RuntimeException {
     return result;
   }
 
-  /** The application's own exception; this one if it threw none. */
+  /** Returns the application's exception, or this failure if there is none. */
   public Throwable origin() {
     Throwable cause = getCause();
     return cause == null ? this : cause;

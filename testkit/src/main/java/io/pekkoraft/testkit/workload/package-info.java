@@ -1,5 +1,5 @@
 /**
- * What simulated members replicate: a hash over all commands, or an application's state machine.
+ * The states that simulated members replicate: a hash of all commands, or an application's state machine.
  * Start with {@link io.pekkoraft.testkit.workload.SimulatedState}.
  */
 @InternalApi

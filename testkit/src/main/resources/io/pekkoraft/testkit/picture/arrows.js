@@ -1,6 +1,6 @@
 // --- arrows.js: messages, steps and operations on the diagram.
 
-/** Where each message begins and ends, in the units of the scale. */
+/** Computes where each message begins and ends, in the units of the scale. */
 function placeMessages(run, scale) {
   const starts = new Float64Array(run.messages.length);
   const ends = new Float64Array(run.messages.length);
@@ -33,7 +33,7 @@ function arrowsInSight(view) {
   return arrows;
 }
 
-/** What does not arrive is a stub: lost, or not there yet when the picture ends. */
+/** Returns a message's arrow, which is a stub if the message was lost or has not arrived yet. */
 function arrowOf(view, message, y0, y1) {
   const x0 = view.layout.x(message.from);
   const x1 = view.layout.x(message.to);
@@ -50,7 +50,7 @@ function arrowOf(view, message, y0, y1) {
   return {message, x0: x0 + side * 6, y0, x1: x1 - side * 9, y1};
 }
 
-/** Under way or held when the picture ends. */
+/** Returns whether the message is still in flight or held when the picture ends. */
 function isOpen(message) {
   return message.fate === 'held' || message.fate === 'under way';
 }
@@ -77,8 +77,8 @@ function isChosen(view, message) {
 }
 
 /**
- * One stroke for each family, and none where one is already: ends and labels could not be told apart
- * anyway.
+ * Draws dense arrows as one path per family, and skips overlapping ones. Heads and labels would be
+ * unreadable at this density.
  */
 function drawManyArrows(view, g, arrows) {
   const paths = new Map();
@@ -114,7 +114,7 @@ function drawArrow(view, g, arrow, chosen) {
   g.beginPath();
   g.moveTo(x0, y0);
   if (message.held && message.fate !== 'held') {
-    // It stays at its sender until it is released, and goes then.
+    // A held message follows its sender's lane until it is released.
     const bend = Math.max(y0, y1 - 14);
     g.lineTo(x0 + Math.sign(x1 - x0) * 10, y0 + Math.min(6, (bend - y0) / 2));
     g.lineTo(x0 + Math.sign(x1 - x0) * 10, bend);
@@ -172,7 +172,7 @@ function cross(g, x, y, size) {
   g.stroke();
 }
 
-/** Filled for what asks, open for what answers. */
+/** Draws an arrowhead: filled for a request, and open for a reply. */
 function head(g, x, y, angle, open) {
   const length = 8;
   g.beginPath();
@@ -281,7 +281,7 @@ function drawMark(view, g, step, x, y) {
   }
 }
 
-/** Written along the gutter, where there is room. */
+/** Draws a step that belongs to no lane in the gutter, with its text if there is room. */
 function drawWorldNote(view, g, step, x, y) {
   g.beginPath();
   g.moveTo(x, y - 4);

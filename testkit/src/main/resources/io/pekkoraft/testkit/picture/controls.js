@@ -2,7 +2,7 @@
 
 const SORT_FAMILIES = {own: 'timers', disk: 'disks', client: 'clients'};
 
-/** What can be shown or hidden, with how often there is of it. */
+/** Returns the families that can be shown or hidden, with their counts. */
 function makeFamilies(run) {
   const families = new Map();
   const add = (name, count) => {
@@ -23,13 +23,13 @@ function makeFamilies(run) {
   return families;
 }
 
-/** A message of a kind that is hidden is shown if its receiver decided something on it. */
+/** A message of a hidden family is still shown if it led to a decision. */
 function showsMessage(view, message) {
   const end = view.run.steps[message.endStep];
   return view.families.get(message.kind.family).shown || (end !== undefined && end.notes.length > 0);
 }
 
-/** A step in which something is decided is shown, whatever its kind. */
+/** A step with a decision is always shown. */
 function showsStep(view, step) {
   if (step.message) {
     return showsMessage(view, step.message);
@@ -57,7 +57,7 @@ function makeFilters(view) {
   }
 }
 
-/** A piece of the line that the family is drawn with. */
+/** Returns a sample of the family's line style. */
 function strokeSample(view, family) {
   const svg = document.createElementNS('http://www.w3.org/2000/svg', 'svg');
   svg.setAttribute('width', '22');
@@ -96,7 +96,7 @@ function toMatch(view, forward) {
 
 // --- steps
 
-/** The next step that is shown, perhaps on the same lane only; the same one if there is none. */
+/** Returns the next visible step, optionally on the same lane, or the selected one if there is none. */
 function neighbour(view, direction, sameLane) {
   const {steps} = view.run;
   const lane = steps[view.selected].lane;
@@ -137,7 +137,7 @@ function fit(view) {
 
 // --- the pointer
 
-/** What is nearest to a point of the diagram, if something is near. */
+/** Returns the element nearest to a point of the diagram, if one is close enough. */
 function findUnder(view, x, y) {
   const drawn = view.drawn;
   const step = nearest(drawn.steps, 9, (one) => Math.hypot(one.x - x, one.y - y));
@@ -320,7 +320,7 @@ function listenToButtons(view) {
   });
 }
 
-/** Turns a button on or off, and says which. */
+/** Toggles a button, and returns its new state. */
 function press(button) {
   const on = button.getAttribute('aria-pressed') !== 'true';
   button.setAttribute('aria-pressed', String(on));

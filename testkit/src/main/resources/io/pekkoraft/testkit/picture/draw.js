@@ -1,4 +1,4 @@
-// --- draw.js: the diagram. Only what is in sight is drawn; what was drawn is kept for the pointer.
+// --- draw.js: draws the visible part of the diagram, and keeps its elements for hit testing.
 
 const HEADER = 30;
 const TIME_WIDTH = 84;
@@ -7,7 +7,7 @@ const MANY_ARROWS = 1200;
 const LABELLED_ARROWS = 260;
 const FONT = 'system-ui, "Segoe UI", "Liberation Sans", "DejaVu Sans", sans-serif';
 
-/** Where things are across the page. */
+/** Computes the horizontal layout. */
 function makeLayout(view) {
   const columns = view.bandColumns.count;
   const gutter = TIME_WIDTH + Math.max(1, columns) * BAND_WIDTH + 14;
@@ -23,7 +23,7 @@ function makeLayout(view) {
   };
 }
 
-/** Gives each thing that lasts a column of its own among those at the same time. */
+/** Assigns overlapping intervals to different columns. */
 function columnsOf(things, start, end, limit) {
   const free = [];
   const columns = new Map();
@@ -118,7 +118,7 @@ function drawStepTicks(view, g) {
   });
 }
 
-/** Calls with each step that is shown and in sight, and one before them. */
+/** Calls the action for each visible step in the viewport, and for the preceding step. */
 function forStepsInSight(view, action) {
   const {steps} = view.run;
   const from = view.scale.stepAt((view.top - 40) / view.zoom);
@@ -133,7 +133,7 @@ function forStepsInSight(view, action) {
   }
 }
 
-// --- what is so for a while
+// --- bands
 
 function drawBands(view, g) {
   const {theme, layout} = view;
@@ -170,7 +170,7 @@ function drawBands(view, g) {
   }
 }
 
-// --- the step that is chosen
+// --- the selected step
 
 function drawSelection(view, g) {
   const y = screenY(view, view.scale.ofStep(view.selected));
@@ -201,7 +201,7 @@ function drawLanes(view, g) {
   });
 }
 
-/** Of what begins with a step, or was so before the first. */
+/** Returns the position of a step, or 0 for the state before the first step. */
 function positionOf(view, step) {
   return step < 0 ? 0 : view.scale.ofStep(step);
 }
@@ -231,7 +231,7 @@ function drawLanePiece(view, g, {process, role, disk, acts, behind}, x, y0, y1) 
   }
 }
 
-/** Beside a lane: filled while an instance of a singleton acts there, hollow while only older ones are there. */
+/** Draws a singleton's bar beside a lane: filled for the newest instance, and hollow for older ones. */
 function drawInstance(g, theme, acts, x, y, height) {
   g.lineWidth = 1.2;
   g.strokeStyle = theme.acts;
@@ -254,7 +254,7 @@ function dashedLine(g, colour, width, dash, x, y0, y1) {
   g.setLineDash([]);
 }
 
-// --- words beside a lane
+// --- lane labels
 
 function drawLaneLabels(view, g) {
   const marks = view.run.timelines.map((states, lane) => marksInSight(view, states, lane));
@@ -263,7 +263,7 @@ function drawLaneLabels(view, g) {
   }
 }
 
-/** What there is to say of a lane, but for what could not be read between its neighbours. */
+/** Returns a lane's visible labels, omitting those that would overlap. */
 function marksInSight(view, states, lane) {
   const marks = [];
   const last = {true: -100, false: -100};
@@ -284,7 +284,7 @@ function marksInSight(view, states, lane) {
   return marks;
 }
 
-/** What changed, as short as it can be: role and term first, then how far the log goes. */
+/** Summarizes a state change: role and term first, and then the log's indexes. */
 function wordsOfChange(run, before, after) {
   const differs = (name) => fieldOf(run, before, name) !== fieldOf(run, after, name);
   const value = (name) => fieldOf(run, after, name);
@@ -323,7 +323,7 @@ function wordsOfChange(run, before, after) {
   return {parts, strong: false};
 }
 
-/** Writes as much of it as there is room for before the next lane. */
+/** Draws as much of a label as fits before the next lane. */
 function placeLabel(view, g, {lane, y, words, step}) {
   g.font = `${words.strong ? '600 ' : ''}11px ${FONT}`;
   const x = view.layout.x(lane) + 24; // beside the heads of arrows
@@ -362,7 +362,7 @@ function dimmed(view, step) {
   return view.past !== null && !view.past.has(step);
 }
 
-// --- the violation, and who is who
+// --- the violation and the lane headers
 
 function drawViolation(view, g) {
   const step = view.run.steps[view.run.violation];

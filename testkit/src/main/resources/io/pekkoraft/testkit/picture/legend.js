@@ -1,4 +1,4 @@
-// --- legend.js: one sample of everything that is drawn, drawn by the same code.
+// --- legend.js: a sample of each symbol, drawn by the diagram's own code.
 
 function makeLegend(view) {
   const legend = document.getElementById('legend');

@@ -1,4 +1,4 @@
-// --- main.js: puts it together.
+// --- main.js: the entry point.
 
 function start() {
   const run = readRun(document.getElementById('run').textContent);
@@ -86,7 +86,7 @@ function makeView(run) {
   return view;
 }
 
-/** Pairs that were cut and healed together are one band. */
+/** Merges the bands of links that were cut and healed together. */
 function mergeBands(run) {
   const merged = new Map();
   for (const band of run.bands) {
@@ -141,7 +141,7 @@ function setTheme(view, name) {
   view.draw();
 }
 
-/** An address may say what to show first: #step=12&zoom=8&time=true&theme=dark&search=lost. */
+/** Sets the initial view from the URL fragment: #step=12&zoom=8&time=true&theme=dark&search=lost. */
 function applyAddress(view) {
   const wanted = new URLSearchParams(location.hash.slice(1));
   if (wanted.has('theme')) {

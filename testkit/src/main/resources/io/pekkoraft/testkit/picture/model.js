@@ -1,11 +1,11 @@
-// --- model.js: the run, as Page.java writes it, with what can be looked up quickly.
+// --- model.js: parses the data that Page.java writes, and builds indexes for quick lookups.
 
 const SORTS = ['message', 'own', 'disk', 'client', 'fault', 'note', 'violation'];
 const FATES = ['under way', 'delivered', 'lost', 'held', 'nobody there', 'refused'];
 const ANSWERS = ['open', 'done', 'not done', 'unknown'];
 const WORLD = -1;
 
-/** Of a lane's state: what its bar shows. */
+/** The state fields that determine the appearance of a lane's bar. */
 const LOOKS = ['process', 'role', 'term', 'disk', 'acts', 'behind'];
 
 function readRun(text) {
@@ -70,7 +70,7 @@ function readChanges(flat) {
   return changes;
 }
 
-/** For each lane its states, each with the step from which on it is so. */
+/** Returns each lane's states, with the step at which each state begins. */
 function timelines(run) {
   const lanes = run.first.map((values) => [{step: -1, values}]);
   for (const step of run.steps) {
@@ -87,7 +87,7 @@ function timelines(run) {
   return lanes;
 }
 
-/** A lane's bar: states that look alike are one piece of it. */
+/** Splits a lane's bar into pieces. Consecutive states that look alike share a piece. */
 function piecesOf(run, states) {
   const pieces = [];
   for (const {step, values} of states) {
@@ -100,7 +100,7 @@ function piecesOf(run, states) {
   return pieces;
 }
 
-/** For each step the step before it on its lane, or -1. */
+/** Returns for each step the previous step on its lane, or -1. */
 function latestOnLane(run) {
   const latest = new Map();
   return run.steps.map((step) => {
@@ -135,7 +135,7 @@ function fieldOf(run, values, name) {
   return values[run.place[name]];
 }
 
-/** What can have led to a step: steps before it on its lane, and where messages came from. */
+/** Returns the causal past of a step, by following lanes and messages backwards. */
 function pastOf(run, stepIndex) {
   const past = new Set();
   const open = [stepIndex];
@@ -151,13 +151,13 @@ function pastOf(run, stepIndex) {
       open.push(step.message.sentStep);
     }
     if (step.sort === 'violation') {
-      open.push(index - 1); // what did it, if it was noticed by somebody who watched from outside
+      open.push(index - 1); // the cause of a violation that an external check detected
     }
   }
   return past;
 }
 
-// --- words
+// --- texts
 
 function laneName(run, lane) {
   return lane === WORLD ? 'world' : run.lanes[lane];
@@ -172,7 +172,7 @@ function millis(nanos) {
   return `${clock(nanos)}\u2009ms`;
 }
 
-/** The time of day of an instant of a real run, to compare with logs; empty for a simulated run. */
+/** Returns the time of day, for comparison with log files, or an empty string for a simulated run. */
 function timeOfDay(run, nanos) {
   const format = {hour: '2-digit', minute: '2-digit', second: '2-digit', fractionalSecondDigits: 3, hourCycle: 'h23', timeZoneName: 'short'};
   return 'originMillis' in run ? new Date(run.originMillis + nanos / 1e6).toLocaleTimeString('en-GB', format) : '';
@@ -185,7 +185,7 @@ function duration(nanos) {
   return nanos < 1e9 ? `${+(nanos / 1e6).toPrecision(3)}\u2009ms` : `${+(nanos / 1e9).toPrecision(3)}\u2009s`;
 }
 
-/** What stands at an arrow. */
+/** Returns the label of a message's arrow. */
 function labelOf(message) {
   return message.kind.label.replace(/\{([^}]+)\}/g, (all, name) => {
     const value = message.values[message.kind.fields.indexOf(name)];
@@ -207,7 +207,7 @@ function routeOf(run, message) {
   return `${run.lanes[message.from]} → ${run.lanes[message.to]}`;
 }
 
-/** What became of a message, in a sentence. */
+/** Describes a message's fate in a sentence. */
 function fateOf(message) {
   const parts = [];
   if (message.unsent) {
@@ -240,7 +240,7 @@ function titleOf(run, step) {
   return step.message ? `${step.message.kind.name} from ${run.lanes[step.message.from]}` : step.what;
 }
 
-/** All words of a step, for the search. */
+/** Returns the searchable text of a step. */
 function searchTextOf(run, step) {
   const parts = [laneName(run, step.lane), titleOf(run, step), ...step.notes];
   for (const message of step.message ? [step.message, ...step.sent] : step.sent) {

@@ -1,4 +1,4 @@
-// --- overview.js: the whole run on a strip: who led, what went wrong, and where the diagram is.
+// --- overview.js: a strip that shows the leaders and faults of the whole run, and the viewport.
 
 function drawOverview(view, canvas) {
   const g = canvas.getContext('2d');
@@ -25,7 +25,7 @@ function drawOverview(view, canvas) {
   g.strokeRect(1, from, width - 3, Math.max(6, to - from));
 }
 
-/** What stays the same while one scrolls and steps is drawn once. */
+/** Returns the cached background, which does not change on scrolling or stepping. */
 function backgroundOf(view, canvas, y) {
   const {theme, scale, matches} = view;
   const kept = view.background;
@@ -58,7 +58,7 @@ function backgroundOf(view, canvas, y) {
   return image;
 }
 
-/** Narrow for those who follow, wide for those who lead or mean to. */
+/** Draws narrow strips for followers, and wide ones for leaders and candidates. */
 function drawLaneStrips(view, g, width, height, y) {
   const {run, theme} = view;
   const laneWidth = Math.min(12, (width - 16) / run.lanes.length);

@@ -1,4 +1,4 @@
-// --- panel.js: the step that is chosen, and all members at that instant. Text only goes in as text.
+// --- panel.js: shows the selected step and all members' states. Text is never inserted as HTML.
 
 function element(name, attributes, ...children) {
   const made = document.createElement(name);
@@ -43,7 +43,7 @@ function messageFacts(view, message, withSender) {
   return facts(pairs);
 }
 
-/** What the member decided, how it changed, and what it said. */
+/** Shows a step's decisions, state changes and sent messages. */
 function whatCameOfIt(view, step) {
   const {run} = view;
   const parts = [];
@@ -112,7 +112,7 @@ function roleWord(text) {
   return ROLE_WORDS[text] || text;
 }
 
-// --- what is under the pointer
+// --- tooltips
 
 function showTooltip(view, under, x, y) {
   const tooltip = document.getElementById('tooltip');

@@ -1,9 +1,9 @@
-// --- scale.js: where an instant stands on the page.
+// --- scale.js: maps times to vertical positions.
 
 /**
- * Positions of steps in units that the zoom multiplies. In true time they are proportional to it.
- * Squeezed, each step that is shown has room for itself, and a gap grows with the logarithm of its
- * length: a message that takes a millisecond and an election that takes a second fit on one page.
+ * Computes the unzoomed position of each step. With trueTime, positions are proportional to time.
+ * Otherwise each visible step gets a minimum space, and a gap grows with the logarithm of its
+ * duration, so that a message of a millisecond and an election of a second fit on one page.
  */
 function makeScale(run, isShown, trueTime) {
   const steps = run.steps;

@@ -1,5 +1,5 @@
-// --- theme.js: colours and strokes. Nothing is told by colour alone: roles have widths, patterns and
-// words too, families of messages have dashes, and fates have their own ends.
+// --- theme.js: colours and strokes. No information depends on colour alone: roles also have widths,
+// patterns and labels, message families have dash patterns, and fates have their own arrow ends.
 
 const THEMES = {
   light: {
@@ -55,7 +55,7 @@ function widthOf(message) {
   return WIDTHS[message.kind.family] || 1.4;
 }
 
-/** Fills a piece of a lane's bar in the manner of its role. */
+/** Fills a piece of a lane's bar in the style of its role. */
 function fillRole(g, theme, role, x, y, height) {
   const width = ROLE_WIDTHS[role] || 8;
   g.fillStyle = theme.roles[role] || theme.roles.RECOVERING;
@@ -70,7 +70,7 @@ function fillRole(g, theme, role, x, y, height) {
   }
 }
 
-/** Slanted lines, or crossed ones; they keep their places when the page is scrolled by whole pixels. */
+/** Draws hatching or cross-hatching that stays aligned when the page scrolls by whole pixels. */
 function hatch(g, colour, x, y, width, height, crossed) {
   g.save();
   g.beginPath();

@@ -13,8 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What members applied, and what clients were told: all members the same, in one order, and nothing
- * that was not proposed.
+ * Records the applied commands and the outcomes that clients received. It checks that all members apply the same commands in the same order, and only commands that were proposed.
  */
 public final class ClientHistory {
   private final VirtualWorld world;
@@ -52,12 +51,12 @@ public final class ClientHistory {
     return refused;
   }
 
-  /** The last index that any member has applied; 0 if there is none. */
+  /** Returns the highest index that any member has applied, or 0 if there is none. */
   public long lastApplied() {
     return applied.isEmpty() ? 0 : applied.lastKey();
   }
 
-  /** The state after all commands up to {@code index}, which some member has applied. */
+  /** Returns the expected state at an index that some member has applied. */
   StateMark stateAt(long index) {
     Map.Entry<Long, Applied> last = applied.floorEntry(index);
     return last == null ? new StateMark(0, 0) : new StateMark(last.getKey(), last.getValue().chain);
@@ -87,7 +86,7 @@ public final class ClientHistory {
   /**
    * A member has applied a command.
    *
-   * @param chain of all that this member has applied up to and with it
+   * @param chain a hash of all commands that the member has applied, including this one
    */
   public void applied(Machine machine, long index, byte[] command, byte[] result, long chain) {
     Applied first = applied.get(index);

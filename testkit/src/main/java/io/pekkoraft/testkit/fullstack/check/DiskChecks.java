@@ -26,8 +26,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares what is on the disks for sure: with what was there before, with one another, and with
- * what is known to be committed. Each disk is read again when something was flushed.
+ * Compares each disk's durable data with its earlier data, with the other disks, and with the committed entries. A disk is read again only if its durable data may have changed.
  */
 public final class DiskChecks {
   private final VirtualWorld world;
@@ -43,19 +42,19 @@ public final class DiskChecks {
   private final Map<String, Long> versions = new HashMap<>();
   private final Map<String, DurableLog> logs = new HashMap<>();
 
-  /** Chain hashes by index, wherever somebody said that so much is committed. */
+  /** The chain hashes at the commit indexes that members have reported. */
   private final TreeMap<Long, Long> committed = new TreeMap<>();
 
-  /** The highest index that each has said as a leader. */
+  /** The highest commit index that each member has reported as a leader. */
   private final Map<String, Long> committedByLeader = new HashMap<>();
 
-  /** What has taken a member's log from it, by name. */
+  /** For each member that has lost its log, the cause of the loss. */
   private final Map<String, String> lost = new HashMap<>();
 
   private long looks;
 
   /**
-   * @param read what is on a machine's disk for sure
+   * @param read returns a machine's durable log
    */
   public DiskChecks(
       VirtualWorld world,
@@ -84,17 +83,17 @@ public final class DiskChecks {
     return NodeId.of(machine.name());
   }
 
-  /** Entries that are seen in messages are compared with those on the disks. */
+  /** Returns the shared checker, so that entries in messages are compared with those on disk. */
   public LogSafety<Machine> logSafety() {
     return logSafety;
   }
 
-  /** How often a disk was looked at. */
+  /** Returns the number of calls to {@link #look}. */
   public long looks() {
     return looks;
   }
 
-  /** Looks at a disk, and compares it with what was there before. */
+  /** Returns a machine's durable log, and checks it if it has changed. */
   public DurableLog look(Machine machine) {
     String name = machine.name();
     Long version = machine.disk().version();
@@ -143,7 +142,7 @@ public final class DiskChecks {
     }
   }
 
-  /** What a snapshot's file says of itself is what its descriptor says. */
+  /** Checks that a snapshot file contains the state at its descriptor's index. */
   private void compareState(Machine machine, @Nullable DurableLog before, DurableLog now) {
     SnapshotDescriptor snapshot = now.snapshot();
     StateMark state = now.state();
@@ -156,11 +155,9 @@ public final class DiskChecks {
   }
 
   /**
-   * Some of what was for sure on a disk is not there any more. What its member has promised, and
-   * what others have made of that, stands on what was there when it was looked at last: that is
-   * what counts from now on. The member itself may not promise anything any more.
+   * Records that a disk has lost durable data. The member's earlier votes and acknowledgements remain valid, so the checks keep using the log as it was last read. The member must not take part any more.
    *
-   * @param what has happened
+   * @param what the cause of the loss
    */
   public void lost(Machine machine, String what) {
     lost.put(machine.name(), what);
@@ -170,17 +167,17 @@ public final class DiskChecks {
     return lost.containsKey(name);
   }
 
-  /** A member takes part in its group. */
+  /** Checks that a member that takes part in the group has not lost its log. */
   public void takesPart(Machine machine, Object how) {
     processes.takesPart(machine, lost.get(machine.name()), how);
   }
 
-  /** What was there when it was looked at last; null if it never was. */
+  /** Returns the log as it was last read, or null if it was never read. */
   public @Nullable DurableLog lastLook(Machine machine) {
     return logs.get(machine.name());
   }
 
-  /** A file of a snapshot is about to go. */
+  /** Checks that a snapshot file that is about to be deleted is no longer needed. */
   public void deletes(Machine machine, String file) {
     SnapshotDescriptor needed = look(machine).snapshot();
     if (needed != null) {
@@ -189,12 +186,12 @@ public final class DiskChecks {
     }
   }
 
-  /** The newest entry that is known to be committed, and its hash. */
+  /** Returns the index and hash of the newest entry that is known to be committed. */
   Map.@Nullable Entry<Long, Long> lastCommitted() {
     return committed.lastEntry();
   }
 
-  /** A member says, or knows, that so much is committed. */
+  /** Checks that a commit index that a member reports is durable on a majority. */
   public void committed(Machine from, long index) {
     if (index == 0 || (!committed.isEmpty() && index <= committed.lastKey())) {
       return;
@@ -229,7 +226,7 @@ public final class DiskChecks {
     return holders;
   }
 
-  /** A leader's own copy, if it has one yet, is what is committed: it has never been another. */
+  /** Also checks that the leader's own copy of the entry, if durable yet, is the committed one. */
   public void committedByLeader(Machine leader, long index) {
     if (index <= committedByLeader.getOrDefault(leader.name(), 0L)) {
       return;

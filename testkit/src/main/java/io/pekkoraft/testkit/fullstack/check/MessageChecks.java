@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares messages with one another: replies with their requests, boot ids with process starts,
- * and what arrives with what was sent.
+ * and received messages with sent ones.
  */
 public final class MessageChecks {
   private final VirtualWorld world;
@@ -51,7 +51,7 @@ public final class MessageChecks {
     this.processes = new ProcessSafety<>(new MachineViolations(world));
   }
 
-  /** A member starts again; nothing of an earlier start is said any more. */
+  /** Records a restart, after which the member must not use an earlier boot id. */
   public void started(Machine machine) {
     processes.started(machine);
     offsets.keySet().removeIf(part -> part.follower().equals(machine.name()));
@@ -83,7 +83,7 @@ public final class MessageChecks {
     }
   }
 
-  /** Nothing damages what is under way or half stored, so nothing need be sent again. */
+  /** Checks that a transfer never moves backwards. This simulator does not corrupt its parts. */
   private void stored(Flight flight, InstallSnapshotReply reply, Transfer snapshot) {
     Long before = offsets.put(snapshot, reply.nextOffset());
     if (before != null && reply.nextOffset() < before) {
@@ -92,7 +92,7 @@ public final class MessageChecks {
     }
   }
 
-  /** A message arrives, created again from bytes. */
+  /** Checks that a deserialized message equals the one that was sent. */
   public void arrived(Flight flight, Object arrived) {
     if (flight.message() instanceof Envelope sent && !isSame(WireForms.fromWire(sent), arrived)) {
       world.violation("what arrives is what was sent", flight + " arrives as " + arrived);
@@ -111,7 +111,7 @@ public final class MessageChecks {
     return sent.equals(arrived);
   }
 
-  /** The outcomes, with results that are equal by content. */
+  /** Returns the outcomes in a form whose results are compared by content. */
   private static List<List<Object>> comparable(ForwardReply reply) {
     List<List<Object>> outcomes = new ArrayList<>();
     for (Answered answered : reply.outcomes()) {

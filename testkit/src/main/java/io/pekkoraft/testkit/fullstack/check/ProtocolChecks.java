@@ -24,8 +24,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Checks every message of a member when it leaves: what it promises must be on the sender's disk by
- * then, as the disk would be read after a loss of power.
+ * Checks every message that a member sends. A vote or an acknowledgement must already be durable on the sender's disk, so that it would survive a power loss.
  */
 public final class ProtocolChecks {
 
@@ -35,7 +34,7 @@ public final class ProtocolChecks {
   private final CommitSafety<Machine> commits;
   private final AcknowledgementSafety<Machine> acknowledgements;
 
-  /** The members that have spoken as the leader of each term. */
+  /** The members that have acted as the leader of each term. */
   private final Map<Long, Set<Machine>> leaders = new HashMap<>();
 
   /** For each term, the chain hashes of the entries that its leader has sent, by index. */
@@ -54,7 +53,7 @@ public final class ProtocolChecks {
     this.acknowledgements = new AcknowledgementSafety<>(violations);
   }
 
-  /** The highest term that any member has spoken of. */
+  /** Returns the highest term in any sent message. */
   public long highestTerm() {
     return highestTerm;
   }

@@ -1,6 +1,5 @@
 /**
- * Checks a {@link io.pekkoraft.testkit.fullstack.FullStackCluster} by its messages, by the flushed
- * bytes of its disks, and by what its clients were told.
+ * Checks the messages, the flushed data and the client outcomes of a {@link io.pekkoraft.testkit.fullstack.FullStackCluster}.
  */
 @InternalApi
 @NullMarked

@@ -17,8 +17,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports to a {@link ClientHistory} what one process of a member applies. Its snapshots record how
- * far it had got.
+ * Wraps a state machine and reports each applied command to a {@link ClientHistory}. Its snapshots also contain the last applied index and a hash of the applied commands.
  */
 public final class CheckedStateMachine implements StateMachine {
   private static final long PRIME = 0x9E3779B97F4A7C15L;

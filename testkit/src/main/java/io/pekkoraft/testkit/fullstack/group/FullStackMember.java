@@ -31,14 +31,14 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
-/** A member of a {@link FullStackCluster}: starts and stops on its machine as often as told. */
+/** A member of a {@link FullStackCluster}, which can be started and stopped repeatedly. */
 public final class FullStackMember {
   private static final GroupIdentity GROUP = new GroupIdentity("simulated", "group", 1);
 
   /**
-   * What the members of a group have in common.
+   * The settings and checks that all members share.
    *
-   * @param stateMachine makes a fresh one for each start of a member
+   * @param stateMachine creates a new state machine for each start of a member
    */
   public record Group(
       NodeSettings settings,
@@ -60,9 +60,6 @@ public final class FullStackMember {
   private @Nullable StateMachine stateMachine;
   private @Nullable CheckedStateMachine checked;
 
-  /**
-   * @param config of its actor system
-   */
   public FullStackMember(Group common, Machine machine, Member member, Config config) {
     this.common = common;
     this.machine = machine;
@@ -72,7 +69,7 @@ public final class FullStackMember {
     machine.disk().onDelete(DataPaths.SNAPSHOTS, common.disks()::deletes);
   }
 
-  /** What every member's actor system is configured with. */
+  /** Returns the base configuration of every member's actor system. */
   public static Config config() {
     return ConfigFactory.parseMap(
         Map.of(
@@ -92,7 +89,7 @@ public final class FullStackMember {
             "off"));
   }
 
-  /** What a member's disk would hold if the power went now. */
+  /** Returns the log that would survive a power loss now. */
   public static DurableLog durable(Machine machine) {
     Disk disk = machine.disk();
     if (!disk.isSpoiled()) {
@@ -107,7 +104,7 @@ public final class FullStackMember {
         : DurableLog.of(stored, disk.durable(DataPaths.SNAPSHOTS), true);
   }
 
-  /** The events on a member's disk, also behind damage; null if nothing can be read. */
+  /** Returns the readable events on a damaged disk, or null if the disk cannot be read at all. */
   public static @Nullable DurableEvents salvage(Machine machine) {
     Disk disk = machine.disk();
     return DurableEvents.salvage(
@@ -129,9 +126,9 @@ public final class FullStackMember {
   }
 
   /**
-   * Its handle.
+   * Returns the member's handle.
    *
-   * @throws IllegalStateException if it does not run
+   * @throws IllegalStateException if the member is not running
    */
   public RaftGroup group() {
     RaftGroup running = group;
@@ -141,35 +138,35 @@ public final class FullStackMember {
     return running;
   }
 
-  /** The state machine of its newest start, or null if it was never started. */
+  /** Returns the state machine of the latest start, or null if there was no start. */
   public @Nullable StateMachine stateMachine() {
     return stateMachine;
   }
 
-  /** The index of the last command that the state machine of its newest start has applied. */
+  /** Returns the index of the last command that the latest state machine has applied. */
   public long appliedIndex() {
     CheckedStateMachine newest = checked;
     return newest == null ? 0 : newest.lastIndex();
   }
 
-  /** A member that speaks has a log on its disk, and may found none any more. */
+  /** Records that the member has sent a message, so it has a log and must never create another. */
   public void speaks() {
     founded = true;
   }
 
-  /** Configuration of its actor system above what there is, from its next start on. */
+  /** Overrides the actor system's configuration, from its next start on. */
   public void override(Config overrides) {
     config = overrides.withFallback(config);
   }
 
-  /** As {@link FullStackCluster#upgrade}. */
+  /** See {@link FullStackCluster#upgrade}. */
   public void upgrade(Supplier<? extends StateMachine> newer) {
     newStateMachine = newer;
   }
 
-  // --- it comes and goes
+  // --- starting and stopping
 
-  /** As {@link FullStackCluster#start}. */
+  /** See {@link FullStackCluster#start}. */
   public void start() {
     if (!hasSystem()) {
       group = null;
@@ -209,7 +206,7 @@ public final class FullStackMember {
     group = new ObservedGroup(started, machine, common.history(), common.checks());
   }
 
-  /** As {@link FullStackCluster#stop}. */
+  /** See {@link FullStackCluster#stop}. */
   public void stop(Duration timeout, Runnable then) {
     MachineBoot stopping = boot;
     group()

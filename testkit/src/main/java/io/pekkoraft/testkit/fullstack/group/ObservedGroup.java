@@ -32,9 +32,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's handle for tests: what is asked of it runs on its machine, and a history hears what is
- * proposed and answered. A request whose process ends before its answer is never completed, like
- * its client in that process.
+ * Wraps a member's handle, so that its calls run on the member's machine and its proposals and outcomes are recorded in a history. A request never completes if the process ends first, because a real client would have died with that process.
  */
 final class ObservedGroup implements RaftGroup {
   private final RaftGroup inner;

@@ -14,8 +14,7 @@ import org.apache.pekko.actor.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One start of a machine. Everything that its actor system does goes through here, so that a crash
- * ends all of it at once and nothing of it runs afterwards.
+ * One process on a machine, from its start to its end. All tasks of its actor system run through this class, so that a crash stops all of them at once.
  */
 public final class MachineBoot {
   private static final ThreadLocal<@Nullable MachineBoot> CURRENT = new ThreadLocal<>();
@@ -31,7 +30,7 @@ public final class MachineBoot {
   private boolean paused;
 
   /**
-   * @param port by which others find this start
+   * @param port the port on which this process accepts connections
    */
   public MachineBoot(Machine machine, VirtualTime time, int port) {
     this.machine = machine;
@@ -40,9 +39,7 @@ public final class MachineBoot {
   }
 
   /**
-   * Whose code is running: what Pekko makes from a class name has no other way to know.
-   *
-   * @throws IllegalStateException outside of a simulation
+   * Returns the process whose code is running, and fails outside a simulation. Objects that Pekko creates by reflection have no other way to find their process.
    */
   public static MachineBoot current() {
     return Objects.requireNonNull(
@@ -57,7 +54,6 @@ public final class MachineBoot {
     return time;
   }
 
-  /** Its connections to other processes. */
   public Wires wires() {
     return wires;
   }
@@ -80,9 +76,7 @@ public final class MachineBoot {
     return over;
   }
 
-  /**
-   * Runs code of this process: what it makes belongs to it. Ends this process if the power goes.
-   */
+  /** Runs code with this process as the {@link #current} one. A pause defers the code. */
   public void run(Runnable code) {
     if (over) {
       return;
@@ -96,7 +90,7 @@ public final class MachineBoot {
     try {
       code.run();
     } catch (PowerLost lost) {
-      // The machine has seen to it already; this only ends what was running.
+      // The machine has already ended the process. The error only unwinds the stack.
       if (!over) {
         throw lost;
       }
@@ -106,7 +100,7 @@ public final class MachineBoot {
     machine.settled();
   }
 
-  /** Runs code that may wait for futures; while it waits, all that is ready runs. */
+  /** Runs code that may block on futures. Ready tasks run while it is blocked. */
   public <T> T call(Supplier<T> code) {
     List<T> result = new ArrayList<>(1);
     time.pumping(
@@ -117,20 +111,20 @@ public final class MachineBoot {
     return result.get(0);
   }
 
-  /** A task of a dispatcher. */
+  /** Queues a task of a dispatcher. */
   void execute(Runnable task) {
     if (!over) {
       time.ready(() -> run(task));
     }
   }
 
-  /** Something at a later time of this process. */
+  /** Schedules a task in this process. */
   void after(long virtualNanos, Runnable what) {
     time.after(virtualNanos, () -> run(what));
   }
 
   /**
-   * What runs in it now takes so long, and longer if the process stands still meanwhile.
+   * Blocks the calling code for this much virtual time, and until any pause has ended.
    *
    * @throws PowerLost if the process has ended by then
    */
@@ -148,7 +142,7 @@ public final class MachineBoot {
     paused = true;
   }
 
-  /** What came while it was paused happens now, in its order. */
+  /** Resumes the process, and runs the deferred tasks in their original order. */
   public void resume() {
     paused = false;
     Deque<Runnable> missed = new ArrayDeque<>(frozen);
@@ -165,7 +159,7 @@ public final class MachineBoot {
     frozen.clear();
   }
 
-  /** This process, as its connections see it. */
+  /** Adapts this process to {@link Wires.Owner}. */
   private final class Connected implements Wires.Owner {
     @Override
     public Wires.Host host() {

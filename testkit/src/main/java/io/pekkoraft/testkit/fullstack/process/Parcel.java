@@ -2,8 +2,7 @@ package io.pekkoraft.testkit.fullstack.process;
 
 import org.jspecify.annotations.Nullable;
 
-/** A message as it travels. */
-@SuppressWarnings("ArrayRecordComponent")
-public // carried, never compared
-record Parcel(
+/** A serialized message with its recipient and sender. */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+public record Parcel(
     String recipient, @Nullable String sender, int serializerId, String manifest, byte[] bytes) {}

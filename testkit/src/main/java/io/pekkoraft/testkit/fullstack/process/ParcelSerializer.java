@@ -61,8 +61,7 @@ public final class ParcelSerializer {
   }
 
   /**
-   * The same of a message that has been made bytes already. It names its process as the sender, so
-   * that the receiver checks who speaks, as it does on a real connection.
+   * Wraps a message that is already serialized. The parcel names this process as the sender, so that the receiver verifies the sender as it does on a real connection.
    */
   public Parcel wrap(String recipient, OutgoingMessage letter) {
     Serializer serializer = serialization().findSerializerFor(letter.message());
@@ -74,7 +73,7 @@ public final class ParcelSerializer {
         letter.body().toArray());
   }
 
-  /** What a message to this actor may take. */
+  /** Returns the maximum size of a message to this actor. */
   public long frameBytes(ActorPath recipient) {
     return RemotingCheck.frameBytes(system.settings().config(), recipient.toStringWithoutAddress());
   }
@@ -88,7 +87,7 @@ public final class ParcelSerializer {
   }
 
   /**
-   * @param message what is made of the parcel's bytes
+   * @param message the deserialized content of the parcel
    */
   public void deliver(Parcel parcel, Object message) {
     String from = parcel.sender();

@@ -13,8 +13,7 @@ import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
 import org.apache.pekko.dispatch.ExecutorServiceFactory;
 
 /**
- * Makes the executors of all dispatchers of a simulated machine: what they are given runs on the
- * thread of the world. Made by Pekko, from a dispatcher's {@code executor}.
+ * Creates the executors for all dispatchers of a simulated machine. Their tasks run on the simulation thread. Pekko instantiates this class from a dispatcher's {@code executor} setting.
  */
 @InternalApi
 public final class PumpedExecutors extends ExecutorServiceConfigurator {
@@ -96,7 +95,7 @@ public final class PumpedExecutors extends ExecutorServiceConfigurator {
     }
   }
 
-  /** Works also while its process hangs or is paused, because a postponed task would be a step. */
+  /** Runs even while the process hangs or is paused, because a deferred log task would count as a step and change the run. */
   private static final class LogThread extends Pumped {
     LogThread(MachineBoot boot) {
       super(boot, LOG_DISPATCHER);
@@ -110,7 +109,7 @@ public final class PumpedExecutors extends ExecutorServiceConfigurator {
     }
   }
 
-  /** One task after another, each as late as the machine's disk is slow. */
+  /** Runs tasks one at a time, each delayed by the disk's latency. */
   private static final class DiskThread extends Pumped {
     private long freeNanos;
 

@@ -8,7 +8,7 @@ import org.apache.pekko.dispatch.sysmsg.SystemMessage;
 import org.jspecify.annotations.Nullable;
 import scala.collection.Iterator;
 
-/** An actor on another simulated machine: what it is told goes through the simulated network. */
+/** A reference to an actor on another machine, which is reached through the simulated network. */
 final class RemoteRef extends InternalActorRef {
   private static final long serialVersionUID = 1L;
 
@@ -69,7 +69,7 @@ final class RemoteRef extends InternalActorRef {
 
   @Override
   @Deprecated
-  @SuppressWarnings("InlineMeSuggester") // Pekko asks it, and nobody is to call it
+  @SuppressWarnings("InlineMeSuggester") // only Pekko calls this method
   public boolean isTerminated() {
     return false;
   }

@@ -17,10 +17,7 @@ import org.apache.pekko.serialization.Serialization;
 import scala.Option;
 
 /**
- * References to actors of other simulated machines, as Pekko's remoting gives them: any code that
- * speaks to {@code pekko://system@host:port/...} works. Actors are not started on other machines,
- * and watching an actor of another one is not supported. Made by Pekko, from {@code
- * pekko.actor.provider}.
+ * Replaces Pekko's remoting, so that paths such as {@code pekko://system@host:port/...} reach other simulated machines. Remote deployment and remote death watch are not supported. Pekko instantiates this class from {@code pekko.actor.provider}.
  */
 @InternalApi
 public final class SimulatedRefProvider extends LocalActorRefProvider {

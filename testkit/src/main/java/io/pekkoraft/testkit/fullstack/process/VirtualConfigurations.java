@@ -8,17 +8,15 @@ import java.util.IdentityHashMap;
 import java.util.Map;
 
 /**
- * Configurations of actor systems, changed so that they run on virtual time: every dispatcher on
- * the thread of the world, every timer on its machine's clock, every file on its machine's disk.
- * Each is made once: merging them showed in a profile of many short runs.
+ * Adapts the configuration of an actor system to use the simulated dispatchers, scheduler and disk. The results are cached, because merging configurations is a noticeable cost in short runs.
  */
 public final class VirtualConfigurations {
-  /** By the very object: to compare them takes as long as to make one. */
+  /** Keyed by identity, because comparing two configurations costs as much as building one. */
   private final IdentityHashMap<Config, Config> made = new IdentityHashMap<>();
 
   /**
-   * @param overrides what comes before {@code reference.conf} and {@code application.conf}
-   * @param loader finds those files
+   * @param overrides settings that override {@code reference.conf} and {@code application.conf}
+   * @param loader the class loader for those files
    */
   public Config of(Config overrides, ClassLoader loader) {
     return made.computeIfAbsent(
@@ -45,7 +43,7 @@ public final class VirtualConfigurations {
     forced.put("pekko.loggers-dispatcher", PumpedExecutors.LOG_DISPATCHER);
     forced.put("pekko.actor.provider", SimulatedRefProvider.class.getName());
     forced.put("pekko.scheduler.implementation", VirtualScheduler.class.getName());
-    forced.put("pekko.fail-mixed-versions", "off"); // a matter of the class path, not of a run
+    forced.put("pekko.fail-mixed-versions", "off"); // need not be checked in each run
     forced.put("pekko.jvm-shutdown-hooks", "off");
     forced.put("pekko.jvm-exit-on-fatal-error", "off");
     forced.put("pekko.coordinated-shutdown.run-by-jvm-shutdown-hook", "off");

@@ -14,7 +14,7 @@ import scala.concurrent.ExecutionContext;
 import scala.concurrent.duration.FiniteDuration;
 
 /**
- * Pekko's scheduler on the clock of a simulated machine. Made by Pekko, from {@code
+ * A Pekko scheduler that uses a simulated machine's clock. Pekko instantiates it from {@code
  * pekko.scheduler.implementation}.
  */
 @InternalApi
@@ -29,7 +29,7 @@ public final class VirtualScheduler extends AbstractScheduler implements Closeab
   public VirtualScheduler(Config config, LoggingAdapter log, ThreadFactory threadFactory) {}
 
   @Override
-  @SuppressWarnings("deprecation") // the one method that has to be there; the new ones call it
+  @SuppressWarnings("deprecation") // the newer methods delegate to this abstract one
   public Cancellable schedule(
       FiniteDuration initialDelay,
       FiniteDuration interval,
@@ -79,7 +79,7 @@ public final class VirtualScheduler extends AbstractScheduler implements Closeab
     }
 
     /**
-     * @param ownNanos by the machine's clock
+     * @param ownNanos the delay on the machine's clock
      */
     void arm(long ownNanos) {
       boot.after(boot.machine().virtualDuration(ownNanos), this::fire);

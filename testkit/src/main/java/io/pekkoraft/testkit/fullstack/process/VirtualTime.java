@@ -12,11 +12,10 @@ import scala.concurrent.BlockContext;
 import scala.concurrent.CanAwait;
 
 /**
- * The one thread of the world, and its time. What is ready runs at the present instant, in an order
- * that the seed draws, as threads might; when nothing is ready, time jumps to whatever is next.
+ * The single-threaded event loop of a simulated world. Ready tasks run in a seeded random order, which imitates concurrent threads. When no task is ready, time jumps to the next scheduled event.
  */
 public final class VirtualTime {
-  /** So many steps without time going on are a loop. */
+  /** More steps than this at one instant indicate an endless loop. */
   private static final long MOST_AT_ONE_INSTANT = 2_000_000;
 
   private static final String ELSEWHERE =
@@ -26,7 +25,7 @@ public final class VirtualTime {
           + " thread of the JDK. Replace the ask with tell and a message adapter, or with"
           + " pipeToSelf of a stage from pekko-raft";
 
-  /** Something that happens at an instant; those of one instant keep their order. */
+  /** A scheduled event. Events for the same instant run in the order of scheduling. */
   private record Due(long nanos, long sequence, Runnable what) {}
 
   private final SplittableRandom random;
@@ -42,7 +41,7 @@ public final class VirtualTime {
   private boolean anyOrder = true;
   private long overtaken;
   private Thread thread = Thread.currentThread();
-  private volatile boolean toldElsewhere;
+  private volatile boolean calledFromOtherThread;
   private long nowNanos;
   private long sequence;
   private long steps;
@@ -52,7 +51,7 @@ public final class VirtualTime {
     this.random = random;
   }
 
-  /** Runs code in which a thread that waits for a future lets all that is ready run meanwhile. */
+  /** Runs the code so that all ready tasks run whenever it blocks on a Scala future. */
   public <T> T pumping(Supplier<T> code) {
     thread = Thread.currentThread();
     return BlockContext.withBlockContext(new Pumping(), code::get);
@@ -69,7 +68,7 @@ public final class VirtualTime {
     }
   }
 
-  /** Time stands still from when this becomes true. */
+  /** Sets a condition that stops the event loop. */
   public void stopWhen(BooleanSupplier somethingIsWrong) {
     stopped = somethingIsWrong;
   }
@@ -78,17 +77,17 @@ public final class VirtualTime {
     return nowNanos;
   }
 
-  /** Whether what is ready runs in an order that the seed draws, or in that in which it came. */
+  /** Sets whether ready tasks run in random order or in FIFO order. */
   public void setAnyOrder(boolean any) {
     anyOrder = any;
   }
 
-  /** How many tasks ran before one that was ready earlier. */
+  /** Returns how many tasks ran ahead of an older ready task. */
   public long overtaken() {
     return overtaken;
   }
 
-  /** How many tasks and timers have run: mailboxes, futures, arrivals. */
+  /** Returns how many tasks and scheduled events have run. */
   public long steps() {
     return steps;
   }
@@ -97,12 +96,12 @@ public final class VirtualTime {
     if (Thread.currentThread() == thread) {
       ready.add(task);
     } else {
-      toldElsewhere = true;
+      calledFromOtherThread = true;
     }
   }
 
   /**
-   * Runs a task of Pekko's logging before the next step. The task is no step and draws no random
+   * Runs a task of Pekko's logging before the next step. The task is not a step and uses no random
    * number, so the log level does not change a run. Any thread may call this method.
    */
   void betweenSteps(Runnable task) {
@@ -123,10 +122,10 @@ public final class VirtualTime {
     at(nowNanos + Math.max(0, nanos), what);
   }
 
-  /** Runs the next thing that happens until {@code endNanos}; false if there is none. */
+  /** Runs the next task or event that is due by {@code endNanos}, or returns false. */
   boolean step(long endNanos) {
     runLogging();
-    if (toldElsewhere) {
+    if (calledFromOtherThread) {
       throw new AssertionError(ELSEWHERE);
     }
     if (stopped.getAsBoolean()) {
@@ -160,25 +159,25 @@ public final class VirtualTime {
     goTo(end);
   }
 
-  /** What runs takes so long, and all else goes on meanwhile. */
+  /** Blocks the current task for this much virtual time, while other tasks run. */
   void takeTime(long nanos) {
     long end = nowNanos + nanos;
     runTo(end);
     goTo(end);
   }
 
-  /** Something that took time may have gone further. */
+  /** Advances the time, unless a nested {@link #takeTime} has already gone further. */
   private void goTo(long nanos) {
     nowNanos = Math.max(nowNanos, nanos);
   }
 
   private void runTo(long end) {
     while (step(end)) {
-      // one after another
+      // step() does the work
     }
   }
 
-  /** Runs until it is so, at most so long; asks at every step. */
+  /** Runs until the condition is true or the time is up. The condition is tested at every step. */
   public boolean await(BooleanSupplier condition, long atMostNanos) {
     long end = nowNanos + atMostNanos;
     return pumping(() -> awaitUntil(condition, end));

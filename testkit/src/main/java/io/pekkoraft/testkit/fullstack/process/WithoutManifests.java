@@ -6,9 +6,7 @@ import java.util.Collections;
 import java.util.Enumeration;
 
 /**
- * Hides the manifests of the class path from Pekko, which reads all of them at every start of an
- * actor system, to compare versions: a matter of the class path, not of a run, and a tenth of its
- * time.
+ * Hides the manifests of the class path from Pekko. Pekko reads all of them to compare versions whenever an actor system starts, which would take a tenth of a run's time.
  */
 public final class WithoutManifests extends ClassLoader {
   private static final String MANIFEST = "META-INF/MANIFEST.MF";
@@ -19,7 +17,7 @@ public final class WithoutManifests extends ClassLoader {
 
   /**
    * Shared by worlds, because Typesafe Config parses all {@code reference.conf} files again
-   * whenever it is asked with another class loader than the last time.
+   * whenever the class loader changes.
    */
   private static final ClassLoader USUAL =
       new WithoutManifests(WithoutManifests.class.getClassLoader());
@@ -28,7 +26,7 @@ public final class WithoutManifests extends ClassLoader {
     super(parent);
   }
 
-  /** Loads what the present thread would load. */
+  /** Returns a loader that delegates to the current thread's context class loader. */
   public static ClassLoader ofThread() {
     ClassLoader present = Thread.currentThread().getContextClassLoader();
     return present == null || present == USUAL.getParent() ? USUAL : new WithoutManifests(present);

@@ -25,7 +25,7 @@ final class MachineRow {
   final int number;
   final Machine machine;
 
-  /** Requests that are not answered. */
+  /** The pending requests. */
   final Set<Recording.Operation> open = new LinkedHashSet<>();
 
   final Set<Instance> instances = new LinkedHashSet<>();
@@ -50,8 +50,8 @@ final class MachineRow {
   /**
    * Fills a row with the present state of the machine.
    *
-   * @param newestToken of a singleton
-   * @param disk what is known to be durable on its disk, or null
+   * @param newestToken returns the greatest token of a singleton
+   * @param disk the last known durable log, or null
    */
   void read(MemberRow row, ToLongFunction<String> newestToken, @Nullable DurableLog disk) {
     boolean runs = machine.isRunning();

@@ -23,18 +23,17 @@ import org.apache.pekko.actor.typed.internal.adapter.ActorAdapter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One start of a member in a process. Its decisions go to the listener of its world. Its role can
- * be read between two messages, because asking it with a message would change the run.
+ * Observes one start of a member, and passes its decisions to the world's listener. The role is read directly from the actor between two messages, because a query message would change the run.
  */
 public final class ObservedMember implements NodeObserver {
   private final MachineBoot boot;
   private final String group;
   private final String actorName;
-  private WorldListener asked = WorldListener.NONE;
-  private NodeObserver hears = new NodeObserver() {};
+  private WorldListener lastListener = WorldListener.NONE;
+  private NodeObserver observer = new NodeObserver() {};
   private @Nullable ActorRef actor;
 
-  /** Messages that it has to drop and has not yet. */
+  /** The messages that the member is expected to drop, but has not dropped yet. */
   private final Set<PeerMessage> awaited = Collections.newSetFromMap(new IdentityHashMap<>());
 
   public ObservedMember(MachineBoot boot, GroupIdentity group) {
@@ -51,7 +50,7 @@ public final class ObservedMember implements NodeObserver {
     return group;
   }
 
-  /** Its role; null if there is none yet, or no more. */
+  /** Returns the role, or null if the actor has not started or has stopped. */
   @Nullable Role role() {
     if (actor == null
         && boot.serializer().system().systemGuardian() instanceof ActorRefWithCell all) {
@@ -62,12 +61,12 @@ public final class ObservedMember implements NodeObserver {
             && actor instanceof ActorRefWithCell member
             && member.underlying() instanceof ActorCell cell
             && cell.actor() instanceof ActorAdapter<?> adapter
-            && within(adapter.currentBehavior()) instanceof Role role
+            && unwrap(adapter.currentBehavior()) instanceof Role role
         ? role
         : null;
   }
 
-  /** Whether it has recovered and has not failed. */
+  /** Returns whether the member has recovered and has not failed. */
   public boolean takesPart() {
     Role role = role();
     return role != null
@@ -75,61 +74,61 @@ public final class ObservedMember implements NodeObserver {
         && role.kind() != RaftStatus.Role.FAILED;
   }
 
-  /** Without what Pekko has put around it to supervise it. */
-  private static @Nullable Behavior<?> within(@Nullable Behavior<?> behavior) {
+  /** Removes Pekko's interceptors, such as supervision, from a behaviour. */
+  private static @Nullable Behavior<?> unwrap(@Nullable Behavior<?> behavior) {
     return behavior instanceof InterceptorImpl<?, ?> around
-        ? within(around.nestedBehavior())
+        ? unwrap(around.nestedBehavior())
         : behavior;
   }
 
-  /** This very message is about to be put into its mailbox, and is not for it. */
+  /** Expects the member to drop this message instance, which is about to be delivered. */
   public void awaitDrop(PeerMessage message) {
     awaited.add(message);
   }
 
-  /** Whether it has dropped it; may be asked once. */
+  /** Returns whether the member has dropped the message. Call this only once per message. */
   public boolean isDropped(PeerMessage message) {
     return !awaited.remove(message);
   }
 
-  /** Somebody may have begun to listen since. */
-  private NodeObserver now() {
+  /** Returns the observer of the world's listener, which may have been replaced. */
+  private NodeObserver currentObserver() {
     WorldListener present = boot.machine().world().listener();
-    if (present != asked) {
-      asked = present;
-      hears = present.member(this);
+    if (present != lastListener) {
+      lastListener = present;
+      observer = present.member(this);
     }
-    return hears;
+    return observer;
   }
 
   @Override
   public void roleChanged(RaftStatus.Role from, RaftStatus.Role to, long term, String reason) {
-    now().roleChanged(from, to, term, reason);
+    currentObserver().roleChanged(from, to, term, reason);
   }
 
   @Override
   public void leaderKnown(NodeId leader, long term) {
-    now().leaderKnown(leader, term);
+    currentObserver().leaderKnown(leader, term);
   }
 
   @Override
   public void voteDecided(NodeId candidate, boolean preVote, VoteVerdict verdict) {
-    now().voteDecided(candidate, preVote, verdict);
+    currentObserver().voteDecided(candidate, preVote, verdict);
   }
 
   @Override
   public void dropped(Header header, PeerMessage message, IdentityRule.Verdict verdict) {
     awaited.remove(message);
-    now().dropped(header, message, verdict);
+    currentObserver().dropped(header, message, verdict);
   }
 
   @Override
   public void alarm(String what) {
-    now().alarm(what);
+    currentObserver().alarm(what);
   }
 
   @Override
   public void failed(String reason, Throwable cause) {
-    now().failed(reason, cause);
+    currentObserver().failed(reason, cause);
   }
 }

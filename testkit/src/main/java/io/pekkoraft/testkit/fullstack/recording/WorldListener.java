@@ -9,8 +9,7 @@ import io.pekkoraft.testkit.picture.Recording;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hears what happens in a {@link VirtualWorld}, while it happens, on the thread of the world. It
- * only looks: a run with a listener is the same as one without.
+ * Observes the events of a {@link VirtualWorld}, on the simulation thread. A listener must not change the run.
  */
 public interface WorldListener {
   WorldListener NONE = new WorldListener() {};
@@ -22,7 +21,7 @@ public interface WorldListener {
   /** A message leaves for its receiver, perhaps after it was held. */
   default void underWay(Flight flight) {}
 
-  /** The network has doubled a message; this is the second. */
+  /** The network has duplicated a message. */
   default void doubled(Flight copy) {}
 
   default void lost(Flight flight) {}
@@ -31,38 +30,38 @@ public interface WorldListener {
 
   default void nobodyThere(Flight flight) {}
 
-  /** It has come, and its process stands still. */
+  /** A message has arrived at a paused process. */
   default void waits(Flight flight) {}
 
-  /** It is put into a mailbox. */
+  /** A message is put into a mailbox. */
   default void delivered(Flight flight) {}
 
   // --- machines
 
   /**
-   * A member is there: it starts, or decides something and was not known yet.
+   * A member starts, or reports its first decision to this listener.
    *
-   * @return hears what it decides
+   * @return an observer for the member's decisions
    */
   default NodeObserver member(ObservedMember member) {
     return new NodeObserver() {};
   }
 
-  /** Something that ran in a process has come to its end, or the process itself has changed. */
+  /** A task has finished on the machine, or its process has ended, paused or resumed. */
   default void settled(Machine machine) {}
 
-  /** A fault, or its end; of a machine or of the network. */
+  /** A fault of a machine or of the network begins or ends. */
   default void fault(String who, String what) {}
 
-  /** Something worth telling. */
+  /** A note is added to the trace. */
   default void noted(String who, String what) {}
 
   // --- clients and singletons
 
   /**
-   * A client asks a member.
+   * A client sends a request to a member.
    *
-   * @return names the request when it is answered
+   * @return the handle to pass to {@link #answered}
    */
   default Recording.@Nullable Operation asked(Machine machine, int bytes) {
     return null;
@@ -76,6 +75,6 @@ public interface WorldListener {
 
   default void stops(Machine machine, String singleton, long token) {}
 
-  /** Something has happened that must not: time stands still. */
+  /** An invariant is violated, which stops the run. */
   default void violated(String invariant, String what) {}
 }

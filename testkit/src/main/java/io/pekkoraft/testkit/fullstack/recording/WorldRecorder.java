@@ -26,11 +26,11 @@ import org.apache.pekko.actor.ActorSelectionMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records a run of the full-stack simulator. What happens on a machine at one instant is one step,
+ * Records a run of the full-stack simulator. All activity on a machine at one instant is one step,
  * unless several messages arrive then. An actor handles a message in the step in which it arrived,
  * or later in a step of its own.
  *
- * <p>A lane shows one member, of the group that started first in this world. Members of other
+ * <p>Each lane shows the machine's member of the first group that started. Members of other
  * groups appear in the text of the steps only.
  */
 public final class WorldRecorder extends RunRecorder implements WorldListener {
@@ -42,7 +42,7 @@ public final class WorldRecorder extends RunRecorder implements WorldListener {
   private final List<MachineRow> inOrder = new ArrayList<>();
   private final IdentityHashMap<Flight, Message> flights = new IdentityHashMap<>();
 
-  /** What has come to a process that stands still. */
+  /** The messages that have arrived at a paused process. */
   private final IdentityHashMap<Flight, Message> waiting = new IdentityHashMap<>();
 
   private final Map<Class<?>, Integer> kinds = new HashMap<>();
@@ -92,8 +92,8 @@ public final class WorldRecorder extends RunRecorder implements WorldListener {
 
   // --- steps
 
-  /** Begins a step on this lane, unless the present step is its own. */
-  private void goOn(int lane) {
+  /** Begins a step on this lane, unless the current step belongs to it. */
+  private void ensureStep(int lane) {
     if (!continuesStep(lane)) {
       step(lane, Sort.OWN, OWN, null);
     }
@@ -122,12 +122,12 @@ public final class WorldRecorder extends RunRecorder implements WorldListener {
     ranLane = lane.number;
     ranNanos = nowNanos();
     if (hasChanged(lane.number)) {
-      goOn(lane.number);
+      ensureStep(lane.number);
       recordState(lane.number);
     }
   }
 
-  /** What its process had taken on comes to nothing. */
+  /** Ends the pending requests, singleton instances and unread messages of a dead process. */
   private void ended(MachineRow lane) {
     for (Operation operation : lane.open) {
       recording().answered(nowNanos(), operation, Answer.UNKNOWN, "its process has ended");
@@ -146,7 +146,7 @@ public final class WorldRecorder extends RunRecorder implements WorldListener {
   private Message message(Flight flight) {
     int from = lane(flight.from()).number;
     int to = lane(flight.to()).number;
-    goOn(from);
+    ensureStep(from);
     PeerMessage peer = flight.peerMessage();
     if (peer == null) {
       return recording().sent(nowNanos(), kind(flight.message()), from, to, NO_VALUES);
@@ -154,7 +154,7 @@ public final class WorldRecorder extends RunRecorder implements WorldListener {
     return sent(from, to, peer, command -> "");
   }
 
-  /** By its class alone: what is in it may be large, and another in each run of the seed. */
+  /** Describes a message by its class only. Its contents may be large, and may vary between runs. */
   private int kind(Object message) {
     Object inner = message instanceof ActorSelectionMessage selected ? selected.msg() : message;
     return kinds.computeIfAbsent(
@@ -280,7 +280,7 @@ public final class WorldRecorder extends RunRecorder implements WorldListener {
     MachineRow here = lane(machine);
     here.instances.add(new Instance(singleton, token));
     newestTokens.merge(singleton, token, Math::max);
-    goOn(here.number);
+    ensureStep(here.number);
     inOrder.forEach(lane -> recordState(lane.number));
   }
 
@@ -288,11 +288,11 @@ public final class WorldRecorder extends RunRecorder implements WorldListener {
   public void stops(Machine machine, String singleton, long token) {
     MachineRow here = lane(machine);
     here.instances.remove(new Instance(singleton, token));
-    goOn(here.number);
+    ensureStep(here.number);
     recordState(here.number);
   }
 
-  // --- the end
+  // --- failures
 
   @Override
   public void violated(String invariant, String what) {

@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** What happened last, for people, and a hash of all of it: two runs of a seed have the same. */
+/** The most recent events, for reports, and a hash that is equal for two runs of one seed. */
 public final class WorldTrace {
   private static final int LINES = 400;
 
@@ -18,7 +18,7 @@ public final class WorldTrace {
   private long hash;
 
   /**
-   * @param what made into text only if somebody reads it
+   * @param what the event, which is formatted only when the trace is read
    */
   public void add(long nanos, String who, Object what) {
     ring[(int) (count++ % LINES)] = new Line(nanos, who, what);

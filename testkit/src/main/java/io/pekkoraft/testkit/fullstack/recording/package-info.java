@@ -1,5 +1,5 @@
 /**
- * What is kept of a run of whole actor systems: the trace for reports, and the steps of a picture.
+ * Records a run of whole actor systems: the trace for reports, and the steps of a picture.
  */
 @InternalApi
 @NullMarked

@@ -13,10 +13,7 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Damages one file of a member: a bit, some bits close to each other, or a whole sector is not as
- * it was written. A sector never becomes zeros, or what stood there before: where nothing was
- * written behind it that is a write that never reached the disk, and nothing can tell ({@code
- * docs/format.md}).
+ * Corrupts one bit, several nearby bits or a whole sector in one of a member's files. A sector is never zeroed or reverted to its old contents: at the end of the log, that cannot be told apart from a write that never reached the disk (see {@code docs/format.md}).
  */
 public final class DiskDamage {
   private static final int SECTOR = 512;
@@ -47,10 +44,9 @@ public final class DiskDamage {
   }
 
   /**
-   * Strikes a disk that nobody uses.
+   * Corrupts a random place on a disk that is not in use.
    *
-   * @return what was done, without names of files: Pekko puts the time of day into some; null if
-   *     there is no such file
+   * @return a description of the damage, or null if there is no suitable file. The description omits file names, because some contain the time of day
    */
   public static @Nullable String strike(Disk disk, SplittableRandom random) {
     try {
@@ -61,7 +57,7 @@ public final class DiskDamage {
   }
 
   /**
-   * Damages the body of what was written last.
+   * Flips a bit in the body of the newest batch.
    *
    * @throws IllegalStateException if there is no log
    */

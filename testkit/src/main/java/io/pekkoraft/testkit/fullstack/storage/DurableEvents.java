@@ -16,18 +16,17 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a journal and a snapshot store hold of a member, by sequence number: the log copies old
- * events to its end now and then.
+ * A member's data in the write-ahead log and the snapshot store. Events are sorted by sequence number, because the write-ahead log sometimes copies old events to its end.
  *
- * @param snapshot from which recovery starts, or null
- * @param replaced the sequence number that it is stored at, 0 without one
- * @param events behind it
+ * @param snapshot the snapshot from which recovery starts, or null
+ * @param replaced the sequence number of that snapshot, or 0 if there is none
+ * @param events the events after the snapshot
  */
 public record DurableEvents(
     @Nullable SnapshotDescriptor snapshot, long replaced, NavigableMap<Long, JournalEvent> events) {
   private static final JournalSerializer SERIALIZER = new JournalSerializer();
 
-  /** As they stand in the files, one after the other. */
+  /** Reads the events from undamaged files. */
   static DurableEvents read(Storage journal, Storage descriptors) {
     try {
       Events events = new Events();
@@ -42,7 +41,7 @@ public record DurableEvents(
   }
 
   /**
-   * The same of files that were damaged: also what stands behind the damage.
+   * Reads the events from damaged files, including those after the damage.
    *
    * @return null if nothing can be read
    */
@@ -62,7 +61,7 @@ public record DurableEvents(
     }
   }
 
-  /** Reads a log as a start would; false if there is none yet. */
+  /** Verifies the log, and salvages it if it is damaged. Returns false if there is no log yet. */
   private static boolean isRead(LogInspection log) throws IOException {
     try {
       return log.isLog() && !log.verify().segments().isEmpty();
@@ -115,7 +114,7 @@ public record DurableEvents(
     return events.isEmpty() ? replaced : events.lastKey();
   }
 
-  /** Whether none of the events is missing, and all that led to {@code before} are there. */
+  /** Returns whether the events have no gap, and reach at least as far as {@code before}. */
   public boolean comprises(DurableEvents before) {
     return events.size() == lastSequenceNr() - replaced
         && lastSequenceNr() >= before.lastSequenceNr();

@@ -27,15 +27,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member would find if the power of its machine went now and nothing survived but what was
- * flushed: read from the bytes, by the rules of recovery.
+ * The log that a member would recover if only its flushed data survived. It is read from the bytes on the disk, by the rules of recovery.
  *
- * @param founded whether there is a log of a member at all
- * @param entries by index
- * @param snapshot the newest one, or null
- * @param state what the snapshot's file says of itself; null if there is no such file
- * @param truncations those that happened within one term
- * @param holes the places where an entry does not continue the log before it
+ * @param founded whether a log exists at all
+ * @param entries the entries by index
+ * @param snapshot the newest snapshot, or null
+ * @param state the mark in the snapshot's file, or null if there is no such file
+ * @param truncations the truncations by batches that did not change the term
+ * @param holes descriptions of the entries that do not follow their predecessors
  */
 public record DurableLog(
     boolean founded,
@@ -46,9 +45,9 @@ public record DurableLog(
     List<Truncation> truncations,
     List<String> holes)
     implements LogView {
-  /** The last index that a state comprises, and the chain of all commands up to it. */
+  /** The last index that a state includes, and a hash of all commands up to that index. */
   public record StateMark(long index, long chain) {
-    /** Of a file that is not as it was written, or not there, because it was damaged. */
+    /** Marks a snapshot file that is corrupt or missing because of injected damage. */
     static final StateMark DAMAGED = new StateMark(-1, -1);
   }
 
@@ -58,7 +57,7 @@ public record DurableLog(
    */
   public record Truncation(LogPosition first, @Nullable LogEntry replacement) {}
 
-  /** Whether a member that reads this has to say that it cannot go on from its snapshot. */
+  /** Returns whether the snapshot file is damaged, so that a member must refuse to restore it. */
   public boolean isStateDamaged() {
     return StateMark.DAMAGED.equals(state);
   }
@@ -79,7 +78,7 @@ public record DurableLog(
     return entry == null ? null : entry.hash();
   }
 
-  /** 0 if there is nothing. */
+  /** Returns the last index of the entries or the snapshot, or 0 if the log is empty. */
   public long lastIndex() {
     long covered = snapshot == null ? 0 : snapshot.index();
     return entries.isEmpty() ? covered : Math.max(covered, entries.lastKey());
@@ -90,7 +89,7 @@ public record DurableLog(
   }
 
   /**
-   * @param mayBeDamaged whether a snapshot's file may be missing, or other than it was written
+   * @param mayBeDamaged whether the snapshot file may be missing or corrupt
    */
   public static DurableLog of(DurableEvents stored, Storage snapshots, boolean mayBeDamaged) {
     try {
@@ -100,7 +99,7 @@ public record DurableLog(
     }
   }
 
-  /** What cannot be read though nobody knows of anything that is lost. */
+  /** Returns a placeholder for an unreadable log, which the checks report as a hole. */
   public static DurableLog unreadable() {
     return new DurableLog(
         true,
@@ -113,8 +112,8 @@ public record DurableLog(
   }
 
   /**
-   * @param snapshot from which recovery starts, or null
-   * @param events behind it, in order
+   * @param snapshot the snapshot from which recovery starts, or null
+   * @param events the events after the snapshot, in order
    */
   public static DurableLog of(
       @Nullable SnapshotDescriptor snapshot, Collection<JournalEvent> events, Storage snapshots)
@@ -174,7 +173,7 @@ public record DurableLog(
       }
     }
 
-    /** An entry that a snapshot covers may stand on what is deleted. */
+    /** Appends an entry. Gaps are allowed only in the range that the snapshot covers. */
     private void append(LogEntry entry) {
       long covered = snapshot == null ? 0 : snapshot.index();
       if (!entries.isEmpty() && entry.index() == covered + 1 && entries.lastKey() < covered) {
@@ -224,7 +223,7 @@ public record DurableLog(
       }
     }
 
-    /** As {@link CheckedStateMachine} writes it, behind the sessions if there are any. */
+    /** Reads the mark that {@link CheckedStateMachine} writes, which follows any sessions. */
     private static StateMark mark(Storage snapshots, String name) throws IOException {
       try (StorageFile file = snapshots.openForReading(name)) {
         byte[] bytes = new byte[(int) file.size()];

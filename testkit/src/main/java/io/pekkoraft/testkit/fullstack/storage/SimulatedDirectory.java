@@ -17,8 +17,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * A directory as the operating system shows it, and beside it what the disk holds for sure. They
- * differ by what was not flushed.
+ * A directory with two views: the files that the operating system shows, and the files that are durable. They differ by the unflushed changes.
  */
 public final class SimulatedDirectory {
   /** Kinds of calls that change something. */
@@ -31,14 +30,14 @@ public final class SimulatedDirectory {
     SYNC_DIRECTORY
   }
 
-  /** Sees every call that changes something; what it throws, the caller gets. */
+  /** Intercepts every modifying call, to inject faults. Its exceptions reach the caller. */
   @FunctionalInterface
   public interface Guard {
-    /** Does what is asked for. */
+    /** Performs every call unchanged. */
     Guard NONE = (call, file, change) -> change.happen();
 
     /**
-     * @param change carries the call out, unless the guard does otherwise
+     * @param change the effect of the call, which the guard may apply or omit
      */
     void call(Call call, String file, Change change) throws IOException;
 
@@ -46,28 +45,28 @@ public final class SimulatedDirectory {
       return Long.MAX_VALUE;
     }
 
-    /** The directory is given up. */
+    /** Called when the directory is closed. */
     default void closed() {}
   }
 
-  /** What a call does. */
+  /** The effect of a call. */
   public interface Change {
     void happen() throws IOException;
 
-    /** A flush that fails: what was to be flushed never will be. */
+    /** Fails a flush, so that its data never becomes durable. */
     default void fail() {}
 
-    /** By how many bytes the files grow. */
+    /** Returns the number of bytes by which the files grow. */
     default long growth() {
       return 0;
     }
 
-    /** How many bytes are written, to whatever place. */
+    /** Returns the number of written bytes, including those that overwrite others. */
     default long written() {
       return 0;
     }
 
-    /** Writes the sectors for which {@code bytes} are enough, and no more. */
+    /** Writes only as many whole sectors as fit into {@code bytes}. */
     default void happenWithin(long bytes) {}
   }
 
@@ -100,28 +99,28 @@ public final class SimulatedDirectory {
         .forEach((name, bytes) -> files.put(name, new Content(nextId++, bytes.clone())));
   }
 
-  /** What a power loss at this moment leaves for sure. */
+  /** Returns the files that are certain to survive a power loss now. */
   public Map<String, byte[]> durable() {
     return disk.image(new BitSet());
   }
 
-  /** What the operating system shows. */
+  /** Returns the files including their unflushed changes. */
   public Map<String, byte[]> present() {
     Map<String, byte[]> present = new LinkedHashMap<>();
     files.forEach((name, content) -> present.put(name, content.bytes.clone()));
     return present;
   }
 
-  /** Whether it has a file now, or one whose deletion a power loss could undo. */
+  /** Returns whether a file exists, or could reappear after a power loss. */
   public boolean holdsAnything() {
     return !files.isEmpty() || !durable().isEmpty();
   }
 
   /**
-   * The power goes.
+   * Simulates a power loss.
    *
-   * @param loses whether anything that was not flushed may be lost
-   * @return how many of the pieces that were not flushed are lost, and how many are there
+   * @param loses whether unflushed changes may be lost
+   * @return the numbers of lost and of surviving unflushed changes
    */
   public int[] losePower(SplittableRandom random, boolean loses) {
     int pieces = disk.pendingPieces();
@@ -142,14 +141,14 @@ public final class SimulatedDirectory {
     return new int[] {pieces - kept.cardinality(), kept.cardinality()};
   }
 
-  /** All that was written is on the disk; nobody may have the directory open. */
+  /** Makes all changes durable. The directory must not be open. */
   public void settle() {
     BitSet all = new BitSet();
     all.set(0, disk.pendingPieces());
     become(disk.image(all));
   }
 
-  /** Bytes of a file are others from now on; nobody may have the directory open. */
+  /** Corrupts a file. The directory must not be open. */
   public void spoil(String name, Consumer<byte[]> change) {
     Map<String, byte[]> spoiled = durable();
     change.accept(Objects.requireNonNull(spoiled.get(name)));
@@ -157,9 +156,9 @@ public final class SimulatedDirectory {
   }
 
   /**
-   * A file is not there any more; nobody may have the directory open.
+   * Removes a file. The directory must not be open.
    *
-   * @return false if it was not there before
+   * @return false if there was no such file
    */
   public boolean lose(String name) {
     Map<String, byte[]> left = new TreeMap<>(durable());
@@ -168,12 +167,12 @@ public final class SimulatedDirectory {
     return was;
   }
 
-  /** Nothing is there any more; nobody may have the directory open. */
+  /** Removes all files. The directory must not be open. */
   public void wipe() {
     become(Map.of());
   }
 
-  /** The directory, held by somebody. */
+  /** Opens the directory. All changes pass through the guard. */
   public Storage opened(String path, Guard guard) {
     return new Handle(path, guard);
   }
