@@ -193,7 +193,7 @@ public final class Cluster extends MessagesInHand {
    * happened.
    */
   public void elapse(Duration time) {
-    requests.look();
+    requests.startQueued();
     simulation.elapse(time);
   }
 

@@ -30,7 +30,7 @@ import io.pekkoraft.role.Subsystems;
 import io.pekkoraft.role.context.NodeIdentity;
 import io.pekkoraft.role.context.RoleSettings;
 import io.pekkoraft.state.NodeState;
-import io.pekkoraft.testkit.engine.HandMovedPorts;
+import io.pekkoraft.testkit.engine.ManualPorts;
 import io.pekkoraft.testkit.engine.ScriptedRequest;
 import io.pekkoraft.testkit.engine.SimulatedDisk;
 import java.time.Duration;
@@ -69,7 +69,7 @@ public final class NodeUnderTest {
   private final GroupIdentity group = new GroupIdentity("simulated", "group", 1);
   private final NodeSettings settings;
   private final Configuration configuration;
-  private final HandMovedPorts ports;
+  private final ManualPorts ports;
   private final SimulatedDisk disk;
   private final Map<String, Long> bootIds = new HashMap<>();
   private long bootId;
@@ -83,7 +83,7 @@ public final class NodeUnderTest {
       voters.add(new Member(NodeId.of(member), 1, "pekko://" + member));
     }
     this.configuration = new Configuration(voters);
-    this.ports = new HandMovedPorts(random);
+    this.ports = new ManualPorts(random);
     this.disk = new SimulatedDisk(new Founded(group, ITSELF, 1, configuration));
   }
 
@@ -259,7 +259,7 @@ public final class NodeUnderTest {
    * @throws IllegalStateException if no write is in progress
    */
   public void persist() {
-    HandMovedPorts.Write write = ports.endWrite();
+    ManualPorts.Write write = ports.endWrite();
     disk.add(write.batch());
     deliver(new NodeCommand.Persisted(write.ticket()));
   }
@@ -277,7 +277,7 @@ public final class NodeUnderTest {
    * @param stored whether the data reaches the disk despite the failure
    */
   public void failWrite(boolean stored, Throwable cause) {
-    HandMovedPorts.Write write = ports.endWrite();
+    ManualPorts.Write write = ports.endWrite();
     if (stored) {
       disk.add(write.batch());
     }
@@ -293,7 +293,7 @@ public final class NodeUnderTest {
    * @return the applied entries, which is an empty list if none were waiting
    */
   public List<LogEntry> apply(Function<LogEntry, byte[]> results) {
-    HandMovedPorts.Applying applying = ports.nextApplying();
+    ManualPorts.Applying applying = ports.nextApplying();
     if (applying == null) {
       return List.of();
     }
@@ -339,7 +339,7 @@ public final class NodeUnderTest {
 
   /** Returns the batch that is being written, or null if there is none. */
   public @Nullable LogBatch writing() {
-    HandMovedPorts.Write write = ports.writing();
+    ManualPorts.Write write = ports.writing();
     return write == null ? null : write.batch();
   }
 

@@ -354,7 +354,7 @@ public final class RaftTestKit {
     simulation.workload().runApplicationOf(id -> newState(id.value()));
     simulation.workload().describeBy(words);
     if (commands != null) {
-      simulation.workload().proposeBesides(commands);
+      simulation.workload().generateCommandsWith(commands);
     }
     simulation.nodes().forEach(SimulatedMember::start);
     return cluster;

@@ -46,7 +46,7 @@ public final class Requests {
   }
 
   /** Starts all queued requests. */
-  public void look() {
+  public void startQueued() {
     for (Request next = waiting.poll(); next != null; next = waiting.poll()) {
       begin(next);
     }
@@ -68,7 +68,7 @@ public final class Requests {
         Request next = waiting.poll(POLL_MILLIS, TimeUnit.MILLISECONDS);
         if (next != null) {
           begin(next);
-          look();
+          startQueued();
           answerAll();
         }
         if (System.nanoTime() - end > 0) {
@@ -97,7 +97,7 @@ public final class Requests {
         "an answer to each request",
         Duration.ofMinutes(1),
         () -> {
-          look();
+          startQueued();
           open.removeIf(CompletableFuture::isDone);
           return open.isEmpty();
         });

@@ -71,14 +71,14 @@ public final class CopiedMembers {
   }
 
   /** Returns all processes that have this member's id. */
-  public List<SimulatedMember> selves(SimulatedMember member) {
+  public List<SimulatedMember> withSameId(SimulatedMember member) {
     return copies.isEmpty()
         ? List.of(member)
-        : andMembers().stream().filter(process -> process.id().equals(member.id())).toList();
+        : allProcesses().stream().filter(process -> process.id().equals(member.id())).toList();
   }
 
   /** Returns all members and their copies. */
-  public List<SimulatedMember> andMembers() {
+  public List<SimulatedMember> allProcesses() {
     if (copies.isEmpty()) {
       return simulation.nodes();
     }

@@ -137,7 +137,7 @@ public final class SimulatedMember {
   }
 
   /** Returns whether this member believes that it can use the feature with the given peer. */
-  boolean speaksBy(Feature feature, NodeId to) {
+  boolean usesFeatureWith(Feature feature, NodeId to) {
     return runtime != null && runtime.node().isUnderstoodBy(to, feature);
   }
 

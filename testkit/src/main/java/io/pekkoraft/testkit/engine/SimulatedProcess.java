@@ -140,7 +140,7 @@ public final class SimulatedProcess implements NodePorts {
     return receiver == null
         || envelope.message() instanceof Heartbeat
         || !envelope.message().isOfMembersOnly()
-        || !node.speaksBy(Feature.RESULTS, to)
+        || !node.usesFeatureWith(Feature.RESULTS, to)
         || Feature.RESULTS.isIn(receiver.features);
   }
 

@@ -29,7 +29,7 @@ public final class SimulatedTransport implements Wires.Owner, TcpTransport.Surro
   private static final Pieces NOTHING = Pieces.of(NO_BYTES);
 
   /** An internal task of the connections. It does not reach a role, and is not counted as an event. */
-  record Errand(Runnable task) implements Runnable {
+  record ConnectionTask(Runnable task) implements Runnable {
     @Override
     public void run() {
       task.run();
@@ -134,17 +134,17 @@ public final class SimulatedTransport implements Wires.Owner, TcpTransport.Surro
 
   @Override
   public void execute(Runnable task) {
-    process.later(0, new Errand(task));
+    process.later(0, new ConnectionTask(task));
   }
 
   @Override
   public void after(long ownNanos, Runnable task) {
-    process.later(node.clock().virtualDuration(ownNanos), new Errand(task));
+    process.later(node.clock().virtualDuration(ownNanos), new ConnectionTask(task));
   }
 
   @Override
   public void outside(long afterNanos, Runnable what) {
-    simulation.schedule(afterNanos, new Errand(what));
+    simulation.schedule(afterNanos, new ConnectionTask(what));
   }
 
   @Override

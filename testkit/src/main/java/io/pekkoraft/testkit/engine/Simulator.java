@@ -303,9 +303,9 @@ public final class Simulator {
     }
     nowNanos = event.timeNanos();
     SimulatedMember node = event.node();
-    if (event.what() instanceof SimulatedTransport.Errand errand) {
+    if (event.what() instanceof SimulatedTransport.ConnectionTask task) {
       if (node == null || (node.runs(event.bootId()) && !node.defers(event))) {
-        errand.run();
+        task.run();
       }
     } else if (node == null) {
       events++;

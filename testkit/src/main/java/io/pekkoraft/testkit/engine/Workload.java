@@ -93,7 +93,7 @@ public final class Workload {
   }
 
   /** Sets the generator of commands. By default, generated commands consist of zeros. */
-  public void proposeBesides(Function<RandomGenerator, byte[]> newCommand) {
+  public void generateCommandsWith(Function<RandomGenerator, byte[]> newCommand) {
     commands = newCommand;
   }
 

@@ -24,7 +24,7 @@ final class ClockFaults {
     if (!world.stopClock(member)) {
       return null;
     }
-    world.later(world.aWhile(random), () -> world.goOnClock(member));
+    world.later(world.aWhile(random), () -> world.resumeClock(member));
     return world.name(member);
   }
 }

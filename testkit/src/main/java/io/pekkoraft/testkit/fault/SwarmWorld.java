@@ -321,7 +321,7 @@ public final class SwarmWorld implements World {
   }
 
   @Override
-  public void goOnClock(int member) {
+  public void resumeClock(int member) {
     node(member).clock().goOn(simulation.nowNanos());
   }
 

@@ -124,7 +124,7 @@ public interface World {
    */
   boolean stopClock(int member);
 
-  void goOnClock(int member);
+  void resumeClock(int member);
 
   // --- state machines and clients
 

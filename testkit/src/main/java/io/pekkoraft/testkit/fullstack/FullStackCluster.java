@@ -92,7 +92,7 @@ public final class FullStackCluster {
     world.network().onSend(checks::sent);
     world.network().onArrival(messages::arrived);
     world.network().onSend(this::speaks);
-    world.showDisks(disks::lastLook);
+    world.showDisks(disks::lastRead);
   }
 
   private void speaks(Flight flight) {

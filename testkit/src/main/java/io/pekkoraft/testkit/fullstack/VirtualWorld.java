@@ -259,8 +259,8 @@ public final class VirtualWorld {
   }
 
   /** Sets the source of the disk contents that pictures show. */
-  void showDisks(Function<Machine, @Nullable DurableLog> lastLook) {
-    disks = lastLook;
+  void showDisks(Function<Machine, @Nullable DurableLog> lastRead) {
+    disks = lastRead;
   }
 
   /** Returns a machine's durable log as of the latest check, or null if there was no check. */

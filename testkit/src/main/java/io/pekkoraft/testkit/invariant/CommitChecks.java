@@ -207,7 +207,7 @@ public final class CommitChecks {
     Set<NodeId> holding = new HashSet<>();
     for (SimulatedMember node : simulation.nodes()) {
       boolean holds =
-          simulation.network().copies().selves(node).stream()
+          simulation.network().copies().withSameId(node).stream()
               .anyMatch(process -> process.promised(members).holds(index, hash));
       if (holds) {
         holding.add(node.id());

@@ -213,7 +213,7 @@ public final class LeadershipChecks {
 
   /** Checks that no member holds a leader lease once a later term has a leader. */
   void afterEvent() {
-    for (SimulatedMember node : simulation.network().copies().andMembers()) {
+    for (SimulatedMember node : simulation.network().copies().allProcesses()) {
       Leadership published = node.isRunning() ? of(node).published : null;
       if (published == null) {
         continue;

@@ -48,7 +48,7 @@ public final class ApplicationExtension extends ClusterExtension {
   }
 
   private static LongStream seeds(Method test) {
-    @Nullable ApplicationTest says = test.getAnnotation(ApplicationTest.class);
-    return says == null ? LongStream.empty() : Seeds.wanted(says.seeds(), says.firstSeed());
+    @Nullable ApplicationTest annotation = test.getAnnotation(ApplicationTest.class);
+    return annotation == null ? LongStream.empty() : Seeds.wanted(annotation.seeds(), annotation.firstSeed());
   }
 }

@@ -95,7 +95,7 @@ class ClusterExtension
 
     @Override
     public List<Extension> getAdditionalExtensions() {
-      return List.of(new EnoughFailed(), extension);
+      return List.of(new FailedSeedLimit(), extension);
     }
   }
 

@@ -42,7 +42,7 @@ public final class RaftExtension extends ClusterExtension {
   }
 
   private static LongStream seeds(Method test) {
-    @Nullable RaftTest says = test.getAnnotation(RaftTest.class);
-    return says == null ? LongStream.empty() : Seeds.wanted(says.seeds(), says.firstSeed());
+    @Nullable RaftTest annotation = test.getAnnotation(RaftTest.class);
+    return annotation == null ? LongStream.empty() : Seeds.wanted(annotation.seeds(), annotation.firstSeed());
   }
 }

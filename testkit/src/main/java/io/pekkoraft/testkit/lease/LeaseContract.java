@@ -46,7 +46,7 @@ public abstract class LeaseContract {
   private static final CountDownLatch NEVER = new CountDownLatch(1);
   private static final int CHECKING_THREADS = 8;
 
-  private final List<Losses> allLosses = new ArrayList<>();
+  private final List<LossCallback> allLosses = new ArrayList<>();
   private final String name = "contract-" + NAMES.incrementAndGet();
 
   /** The constructor for subclasses. */
@@ -87,7 +87,7 @@ public abstract class LeaseContract {
   @AfterEach
   protected final void nobodyWasToldOfALossOutOfOrder() {
     synchronized (allLosses) {
-      for (Losses losses : allLosses) {
+      for (LossCallback losses : allLosses) {
         assertEquals(
             0, losses.callsBeforeAcquisition(), "leaseLost was called before the acquisition");
         assertTrue(losses.calls() <= 1, "leaseLost was called " + losses.calls() + " times");
@@ -116,7 +116,7 @@ public abstract class LeaseContract {
   public void nobody_else_gets_it() {
     assertTrue(acquire(left("a")));
     for (Lease other : List.of(left("b"), right("c"))) {
-      Losses losses = losses();
+      LossCallback losses = losses();
       assertFalse(result(losses.acquire(other)));
       assertFalse(other.checkLease());
       assertEquals(0, losses.calls(), "told of the loss of what was refused");
@@ -136,7 +136,7 @@ public abstract class LeaseContract {
   @Test
   public void what_is_released_can_be_taken_over() {
     Lease lease = left("a");
-    Losses losses = losses();
+    LossCallback losses = losses();
     assertTrue(result(losses.acquire(lease)));
     CompletableFuture<Boolean> released = lease.release().toCompletableFuture();
     assertTrue(result(released));
@@ -161,7 +161,7 @@ public abstract class LeaseContract {
 
   @Test
   public void a_silent_holder_loses_it_and_is_told_once() {
-    Losses losses = losses();
+    LossCallback losses = losses();
     assertTrue(result(losses.acquire(left("a"))));
     harness().cutOff(LEFT);
     acquireEventually(right("b"));
@@ -177,14 +177,14 @@ public abstract class LeaseContract {
   @Test
   public void a_lost_lease_can_be_had_again() {
     Lease lease = left("a");
-    Losses first = losses();
+    LossCallback first = losses();
     assertTrue(result(first.acquire(lease)));
     harness().cutOff(LEFT);
     until("the holder is told", () -> first.calls() > 0);
     assertFalse(lease.checkLease());
     reconnectAndUse(LEFT);
 
-    Losses second = acquireEventually(lease);
+    LossCallback second = acquireEventually(lease);
     assertTrue(lease.checkLease());
     harness().cutOff(LEFT);
     until("the holder is told again", () -> second.calls() > 0);
@@ -193,7 +193,7 @@ public abstract class LeaseContract {
 
   @Test
   public void cut_off_while_acquiring_it_is_told_of_a_loss_only_if_it_was_acquired() {
-    Losses losses = losses();
+    LossCallback losses = losses();
     CompletableFuture<Boolean> acquisition = losses.acquire(left("a"));
     harness().cutOff(LEFT);
     if (resultOrFalse(acquisition)) {
@@ -210,7 +210,7 @@ public abstract class LeaseContract {
   public void no_answer_is_neither_yes_nor_no() {
     Lease lease = left("a");
     harness().cutOff(LEFT);
-    Losses losses = losses();
+    LossCallback losses = losses();
     assertInstanceOf(LeaseException.class, failure(losses.acquire(lease)));
     assertFalse(lease.checkLease());
     reconnectAndUse(LEFT);
@@ -222,7 +222,7 @@ public abstract class LeaseContract {
   @Test
   public void a_release_without_an_answer_is_no_success() {
     Lease lease = left("a");
-    Losses losses = losses();
+    LossCallback losses = losses();
     assertTrue(result(losses.acquire(lease)));
     harness().cutOff(LEFT);
     assertFalse(resultOrFalse(lease.release().toCompletableFuture()), "nobody can have confirmed it");
@@ -280,26 +280,26 @@ public abstract class LeaseContract {
 
   @Test
   public void two_owners_never_hold_it_at_once() throws InterruptedException {
-    Possessions possessions = new Possessions();
+    HoldingIntervals intervals = new HoldingIntervals();
     ExecutorService threads = Executors.newFixedThreadPool(2, this::daemon);
     try {
-      Future<?> one = threads.submit(() -> contend(LEFT, "a", possessions));
-      Future<?> other = threads.submit(() -> contend(RIGHT, "b", possessions));
+      Future<?> one = threads.submit(() -> contend(LEFT, "a", intervals));
+      Future<?> other = threads.submit(() -> contend(RIGHT, "b", intervals));
       value(one);
       value(other);
     } finally {
       threads.shutdownNow();
     }
-    possessions.overlap().ifPresent(overlap -> fail(overlap));
-    assertTrue(possessions.count("a") > 0 && possessions.count("b") > 0, "one never had it");
+    intervals.overlap().ifPresent(overlap -> fail(overlap));
+    assertTrue(intervals.count("a") > 0 && intervals.count("b") > 0, "one never had it");
   }
 
   /** Acquires the lease repeatedly and holds it briefly. In some rounds the holder is cut off. */
-  private void contend(Side side, String owner, Possessions possessions) {
+  private void contend(Side side, String owner, HoldingIntervals intervals) {
     Lease lease = harness().lease(side, name, owner);
     for (int round = 0; round < rounds(); round++) {
-      Losses losses = acquireEventually(lease);
-      Possessions.Observed observed = possessions.observe(owner);
+      LossCallback losses = acquireEventually(lease);
+      HoldingIntervals.Observed observed = intervals.observe(owner);
       if (round % (rounds() / 2 + 1) == rounds() / 3) {
         harness().cutOff(side);
         hold(lease, observed, harness().timeToLive().multipliedBy(2));
@@ -312,7 +312,7 @@ public abstract class LeaseContract {
     }
   }
 
-  private static void hold(Lease lease, Possessions.Observed observed, Duration time) {
+  private static void hold(Lease lease, HoldingIntervals.Observed observed, Duration time) {
     long end = System.nanoTime() + time.toNanos();
     while (observed.check(lease) && System.nanoTime() < end) {
       pause();
@@ -330,8 +330,8 @@ public abstract class LeaseContract {
     return harness().lease(RIGHT, name, owner);
   }
 
-  private Losses losses() {
-    Losses losses = new Losses();
+  private LossCallback losses() {
+    LossCallback losses = new LossCallback();
     synchronized (allLosses) {
       allLosses.add(losses);
     }
@@ -343,8 +343,8 @@ public abstract class LeaseContract {
   }
 
   /** Retries until the lease is acquired, and returns the loss callback of that acquisition. */
-  private Losses acquireEventually(Lease lease) {
-    Losses[] latest = {losses()};
+  private LossCallback acquireEventually(Lease lease) {
+    LossCallback[] latest = {losses()};
     until(
         "it is acquired",
         () -> {

@@ -49,7 +49,7 @@ final class CheckVerbs {
       if (!run.stage.await(() -> run.stage.isConverged(all), Cluster.ELECTION_LIMIT)) {
         throw new AssertionError("the members do not converge");
       }
-      run.takeTold();
+      run.drainTrace();
     };
   }
 

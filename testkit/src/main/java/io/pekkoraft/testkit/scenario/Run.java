@@ -111,7 +111,7 @@ final class Run {
   }
 
   /** Returns the trace lines since the previous call. */
-  List<String> takeTold() {
+  List<String> drainTrace() {
     tellTransfers();
     List<String> lines = told;
     told = new ArrayList<>();

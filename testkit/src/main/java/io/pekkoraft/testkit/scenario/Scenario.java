@@ -203,7 +203,7 @@ public final class Scenario {
       } catch (ScenarioFailure e) {
         failure = new ScenarioFailure(e.getMessage() + "\n" + stage.report("trace", file), e);
       }
-      run.takeTold().forEach(told -> out.append(TRACE).append(' ').append(told).append('\n'));
+      run.drainTrace().forEach(told -> out.append(TRACE).append(' ').append(told).append('\n'));
     }
     out.setLength(out.length() - 1); // the last line ends as it did
     return new ScenarioResult(out.toString(), failure);

@@ -173,7 +173,7 @@ public final class DiskChecks {
   }
 
   /** Returns the log as it was last read, or null if it was never read. */
-  public @Nullable DurableLog lastLook(Machine machine) {
+  public @Nullable DurableLog lastRead(Machine machine) {
     return logs.get(machine.name());
   }
 

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The ports of a {@link NodeUnderTest}. They only record the member's requests, which the test then answers.
  */
-public final class HandMovedPorts implements NodePorts, NodeObserver {
+public final class ManualPorts implements NodePorts, NodeObserver {
 
   public record Write(long ticket, LogBatch batch) {}
 
@@ -47,7 +47,7 @@ public final class HandMovedPorts implements NodePorts, NodeObserver {
   private @Nullable Leadership leadership;
   private long nowNanos;
 
-  public HandMovedPorts(RandomGenerator random) {
+  public ManualPorts(RandomGenerator random) {
     this.random = random;
   }
 

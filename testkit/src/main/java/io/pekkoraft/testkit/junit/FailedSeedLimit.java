@@ -10,8 +10,8 @@ import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 /**
  * Skips the remaining seeds of a test after several have failed. One bug usually fails all seeds, and each failure prints a long report.
  */
-final class EnoughFailed implements ExecutionCondition, AfterTestExecutionCallback {
-  private static final Namespace NAMESPACE = Namespace.create(EnoughFailed.class);
+final class FailedSeedLimit implements ExecutionCondition, AfterTestExecutionCallback {
+  private static final Namespace NAMESPACE = Namespace.create(FailedSeedLimit.class);
   private static final int ENOUGH = 3;
 
   @Override

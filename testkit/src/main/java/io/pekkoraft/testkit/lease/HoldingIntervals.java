@@ -9,11 +9,11 @@ import org.apache.pekko.coordination.lease.javadsl.Lease;
 /**
  * Records the intervals in which owners certainly held a lease, to detect overlaps. An interval lasts from the end of an acquisition's first successful check to the start of its last one. A delayed thread can only shorten an interval, so there are no false alarms.
  */
-final class Possessions {
-  private final List<Possession> all = new ArrayList<>();
+final class HoldingIntervals {
+  private final List<Interval> all = new ArrayList<>();
 
-  private record Possession(String owner, long fromNanos, long toNanos) {
-    private static Possession later(Possession one, Possession other) {
+  private record Interval(String owner, long fromNanos, long toNanos) {
+    private static Interval later(Interval one, Interval other) {
       return one.toNanos >= other.toNanos ? one : other;
     }
   }
@@ -45,7 +45,7 @@ final class Possessions {
     /** Records the interval. Call this before releasing the lease, or after a failed check. */
     void end() {
       if (seen && to > from) {
-        add(new Possession(owner, from, to));
+        add(new Interval(owner, from, to));
       }
     }
   }
@@ -54,20 +54,20 @@ final class Possessions {
     return new Observed(owner);
   }
 
-  private synchronized void add(Possession possession) {
-    all.add(possession);
+  private synchronized void add(Interval interval) {
+    all.add(interval);
   }
 
   synchronized long count(String owner) {
-    return all.stream().filter(possession -> possession.owner.equals(owner)).count();
+    return all.stream().filter(interval -> interval.owner.equals(owner)).count();
   }
 
   /** Returns a description of the first overlap between two owners, if there is one. */
   synchronized Optional<String> overlap() {
-    all.sort(Comparator.comparingLong(Possession::fromNanos));
+    all.sort(Comparator.comparingLong(Interval::fromNanos));
     for (int i = 1; i < all.size(); i++) {
-      Possession latest = all.subList(0, i).stream().reduce(Possession::later).orElseThrow();
-      Possession next = all.get(i);
+      Interval latest = all.subList(0, i).stream().reduce(Interval::later).orElseThrow();
+      Interval next = all.get(i);
       if (next.fromNanos < latest.toNanos && !next.owner.equals(latest.owner)) {
         long micros = (Math.min(latest.toNanos, next.toNanos) - next.fromNanos) / 1000;
         return Optional.of(

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
 
 /** The lease-lost callback of one acquisition. It counts its calls, and detects premature ones. */
-final class Losses implements Consumer<Optional<Throwable>> {
+final class LossCallback implements Consumer<Optional<Throwable>> {
   private static final long STAGE_KNOWN_WITHIN_SECONDS = 2;
 
   private final CompletableFuture<CompletionStage<Boolean>> acquisition = new CompletableFuture<>();
