@@ -713,7 +713,7 @@ public final class Cluster extends MessagesInHand {
   /** Makes the member's disk {@code factor} times slower, until its process ends. */
   public void slowDisk(String name, int factor) {
     if (factor < 1) {
-      throw new IllegalArgumentException("a slow disk takes 1 time as long or more: " + factor);
+      throw new IllegalArgumentException("the slowdown factor must be at least 1, not " + factor);
     }
     member(name).running().storage().slowDisk(factor, Long.MAX_VALUE);
   }

@@ -121,8 +121,8 @@ public final class Determinism {
   private static List<byte[]> requireNonEmpty(List<byte[]> commands) {
     if (commands.isEmpty()) {
       throw new IllegalArgumentException(
-          "without commands nothing is checked: give some hundreds that lead the state through all"
-              + " that it has, generated from a random generator with a fixed seed, say");
+          "without commands nothing is checked: give some hundreds of commands that exercise the"
+              + " whole state machine, for example from a random generator with a fixed seed");
     }
     return commands;
   }

@@ -108,7 +108,7 @@ public final class NodeUnderTest {
    */
   public NodeUnderTest put(LogBatch batch) {
     if (runtime != null) {
-      throw new IllegalStateException("a runs: what it writes is durable by persist()");
+      throw new IllegalStateException("a is running: use persist() to make its writes durable");
     }
     disk.add(batch);
     return this;

@@ -88,7 +88,7 @@ public final class Operation implements ClientRequest {
     if (outcome instanceof Outcome.Committed committed) {
       return committed;
     }
-    throw new IllegalStateException("it has no result, for it was not committed: " + this);
+    throw new IllegalStateException("the command has no result, because it was not committed: " + this);
   }
 
   @InternalApi

@@ -109,7 +109,7 @@ public final class Pictures {
         }
         throw again;
       }
-      throw new IllegalStateException("what failed did not fail again: not the same run", failure);
+      throw new IllegalStateException("the run is not deterministic: it failed, but passed when repeated", failure);
     }
   }
 

@@ -330,7 +330,7 @@ public final class RaftTestKit {
    */
   public RaftTestKit comparedEvery(int entries) {
     if (entries < 1) {
-      throw new IllegalArgumentException("states are compared every 1 entry or more: " + entries);
+      throw new IllegalArgumentException("the number of entries must be at least 1, not " + entries);
     }
     RaftTestKit copy = copy();
     copy.comparedEvery = entries;

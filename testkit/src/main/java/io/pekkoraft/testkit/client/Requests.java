@@ -72,7 +72,7 @@ public final class Requests {
           answerAll();
         }
         if (System.nanoTime() - end > 0) {
-          throw new AssertionError("it still waited after " + limit.toMillis() + " ms");
+          throw new AssertionError("the blocking code did not finish within " + limit.toMillis() + " ms");
         }
       }
       return task.get(0, TimeUnit.SECONDS);
@@ -89,7 +89,7 @@ public final class Requests {
   }
 
   private static Error failed(@Nullable Throwable cause) {
-    return cause instanceof Error error ? error : new AssertionError("it failed: " + cause, cause);
+    return cause instanceof Error error ? error : new AssertionError("the blocking code failed: " + cause, cause);
   }
 
   private void answerAll() {

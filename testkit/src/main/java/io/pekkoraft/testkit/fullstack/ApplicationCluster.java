@@ -175,7 +175,7 @@ public final class ApplicationCluster implements AutoCloseable {
     List<T> result = new ArrayList<>(1);
     machine.run(() -> result.add(code.apply(system)));
     if (result.isEmpty()) {
-      throw new IllegalStateException(name + " is paused, or its power went");
+      throw new IllegalStateException(name + " is paused, or has lost power");
     }
     return result.get(0);
   }

@@ -388,7 +388,7 @@ public final class Network {
       arrivals.forEach(listener -> listener.accept(flight, message));
       boot.serializer().deliver(flight.parcel(), message);
     } catch (RuntimeException notReadable) {
-      world.problem("what arrived cannot be read: " + flight, notReadable);
+      world.problem("a received message cannot be deserialized: " + flight, notReadable);
     }
   }
 }

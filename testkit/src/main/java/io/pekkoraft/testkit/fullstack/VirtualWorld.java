@@ -122,7 +122,7 @@ public final class VirtualWorld {
   public Machine add(String name, String systemName) {
     Machine machine = new Machine(this, name, systemName, random.split());
     if (machines.putIfAbsent(name, machine) != null) {
-      throw new IllegalArgumentException("there is a machine " + name);
+      throw new IllegalArgumentException("there is already a machine " + name);
     }
     addresses.put(machine.address(), machine);
     listener.added(machine);

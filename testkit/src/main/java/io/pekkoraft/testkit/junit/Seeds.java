@@ -33,7 +33,7 @@ final class Seeds {
       return value == null ? null : Long.valueOf(value.strip());
     } catch (NumberFormatException e) {
       throw new ExtensionConfigurationException(
-          "-D" + name + "=" + value + " is no number; a failed test printed it as -Draft.seed=17",
+          "-D" + name + "=" + value + " is not a number; an example is -Draft.seed=17",
           e);
     }
   }

@@ -119,7 +119,7 @@ public abstract class LeaseContract {
       LossCallback losses = losses();
       assertFalse(result(losses.acquire(other)));
       assertFalse(other.checkLease());
-      assertEquals(0, losses.calls(), "told of the loss of what was refused");
+      assertEquals(0, losses.calls(), "leaseLost was called after a refused acquisition");
     }
     assertTrue(left("a").checkLease());
   }
@@ -143,7 +143,7 @@ public abstract class LeaseContract {
     assertFalse(lease.checkLease());
     assertTrue(acquire(right("b")));
     assertFalse(acquire(lease));
-    assertEquals(0, losses.calls(), "told of a loss after a release");
+    assertEquals(0, losses.calls(), "leaseLost was called after a release");
   }
 
   @Test
@@ -165,7 +165,7 @@ public abstract class LeaseContract {
     assertTrue(result(losses.acquire(left("a"))));
     harness().cutOff(LEFT);
     acquireEventually(right("b"));
-    assertFalse(left("a").checkLease(), "two hold it");
+    assertFalse(left("a").checkLease(), "two owners hold the lease");
     until("the holder is told", () -> losses.calls() > 0);
     reconnectAndUse(LEFT);
     assertFalse(left("a").checkLease());
@@ -225,7 +225,7 @@ public abstract class LeaseContract {
     LossCallback losses = losses();
     assertTrue(result(losses.acquire(lease)));
     harness().cutOff(LEFT);
-    assertFalse(resultOrFalse(lease.release().toCompletableFuture()), "nobody can have confirmed it");
+    assertFalse(resultOrFalse(lease.release().toCompletableFuture()), "the release succeeded without a backend");
     acquireEventually(right("b"));
     assertFalse(lease.checkLease());
     reconnectAndUse(LEFT);
@@ -291,7 +291,7 @@ public abstract class LeaseContract {
       threads.shutdownNow();
     }
     intervals.overlap().ifPresent(overlap -> fail(overlap));
-    assertTrue(intervals.count("a") > 0 && intervals.count("b") > 0, "one never had it");
+    assertTrue(intervals.count("a") > 0 && intervals.count("b") > 0, "one owner never held the lease");
   }
 
   /** Acquires the lease repeatedly and holds it briefly. In some rounds the holder is cut off. */
@@ -368,9 +368,9 @@ public abstract class LeaseContract {
     try {
       return operation.get(patience().toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {
-      throw new AssertionError("the backend can be reached", e.getCause());
+      throw new AssertionError("the operation failed although the backend is reachable", e.getCause());
     } catch (InterruptedException | TimeoutException e) {
-      throw new AssertionError("no end of an operation", e);
+      throw new AssertionError("the operation did not complete in time", e);
     }
   }
 
@@ -381,18 +381,18 @@ public abstract class LeaseContract {
     } catch (ExecutionException e) {
       return false;
     } catch (InterruptedException | TimeoutException e) {
-      throw new AssertionError("no end of an operation", e);
+      throw new AssertionError("the operation did not complete in time", e);
     }
   }
 
   private Throwable failure(CompletableFuture<Boolean> operation) {
     try {
       boolean result = operation.get(patience().toMillis(), TimeUnit.MILLISECONDS);
-      throw new AssertionError("nobody can know, but the answer was " + result);
+      throw new AssertionError("the operation must fail without a backend, but returned " + result);
     } catch (ExecutionException e) {
       return e.getCause() == null ? e : e.getCause();
     } catch (InterruptedException | TimeoutException e) {
-      throw new AssertionError("no end of an operation", e);
+      throw new AssertionError("the operation did not complete in time", e);
     }
   }
 
@@ -402,7 +402,7 @@ public abstract class LeaseContract {
     } catch (ExecutionException e) {
       throw new AssertionError(e.getCause());
     } catch (TimeoutException e) {
-      throw new AssertionError("no end", e);
+      throw new AssertionError("the task did not complete in time", e);
     }
   }
 
