@@ -70,7 +70,8 @@ public final class Determinism {
   private final List<byte[]> states = new ArrayList<>();
 
   /** The protocol state of each instance. It holds the timers, which are part of the state. */
-  private final IdentityHashMap<StateMachine, ProtocolState> protocolState = new IdentityHashMap<>();
+  private final IdentityHashMap<StateMachine, ProtocolState> protocolState =
+      new IdentityHashMap<>();
 
   /** The serialized protocol state of the first instance after each command. */
   private final List<byte[]> protocolSnapshots = new ArrayList<>();
@@ -109,7 +110,8 @@ public final class Determinism {
    */
   public static void checkInOtherProcess(
       Class<? extends StateMachine> type, List<byte[]> commands) {
-    Determinism run = new Determinism(() -> OtherProcess.newInstance(type), requireNonEmpty(commands));
+    Determinism run =
+        new Determinism(() -> OtherProcess.newInstance(type), requireNonEmpty(commands));
     List<byte[]> here = run.resultsAndStates();
     List<byte[]> there = OtherProcess.run(type, commands);
     for (int i = 0; i < commands.size(); i++) {
@@ -164,7 +166,8 @@ public final class Determinism {
       states.add(state);
       byte[] second = apply(other, i);
       assertSame(i, "the result of a second instance, in turns with the first", kept, second);
-      assertSame(i, "the state of a second instance, in turns with the first", state, state(other, i));
+      assertSame(
+          i, "the state of a second instance, in turns with the first", state, state(other, i));
       assertSame(i, "the result, looked at after another command", kept, first);
     }
   }
@@ -238,7 +241,8 @@ public final class Determinism {
       apply(machine, i);
       boolean isLast = i == commands.size() - 1;
       if (captured != null && (i == at + step || isLast)) {
-        assertSame(at, "what was captured there, written later,", states.get(at), written(captured, at));
+        assertSame(
+            at, "what was captured there, written later,", states.get(at), written(captured, at));
         captured = null;
       }
       if (captured == null && !isLast) {

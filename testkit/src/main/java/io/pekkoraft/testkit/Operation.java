@@ -88,7 +88,8 @@ public final class Operation implements ClientRequest {
     if (outcome instanceof Outcome.Committed committed) {
       return committed;
     }
-    throw new IllegalStateException("the command has no result, because it was not committed: " + this);
+    throw new IllegalStateException(
+        "the command has no result, because it was not committed: " + this);
   }
 
   @InternalApi
@@ -109,7 +110,9 @@ public final class Operation implements ClientRequest {
         && !(outcome instanceof Outcome.Indeterminate);
   }
 
-  /** Times the request out. In production, the request queue does this independently of the member. */
+  /**
+   * Times the request out. In production, the request queue does this independently of the member.
+   */
   @InternalApi
   public void deadline(Duration after) {
     complete(

@@ -109,7 +109,8 @@ public final class Pictures {
         }
         throw again;
       }
-      throw new IllegalStateException("the run is not deterministic: it failed, but passed when repeated", failure);
+      throw new IllegalStateException(
+          "the run is not deterministic: it failed, but passed when repeated", failure);
     }
   }
 

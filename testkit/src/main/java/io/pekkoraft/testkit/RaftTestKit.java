@@ -299,7 +299,8 @@ public final class RaftTestKit {
   }
 
   /**
-   * Returns a copy that accepts a {@link Replicated} state that changes when it is serialized and deserialized. Use it if the handlers cannot notice the difference.
+   * Returns a copy that accepts a {@link Replicated} state that changes when it is serialized and
+   * deserialized. Use it if the handlers cannot notice the difference.
    *
    * @throws IllegalStateException if this kit runs no replicated state
    */
@@ -330,7 +331,8 @@ public final class RaftTestKit {
    */
   public RaftTestKit comparedEvery(int entries) {
     if (entries < 1) {
-      throw new IllegalArgumentException("the number of entries must be at least 1, not " + entries);
+      throw new IllegalArgumentException(
+          "the number of entries must be at least 1, not " + entries);
     }
     RaftTestKit copy = copy();
     copy.comparedEvery = entries;

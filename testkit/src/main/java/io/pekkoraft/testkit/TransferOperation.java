@@ -46,7 +46,10 @@ public final class TransferOperation {
     }
   }
 
-  /** Times the transfer out. In production, the group's handle does this independently of the member. */
+  /**
+   * Times the transfer out. In production, the group's handle does this independently of the
+   * member.
+   */
   @InternalApi
   public void deadline() {
     ended(new TransferOutcome.Aborted("no answer in time"));

@@ -15,7 +15,8 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes requests from real threads to a simulation. A request from another thread is queued until the simulation thread takes it.
+ * Passes requests from real threads to a simulation. A request from another thread is queued until
+ * the simulation thread takes it.
  */
 public final class Requests {
   private static final long POLL_MILLIS = 2;
@@ -53,7 +54,8 @@ public final class Requests {
   }
 
   /**
-   * Runs blocking code on a new thread, and meanwhile serves the requests of other threads. Virtual time passes only while a request is pending.
+   * Runs blocking code on a new thread, and meanwhile serves the requests of other threads. Virtual
+   * time passes only while a request is pending.
    *
    * @param limit the timeout, in real time
    */
@@ -72,7 +74,8 @@ public final class Requests {
           answerAll();
         }
         if (System.nanoTime() - end > 0) {
-          throw new AssertionError("the blocking code did not finish within " + limit.toMillis() + " ms");
+          throw new AssertionError(
+              "the blocking code did not finish within " + limit.toMillis() + " ms");
         }
       }
       return task.get(0, TimeUnit.SECONDS);
@@ -89,7 +92,9 @@ public final class Requests {
   }
 
   private static Error failed(@Nullable Throwable cause) {
-    return cause instanceof Error error ? error : new AssertionError("the blocking code failed: " + cause, cause);
+    return cause instanceof Error error
+        ? error
+        : new AssertionError("the blocking code failed: " + cause, cause);
   }
 
   private void answerAll() {

@@ -14,7 +14,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongPredicate;
 
 /**
- * Sends the production client's requests to one simulated member. The channel outlives crashes: while the member is down, requests time out.
+ * Sends the production client's requests to one simulated member. The channel outlives crashes:
+ * while the member is down, requests time out.
  */
 record SimulatedChannel(Simulator simulation, SimulatedMember node) implements RequestChannel {
 

@@ -36,7 +36,8 @@ import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The application's handle to a simulated member. Requests are processed while virtual time passes, and their stages complete on the simulation thread.
+ * The application's handle to a simulated member. Requests are processed while virtual time passes,
+ * and their stages complete on the simulation thread.
  */
 public final class SimulatedGroup implements RaftGroup, SimulationListener {
   private final Simulator simulation;

@@ -10,7 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Wraps a production session for a simulation. It passes each call to the simulation thread, and checks each outcome against the command's actual effect.
+ * Wraps a production session for a simulation. It passes each call to the simulation thread, and
+ * checks each outcome against the command's actual effect.
  */
 final class VirtualSession implements RaftSession {
   private final Simulator simulation;

@@ -11,7 +11,9 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /**
- * Models which data on a disk survives a power loss. It guarantees no more than POSIX does: any subset of the unflushed sectors and directory entries may survive. The caller identifies files by numbers of its choice. This class is not thread-safe.
+ * Models which data on a disk survives a power loss. It guarantees no more than POSIX does: any
+ * subset of the unflushed sectors and directory entries may survive. The caller identifies files by
+ * numbers of its choice. This class is not thread-safe.
  */
 public final class DiskModel {
   /** The number of bytes that a disk writes atomically. */

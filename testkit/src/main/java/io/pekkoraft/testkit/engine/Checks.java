@@ -24,8 +24,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The interface between a {@link Simulator} and its invariants. The simulator reports events, and can query facts about the run. Any event may throw an {@link InvariantViolation}. The package {@code
- * invariant} has the implementation.
+ * The interface between a {@link Simulator} and its invariants. The simulator reports events, and
+ * can query facts about the run. Any event may throw an {@link InvariantViolation}. The package
+ * {@code invariant} has the implementation.
  */
 public interface Checks {
 

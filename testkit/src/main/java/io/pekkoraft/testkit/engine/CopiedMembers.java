@@ -8,7 +8,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Members whose data directory was copied to another machine, where a second process runs with the same id. Each sender is routed to one of the two processes.
+ * Members whose data directory was copied to another machine, where a second process runs with the
+ * same id. Each sender is routed to one of the two processes.
  */
 public final class CopiedMembers {
   private final Simulator simulation;

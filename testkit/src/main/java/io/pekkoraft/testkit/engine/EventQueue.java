@@ -9,8 +9,10 @@ public final class EventQueue {
   /**
    * A scheduled event.
    *
-   * @param node the member that handles the event, or null for a {@link Runnable} that runs outside all processes
-   * @param bootId the boot id of the target process, or {@link #ANY_BOOT} for an event that survives a restart, such as a message
+   * @param node the member that handles the event, or null for a {@link Runnable} that runs outside
+   *     all processes
+   * @param bootId the boot id of the target process, or {@link #ANY_BOOT} for an event that
+   *     survives a restart, such as a message
    * @param what a {@link io.pekkoraft.message.NodeCommand}, or a {@link Runnable}
    * @param wire the connection that delivers the event, if any
    */

@@ -17,7 +17,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's durable data, which is exactly the data that would survive a crash now. Besides the batches, this class keeps the hard state and the log that result from them. It computes those independently of the member's recovery code, so that the two can be compared.
+ * A member's durable data, which is exactly the data that would survive a crash now. Besides the
+ * batches, this class keeps the hard state and the log that result from them. It computes those
+ * independently of the member's recovery code, so that the two can be compared.
  */
 public final class SimulatedDisk {
   private final Founded founded;
@@ -139,7 +141,8 @@ public final class SimulatedDisk {
   // --- steps of compaction; a crash may occur between any two
 
   /**
-   * Stores a snapshot's descriptor. Recovery then starts from that snapshot and skips the batches that it replaces, except for the newest batch.
+   * Stores a snapshot's descriptor. Recovery then starts from that snapshot and skips the batches
+   * that it replaces, except for the newest batch.
    *
    * @return false if the stored snapshot is at least as new
    */
@@ -181,7 +184,10 @@ public final class SimulatedDisk {
     files.keySet().removeIf(file -> indexOf(file) < kept && !needed.contains(indexOf(file)));
   }
 
-  /** Returns the entries from an index on, or none if they were deleted. The first two entries may exceed the size limit. */
+  /**
+   * Returns the entries from an index on, or none if they were deleted. The first two entries may
+   * exceed the size limit.
+   */
   public List<LogEntry> readLog(long firstIndex, long maxBytes) {
     List<LogEntry> read = new ArrayList<>();
     long bytes = 0;

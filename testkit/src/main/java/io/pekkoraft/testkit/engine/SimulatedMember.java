@@ -30,7 +30,8 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member on its simulated machine. The disk and the clock survive a crash. The process, with the production role and the state machine, does not.
+ * A member on its simulated machine. The disk and the clock survive a crash. The process, with the
+ * production role and the state machine, does not.
  */
 public final class SimulatedMember {
   private final Simulator simulation;
@@ -114,7 +115,10 @@ public final class SimulatedMember {
         || ((damaged || knowsItsLoss) && incarnation == incarnation());
   }
 
-  /** Returns the disk that backs this member's votes and acknowledgements in the given configuration. This may be a lost disk, whose earlier acknowledgements still count. */
+  /**
+   * Returns the disk that backs this member's votes and acknowledgements in the given
+   * configuration. This may be a lost disk, whose earlier acknowledgements still count.
+   */
   public SimulatedDisk promised(Configuration members) {
     Member known = members.member(id());
     SimulatedDisk former = lost.get(known == null ? incarnation() : known.incarnation());
@@ -312,7 +316,10 @@ public final class SimulatedMember {
     resume(0);
   }
 
-  /** Resumes the process. Overdue timers fire at once, but messages that arrived during the pause are handled only after the given delay. */
+  /**
+   * Resumes the process. Overdue timers fire at once, but messages that arrived during the pause
+   * are handled only after the given delay.
+   */
   public void resume(long untilReadNanos) {
     if (!paused) {
       return;

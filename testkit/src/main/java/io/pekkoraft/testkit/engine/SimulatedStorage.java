@@ -15,7 +15,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Performs one process's I/O on its {@link SimulatedDisk}: recovery, log writes, compaction and snapshot transfers. It adds latency and the faults that a test injects.
+ * Performs one process's I/O on its {@link SimulatedDisk}: recovery, log writes, compaction and
+ * snapshot transfers. It adds latency and the faults that a test injects.
  */
 public final class SimulatedStorage {
   private final Simulator simulation;

@@ -57,7 +57,8 @@ public final class SimulatedTimers {
   }
 
   /**
-   * Fires the election timer now, even if the member has just heard from a leader. The clock jumps ahead only until the role changes, so the election itself uses the correct time.
+   * Fires the election timer now, even if the member has just heard from a leader. The clock jumps
+   * ahead only until the role changes, so the election itself uses the correct time.
    */
   public void fireElectionTimer() {
     if (!timers.containsKey(Timeout.ELECTION)) {

@@ -17,7 +17,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The production transport of one {@link SimulatedProcess}, on the simulated network. This class does not use the run's random generator.
+ * The production transport of one {@link SimulatedProcess}, on the simulated network. This class
+ * does not use the run's random generator.
  */
 public final class SimulatedTransport implements Wires.Owner, TcpTransport.Surroundings {
   /** This limit is low, so that a slow link sometimes drops messages. */
@@ -28,7 +29,9 @@ public final class SimulatedTransport implements Wires.Owner, TcpTransport.Surro
   private static final byte[] NO_BYTES = {};
   private static final Pieces NOTHING = Pieces.of(NO_BYTES);
 
-  /** An internal task of the connections. It does not reach a role, and is not counted as an event. */
+  /**
+   * An internal task of the connections. It does not reach a role, and is not counted as an event.
+   */
   record ConnectionTask(Runnable task) implements Runnable {
     @Override
     public void run() {

@@ -14,7 +14,8 @@ import io.pekkoraft.testkit.Operation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Observes the events of a {@link Simulator}, on the simulation thread. A listener must not change the run.
+ * Observes the events of a {@link Simulator}, on the simulation thread. A listener must not change
+ * the run.
  */
 public interface SimulationListener {
 

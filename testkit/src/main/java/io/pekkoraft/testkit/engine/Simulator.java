@@ -23,7 +23,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a whole group on one thread and on virtual time. The production roles use a simulated network, simulated disks and simulated clocks. The same seed gives exactly the same run, and the {@link Checks} run after every event.
+ * Runs a whole group on one thread and on virtual time. The production roles use a simulated
+ * network, simulated disks and simulated clocks. The same seed gives exactly the same run, and the
+ * {@link Checks} run after every event.
  */
 public final class Simulator {
   private static final int TRACE_LINES = 120;

@@ -8,7 +8,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The optional settings of a {@link Simulator}: the transport, the settings and versions of individual members, and the speed of disks and state machines.
+ * The optional settings of a {@link Simulator}: the transport, the settings and versions of
+ * individual members, and the speed of disks and state machines.
  */
 public final class SimulatorOptions {
   private final RandomGenerator random;
@@ -58,7 +59,8 @@ public final class SimulatorOptions {
   }
 
   /**
-   * Gives each member its own settings at each start. The heartbeat interval and the election timeout may vary, but no timeout may exceed that of {@link Simulator#settings}.
+   * Gives each member its own settings at each start. The heartbeat interval and the election
+   * timeout may vary, but no timeout may exceed that of {@link Simulator#settings}.
    */
   public void giveSettings(Function<SimulatedMember, NodeSettings> atNextStart) {
     settingsAtNextStart = atNextStart;
@@ -75,7 +77,8 @@ public final class SimulatorOptions {
   }
 
   /**
-   * Simulates mixed versions by choosing a member's features at each start. A message is dropped if it uses a feature that its receiver lacks.
+   * Simulates mixed versions by choosing a member's features at each start. A message is dropped if
+   * it uses a feature that its receiver lacks.
    */
   public void giveFeatures(ToLongFunction<SimulatedMember> atNextStart) {
     featuresAtNextStart = atNextStart;

@@ -28,7 +28,10 @@ public record Weather(
   /** Nothing arrives, as when a queue overflows. */
   public static final Weather LOST = new Weather(1, 0, false, NANOS_PER_MS / 2, NANOS_PER_MS, 0, 0);
 
-  /** Returns random conditions: up to 30% loss, up to 50% duplicates, and delays of up to 400 ms with outliers of up to 10 s. */
+  /**
+   * Returns random conditions: up to 30% loss, up to 50% duplicates, and delays of up to 400 ms
+   * with outliers of up to 10 s.
+   */
   public static Weather any(SplittableRandom random) {
     double drop = random.nextInt(3) == 0 ? random.nextDouble() * 0.3 : 0;
     double duplicate = random.nextInt(3) == 0 ? random.nextDouble() * 0.5 : 0;

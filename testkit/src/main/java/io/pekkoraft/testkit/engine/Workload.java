@@ -135,7 +135,8 @@ public final class Workload {
       return text;
     }
     long hash = ChainHash.xxh64(command, 0, command.length, 0);
-    return "%s... (%d B, hash %016x)".formatted(text.substring(0, MAX_DESCRIPTION_LENGTH), command.length, hash);
+    return "%s... (%d B, hash %016x)"
+        .formatted(text.substring(0, MAX_DESCRIPTION_LENGTH), command.length, hash);
   }
 
   /** Sets the version of a member's hashed state, from its next start on. */

@@ -12,7 +12,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes logs to the disks of members that are down, as if earlier leaders had replicated them. As in Raft, all members must get the same entry for the same index and term.
+ * Writes logs to the disks of members that are down, as if earlier leaders had replicated them. As
+ * in Raft, all members must get the same entry for the same index and term.
  */
 public final class WrittenLogs {
   private final Simulator simulation;

@@ -18,7 +18,9 @@ final class ClockFaults {
     return world.name(member) + " by up to " + upTo / NANOS_PER_MS + " ms";
   }
 
-  /** Stops a clock, as on a suspended VM. Applies only to runs that exceed the drift bound anyway. */
+  /**
+   * Stops a clock, as on a suspended VM. Applies only to runs that exceed the drift bound anyway.
+   */
   static @Nullable String stopClock(World world, SplittableRandom random) {
     int member = world.victim(random);
     if (!world.stopClock(member)) {

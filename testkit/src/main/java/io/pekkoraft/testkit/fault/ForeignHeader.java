@@ -76,7 +76,10 @@ public enum ForeignHeader {
     return new Envelope(of(sent.header(), stranger), sent.message());
   }
 
-  /** Returns a copy with this kind of header and a much higher term, so that accepting it has a visible effect. */
+  /**
+   * Returns a copy with this kind of header and a much higher term, so that accepting it has a
+   * visible effect.
+   */
   public Envelope later(Envelope sent, long stranger) {
     PeerMessage message = sent.message();
     return new Envelope(

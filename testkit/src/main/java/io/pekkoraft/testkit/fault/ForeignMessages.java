@@ -83,7 +83,8 @@ final class ForeignMessages {
   }
 
   /**
-   * Delivers messages from a non-member. A vote request is replaced by a pre-vote request, because members process vote requests from any sender.
+   * Delivers messages from a non-member. A vote request is replaced by a pre-vote request, because
+   * members process vote requests from any sender.
    */
   static @Nullable String nonMember(World world, SplittableRandom random) {
     return deliver(
@@ -104,7 +105,8 @@ final class ForeignMessages {
   }
 
   /**
-   * Delivers either messages with a term beyond the limit, which would block the group forever, or vote requests with a very high but valid term and an empty log.
+   * Delivers either messages with a term beyond the limit, which would block the group forever, or
+   * vote requests with a very high but valid term and an empty log.
    */
   static @Nullable String termBomb(World world, SplittableRandom random) {
     boolean absurd = random.nextBoolean();

@@ -290,7 +290,8 @@ final class NetworkFaults {
   // --- cuts combined with load
 
   /**
-   * Isolates a leader in a minority and sends it many commands, which it appends but cannot commit. When the network heals, the new leader may crash.
+   * Isolates a leader in a minority and sends it many commands, which it appends but cannot commit.
+   * When the network heals, the new leader may crash.
    */
   static String strand(World world, SplittableRandom random) {
     int leader = world.victim(random);

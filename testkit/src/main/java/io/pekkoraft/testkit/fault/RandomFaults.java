@@ -10,9 +10,11 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * Injects random faults of processes, disks and the network for a period, and then ends them all. Each run enables only a random subset of the kinds, so that those kinds occur often.
+ * Injects random faults of processes, disks and the network for a period, and then ends them all.
+ * Each run enables only a random subset of the kinds, so that those kinds occur often.
  *
- * <p>The faults work with any state machine. Kinds that depend on the meaning of commands, or that disable a member permanently, are left to the random test's {@code Plan}.
+ * <p>The faults work with any state machine. Kinds that depend on the meaning of commands, or that
+ * disable a member permanently, are left to the random test's {@code Plan}.
  */
 public final class RandomFaults {
   private static final Set<StepKind> KINDS = kinds();

@@ -4,7 +4,8 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The kinds of steps in a random run: requests of clients and operators, and faults. Each kind has its own counter.
+ * The kinds of steps in a random run: requests of clients and operators, and faults. Each kind has
+ * its own counter.
  */
 public enum StepKind {
   COMMANDS(ClientFaults::commands),

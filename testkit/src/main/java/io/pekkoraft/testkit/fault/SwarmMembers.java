@@ -16,7 +16,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes the membership during a random run: operators request new configurations, and members that lost their disks are readmitted. This class also decides which members may lose their disks, so that a majority remains in the current configuration and in every requested one.
+ * Changes the membership during a random run: operators request new configurations, and members
+ * that lost their disks are readmitted. This class also decides which members may lose their disks,
+ * so that a majority remains in the current configuration and in every requested one.
  */
 public final class SwarmMembers {
   private static final int MOST_MACHINES = 8;
@@ -152,7 +154,9 @@ public final class SwarmMembers {
     returning.put(node.index(), node);
   }
 
-  /** Imitates automatic readmission: wipes members with damaged logs, and adds them as voters again. */
+  /**
+   * Imitates automatic readmission: wipes members with damaged logs, and adds them as voters again.
+   */
   private void readmitAgain() {
     for (SimulatedMember node : simulation.nodes()) {
       boolean lost = node.isDamaged() || node.knowsItsLoss();

@@ -52,7 +52,9 @@ public record SwarmSetup(
     return new SwarmSetup(settings, drift, codec, disk, apply, differ, ownTransport, random);
   }
 
-  /** Chooses the number of witnesses. A separate generator leaves the seed's other choices intact. */
+  /**
+   * Chooses the number of witnesses. A separate generator leaves the seed's other choices intact.
+   */
   public static int witnesses(long seed, int members) {
     SplittableRandom random = new SplittableRandom(seed ^ WITNESS_SALT);
     return members >= 3 && random.nextInt(8) == 0 ? random.nextInt(1, members / 2 + 1) : 0;
@@ -78,7 +80,8 @@ public record SwarmSetup(
   }
 
   /**
-   * Chooses how members store their states. One run of four uses captured snapshots or a database, and one of five has large states.
+   * Chooses how members store their states. One run of four uses captured snapshots or a database,
+   * and one of five has large states.
    */
   public static void chooseStates(long seed, Simulator simulation) {
     SplittableRandom random = new SplittableRandom(seed ^ STATES_SALT);

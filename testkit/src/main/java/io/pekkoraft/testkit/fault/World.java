@@ -8,7 +8,8 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operations that a {@link Fault} can apply to a group. Members are numbered from 0, and times are virtual nanoseconds. Call all methods on the simulation thread.
+ * The operations that a fault can apply to a group. Members are numbered from 0, and times are
+ * virtual nanoseconds. Call all methods on the simulation thread.
  */
 public interface World {
   int NOBODY = -1;

@@ -1,5 +1,8 @@
 /**
- * The faults of the protocol simulator, with one method per kind. They affect the network, processes, disks, clocks and clients, or inject foreign messages. {@link io.pekkoraft.testkit.fault.StepKind} lists the faults, which act on the group through {@link io.pekkoraft.testkit.fault.World}.
+ * The faults of the protocol simulator, with one method per kind. They affect the network,
+ * processes, disks, clocks and clients, or inject foreign messages. {@link
+ * io.pekkoraft.testkit.fault.StepKind} lists the faults, which act on the group through {@link
+ * io.pekkoraft.testkit.fault.World}.
  */
 @InternalApi
 @NullMarked

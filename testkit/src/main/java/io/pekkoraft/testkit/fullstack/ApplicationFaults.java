@@ -190,7 +190,10 @@ final class ApplicationFaults {
     return true;
   }
 
-  /** Restarts the process even after the faults have ended, since {@link #end} skips a process that is still shutting down. */
+  /**
+   * Restarts the process even after the faults have ended, since {@link #end} skips a process that
+   * is still shutting down.
+   */
   private void startAfterTermination(String name) {
     if (on) {
       startLater(name);

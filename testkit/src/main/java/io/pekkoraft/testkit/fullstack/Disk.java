@@ -348,7 +348,8 @@ public final class Disk {
   }
 
   /**
-   * Returns the names of the non-empty subdirectories. A directory stays listed until the deletion of its last file is durable, so that code that deletes a tree can flush it.
+   * Returns the names of the non-empty subdirectories. A directory stays listed until the deletion
+   * of its last file is durable, so that code that deletes a tree can flush it.
    */
   @InternalApi
   public List<String> directories(String path) {

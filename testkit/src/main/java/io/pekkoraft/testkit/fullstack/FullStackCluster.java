@@ -35,9 +35,12 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group of real members in a {@link VirtualWorld}, named a, b, c and so on. Each member has its own machine and actor system. The invariants are checked throughout, also against the bytes on the disks. This class is not thread-safe.
+ * A group of real members in a {@link VirtualWorld}, named a, b, c and so on. Each member has its
+ * own machine and actor system. The invariants are checked throughout, also against the bytes on
+ * the disks. This class is not thread-safe.
  *
- * <p>Although it is internal, the class stays in the test kit's jar because the manual of 0.2.0 offered it to users.
+ * <p>Although it is internal, the class stays in the test kit's jar because the manual of 0.2.0
+ * offered it to users.
  *
  * <pre>{@code
  * FullStackCluster cluster = FullStackCluster.of(3, 1, Counter::new);
@@ -167,7 +170,8 @@ public final class FullStackCluster {
   }
 
   /**
-   * Returns the member's handle, whose calls run on its machine. A request never completes if the machine goes down before the answer.
+   * Returns the member's handle, whose calls run on its machine. A request never completes if the
+   * machine goes down before the answer.
    *
    * @throws IllegalStateException if the member is not running
    */
@@ -235,7 +239,8 @@ public final class FullStackCluster {
   // --- starting and stopping; to crash a member, use its machine
 
   /**
-   * Starts a member from the data on its disk, and its actor system if necessary. Does nothing if the member is running or stopping.
+   * Starts a member from the data on its disk, and its actor system if necessary. Does nothing if
+   * the member is running or stopping.
    */
   public void start(String name) {
     member(name).start();

@@ -264,7 +264,10 @@ public final class Network {
     }
   }
 
-  /** Sends a message of the transport's address lookup. Only cuts affect it, and tests do not see it. */
+  /**
+   * Sends a message of the transport's address lookup. Only cuts affect it, and tests do not see
+   * it.
+   */
   private void sendLookup(MachineBoot from, Machine to, Parcel parcel) {
     if (!isCut(from.machine(), to)) {
       time.after(Wires.DELAY_NANOS, () -> deliverLookup(to.boot(), parcel));

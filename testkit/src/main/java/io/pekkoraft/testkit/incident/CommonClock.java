@@ -5,7 +5,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Maps the clocks of several members to one timeline. If two members exchanged messages in both directions, the fastest message in each direction is assumed to have had the same latency. Otherwise their wall clocks are used, corrected so that no message arrives before it was sent.
+ * Maps the clocks of several members to one timeline. If two members exchanged messages in both
+ * directions, the fastest message in each direction is assumed to have had the same latency.
+ * Otherwise their wall clocks are used, corrected so that no message arrives before it was sent.
  */
 final class CommonClock {
   private static final long NONE = Long.MAX_VALUE;

@@ -23,7 +23,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges the flight records of several members into one sequence. The sequence keeps each member's own order, and no message arrives before it was sent. Clocks only provide the timing.
+ * Merges the flight records of several members into one sequence. The sequence keeps each member's
+ * own order, and no message arrives before it was sent. Clocks only provide the timing.
  */
 public final class Incident {
   private static final int MOST_STEPS = 20_000;
@@ -174,7 +175,10 @@ public final class Incident {
     return recording;
   }
 
-  /** Removes the earliest event that does not wait for its send event. If all events wait, the records are inconsistent, and the earliest one is taken. */
+  /**
+   * Removes the earliest event that does not wait for its send event. If all events wait, the
+   * records are inconsistent, and the earliest one is taken.
+   */
   private @Nullable Event next(List<Deque<Event>> left) {
     Comparator<Event> earliest = Comparator.comparingLong(clock::nanos);
     List<Event> heads =
@@ -243,14 +247,17 @@ public final class Incident {
   }
 
   private void sent(Event event, Message message) {
-    Recording.Message drawn = message(event, message, continuesStep(event.lane) ? stepNanos : lastNanos);
+    Recording.Message drawn =
+        message(event, message, continuesStep(event.lane) ? stepNanos : lastNanos);
     event.drawn = drawn;
     if (!event.hasCome && isKnownLost(event, message)) {
       recording.end(drawn, Fate.LOST, lastNanos);
     }
   }
 
-  /** Returns whether the receiver's record covers the time in which the message should have arrived. */
+  /**
+   * Returns whether the receiver's record covers the time in which the message should have arrived.
+   */
   private boolean isKnownLost(Event event, Message message) {
     int to = members.indexOf(message.peer());
     if (to >= records.size() || lanes.get(to).isEmpty()) {

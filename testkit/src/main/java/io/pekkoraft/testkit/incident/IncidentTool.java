@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.spi.ToolProvider;
 
 /**
- * Draws an incident for {@code bin/raft incident}. The first argument is the output file, and the others are the members' flight records.
+ * Draws an incident for {@code bin/raft incident}. The first argument is the output file, and the
+ * others are the members' flight records.
  */
 public final class IncidentTool implements ToolProvider {
 

@@ -21,7 +21,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the membership changes and leadership transfers of the autopilot: I36. It tracks independently which members answer a leader.
+ * Checks the membership changes and leadership transfers of the autopilot: I36. It tracks
+ * independently which members answer a leader.
  */
 public final class AutopilotChecks {
   /** The factor by which drift and late heartbeats may distort a leader's time measurements. */
@@ -225,7 +226,8 @@ public final class AutopilotChecks {
   // --- leaders
 
   /**
-   * Returns why a transfer is wrong, or null if it is justified. Each recent transfer to the same member doubles the required wait.
+   * Returns why a transfer is wrong, or null if it is justified. Each recent transfer to the same
+   * member doubles the required wait.
    */
   private @Nullable String faultOf(SimulatedMember leader, NodeId to) {
     AutopilotSettings settings = leader.settings().autopilot();

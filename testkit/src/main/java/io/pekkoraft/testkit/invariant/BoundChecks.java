@@ -46,7 +46,8 @@ final class BoundChecks {
     }
 
     /**
-     * Returns the number of unacknowledged appends. A probe to a restarted follower may already be acknowledged when it is sent.
+     * Returns the number of unacknowledged appends. A probe to a restarted follower may already be
+     * acknowledged when it is sent.
      */
     private int waiting() {
       while (!ends.isEmpty() && ends.peekFirst() <= acknowledged) {

@@ -25,8 +25,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Records each entry when the first member commits it, and passes the committed log to
- * {@link CommitSafety}. It checks the parts of I7 that need a member's role and state.
+ * Records each entry when the first member commits it, and passes the committed log to {@link
+ * CommitSafety}. It checks the parts of I7 that need a member's role and state.
  */
 public final class CommitChecks {
 
@@ -66,7 +66,10 @@ public final class CommitChecks {
     doubted.put(node, new HashSet<>());
   }
 
-  /** Tracks the sender's suspicions. A notice to the suspect itself only relays another member's report. */
+  /**
+   * Tracks the sender's suspicions. A notice to the suspect itself only relays another member's
+   * report.
+   */
   void leaves(SimulatedMember node, Envelope envelope) {
     if (envelope.message() instanceof LivesHeard heard
         && !heard.member().equals(envelope.header().to())) {
@@ -123,7 +126,8 @@ public final class CommitChecks {
   }
 
   /**
-   * Returns the highest index committed in an earlier term. Commits of later terms are excluded, because a stale leader need not have them.
+   * Returns the highest index committed in an earlier term. Commits of later terms are excluded,
+   * because a stale leader need not have them.
    */
   private long indexBefore(long term) {
     long index = index();
@@ -145,7 +149,8 @@ public final class CommitChecks {
   /**
    * Checks a change of a member's commit index.
    *
-   * @param members the configuration before the event, because a leader may append the next one immediately after a commit
+   * @param members the configuration before the event, because a leader may append the next one
+   *     immediately after a commit
    */
   public void changed(SimulatedMember node, long before, NodeState state, Configuration members) {
     long commit = state.commitIndex();
@@ -169,7 +174,8 @@ public final class CommitChecks {
         && (before < log.base().index() || log.termAt(before) < state.term());
   }
 
-  private void firstCommitted(SimulatedMember node, NodeState state, long commit, Configuration members) {
+  private void firstCommitted(
+      SimulatedMember node, NodeState state, long commit, Configuration members) {
     invariants.check(
         node.isLeader() && state.log().termAt(commit) == state.term(),
         "I7 a leader commits first, and entries of its own term",

@@ -18,7 +18,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the rules that liveness depends on, so that a bug is found before the group stalls. It also checks the part of I26 that forbids a pre-vote to reset the election timer.
+ * Checks the rules that liveness depends on, so that a bug is found before the group stalls. It
+ * also checks the part of I26 that forbids a pre-vote to reset the election timer.
  */
 public final class ConductChecks {
 
@@ -196,7 +197,9 @@ public final class ConductChecks {
     watched[node.index()].hindered = hindered;
   }
 
-  /** Checks that a leader steps down after an election timeout without a majority, and not earlier. */
+  /**
+   * Checks that a leader steps down after an election timeout without a majority, and not earlier.
+   */
   private void heartbeat(SimulatedMember node) {
     long quiet = elections.quietNanosAtBeat(node);
     boolean lost = quiet >= node.electionTimeoutNanos();

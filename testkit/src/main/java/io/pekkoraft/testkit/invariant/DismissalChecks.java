@@ -12,7 +12,9 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Checks that a member is dismissed only if it may have lost votes or entries that were acknowledged under its id: I34. If two processes share an id, the one that the other members know must stay.
+ * Checks that a member is dismissed only if it may have lost votes or entries that were
+ * acknowledged under its id: I34. If two processes share an id, the one that the other members know
+ * must stay.
  */
 final class DismissalChecks {
 

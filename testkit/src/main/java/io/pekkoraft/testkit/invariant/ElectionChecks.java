@@ -233,7 +233,9 @@ public final class ElectionChecks {
   }
 
   /**
-   * Returns whether the leader may keep waiting for a majority because its election was slow. It may wait twice as long as the election took, up to eight election timeouts. The wait counts from the election if a majority has ever answered quickly, and otherwise from the last answers.
+   * Returns whether the leader may keep waiting for a majority because its election was slow. It
+   * may wait twice as long as the election took, up to eight election timeouts. The wait counts
+   * from the election if a majority has ever answered quickly, and otherwise from the last answers.
    */
   boolean isExcusedBySlowElection(SimulatedMember leader, long quietNanos) {
     Watched w = watched[leader.index()];
@@ -431,7 +433,10 @@ public final class ElectionChecks {
     }
   }
 
-  /** Returns the highest term that any member has entered. Messages with that term may still be in flight after the member has crashed. */
+  /**
+   * Returns the highest term that any member has entered. Messages with that term may still be in
+   * flight after the member has crashed.
+   */
   public long highestTerm() {
     return highestTerm;
   }

@@ -16,7 +16,9 @@ final class ForeignSenders {
   private ForeignSenders() {}
 
   /**
-   * Returns whether the message must have no effect, because it names another group, the wrong incarnation of its sender or receiver, or a sender that was never a member. Vote requests from unknown senders are allowed. Boot ids are not checked here.
+   * Returns whether the message must have no effect, because it names another group, the wrong
+   * incarnation of its sender or receiver, or a sender that was never a member. Vote requests from
+   * unknown senders are allowed. Boot ids are not checked here.
    */
   static boolean isForeign(Simulator simulation, SimulatedMember node, Envelope envelope) {
     Header header = envelope.header();

@@ -244,7 +244,10 @@ public final class Invariants implements Checks {
     processOf(node).expectFailure();
   }
 
-  /** Declares that the member lies about its log, so it may be elected without all committed entries. */
+  /**
+   * Declares that the member lies about its log, so it may be elected without all committed
+   * entries.
+   */
   public void expectLies(SimulatedMember node) {
     liars.add(node);
   }

@@ -132,7 +132,10 @@ public final class LeadershipChecks {
 
   // --- the stickiness rule and its one exception
 
-  /** Returns whether the current vote request belongs to a transfer that this member believes active. */
+  /**
+   * Returns whether the current vote request belongs to a transfer that this member believes
+   * active.
+   */
   boolean isLiftedFor(SimulatedMember node) {
     VoteRequest asked = of(node).asked;
     return asked != null && isLive(node, asked.transferId(), asked.term());

@@ -27,7 +27,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks logs and their snapshots: I2, I8, I15, I24, I27. Two logs with the same chain hash at an index are equal up to that index, so each check only needs to read the changed entries.
+ * Checks logs and their snapshots: I2, I8, I15, I24, I27. Two logs with the same chain hash at an
+ * index are equal up to that index, so each check only needs to read the changed entries.
  */
 final class LogChecks {
 
@@ -232,7 +233,9 @@ final class LogChecks {
     }
   }
 
-  /** Returns the newest configuration in the member's log, or the previous one if {@code before}. */
+  /**
+   * Returns the newest configuration in the member's log, or the previous one if {@code before}.
+   */
   Configuration members(SimulatedMember node, boolean before) {
     Watched w = watched[node.index()];
     long since = w.membersSince[(int) w.lastIndex];

@@ -26,11 +26,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Observes one process of a member. This class checks the process's failures and alarms, and
- * passes its decisions to the other checks and to the simulator's listeners.
+ * Observes one process of a member. This class checks the process's failures and alarms, and passes
+ * its decisions to the other checks and to the simulator's listeners.
  */
 public final class ProcessChecks implements NodeObserver {
-  /** The number of parts from which a snapshot counts as large: several windows of parts in flight. */
+  /**
+   * The number of parts from which a snapshot counts as large: several windows of parts in flight.
+   */
   public static final int MANY_PARTS = 24;
 
   private final Simulator simulation;
@@ -212,7 +214,10 @@ public final class ProcessChecks implements NodeObserver {
         () -> what);
   }
 
-  /** Returns whether the member has just recorded a mismatch, which it does before raising the alarm. */
+  /**
+   * Returns whether the member has just recorded a mismatch, which it does before raising the
+   * alarm.
+   */
   private boolean isNewTimeoutMismatch() {
     Map<NodeId, Long> now = node.reportedTimeouts();
     boolean isNew = !now.equals(reportedTimeouts);

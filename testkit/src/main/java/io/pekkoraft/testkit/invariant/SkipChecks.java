@@ -90,7 +90,9 @@ final class SkipChecks {
     return early;
   }
 
-  /** Returns whether a rollback is allowed, which it is only to undo a command that is now skipped. */
+  /**
+   * Returns whether a rollback is allowed, which it is only to undo a command that is now skipped.
+   */
   boolean mayGoBack(SimulatedMember node, long toIndex, long tried) {
     return namedAt().keySet().stream()
         .anyMatch(

@@ -21,8 +21,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the entries passed to the state machines (I16), the equality of their states at each
- * index (I5), and the contents of snapshots (I27). The first member to apply an entry sets the result
+ * Checks the entries passed to the state machines (I16), the equality of their states at each index
+ * (I5), and the contents of snapshots (I27). The first member to apply an entry sets the result
  * with which the others are compared.
  */
 public final class StateChecks {
@@ -302,7 +302,10 @@ public final class StateChecks {
             .anyMatch(other -> Arrays.equals(other.result, result));
   }
 
-  /** Returns whether a read matches a member's state at this index, or true if that cannot be checked. */
+  /**
+   * Returns whether a read matches a member's state at this index, or true if that cannot be
+   * checked.
+   */
   boolean isState(long index, byte[] answer) {
     if (index == 0 || simulation.workload().runsApplication()) {
       return true;

@@ -8,7 +8,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Tracks until when a member has promised each leader not to vote for another candidate. The times are on the member's clock, and the promises survive restarts.
+ * Tracks until when a member has promised each leader not to vote for another candidate. The times
+ * are on the member's clock, and the promises survive restarts.
  */
 final class StickinessPromises {
   private final Map<NodeId, Long> untilNanos = new HashMap<>();

@@ -14,7 +14,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the timers of state machines: I37. Each timer must fire once, at the same entry on all members. It must not fire early, and it must fire as soon as the log time passes its deadline. This class tracks the running timers independently of the members.
+ * Checks the timers of state machines: I37. Each timer must fire once, at the same entry on all
+ * members. It must not fire early, and it must fire as soon as the log time passes its deadline.
+ * This class tracks the running timers independently of the members.
  */
 public final class TimerChecks {
   private static final long UNKNOWN = -1;
@@ -172,7 +174,10 @@ public final class TimerChecks {
     }
   }
 
-  /** Returns the earliest possible start: the sending of the command, or the end of the timer that fired. */
+  /**
+   * Returns the earliest possible start: the sending of the command, or the end of the timer that
+   * fired.
+   */
   private long since(Event start, @Nullable Running last) {
     Long byCommand = asked.get(start.operation());
     if (byCommand != null) {

@@ -9,7 +9,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Checks the entries that are sent to a witness: I35. A witness must not get ahead of all full members' disks. After a crash it would refuse to vote for any of them, and it cannot lead itself.
+ * Checks the entries that are sent to a witness: I35. A witness must not get ahead of all full
+ * members' disks. After a crash it would refuse to vote for any of them, and it cannot lead itself.
  */
 final class WitnessChecks {
   private final Invariants invariants;

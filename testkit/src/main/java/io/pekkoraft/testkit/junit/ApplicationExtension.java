@@ -49,6 +49,8 @@ public final class ApplicationExtension extends ClusterExtension {
 
   private static LongStream seeds(Method test) {
     @Nullable ApplicationTest annotation = test.getAnnotation(ApplicationTest.class);
-    return annotation == null ? LongStream.empty() : Seeds.wanted(annotation.seeds(), annotation.firstSeed());
+    return annotation == null
+        ? LongStream.empty()
+        : Seeds.wanted(annotation.seeds(), annotation.firstSeed());
   }
 }

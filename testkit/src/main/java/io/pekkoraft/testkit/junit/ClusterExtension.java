@@ -22,7 +22,8 @@ import org.junit.jupiter.api.extension.TestTemplateInvocationContext;
 import org.junit.jupiter.api.extension.TestTemplateInvocationContextProvider;
 
 /**
- * The base of {@link RaftExtension} and {@link ApplicationExtension}. It passes a new cluster to each test, or to each seed of a test.
+ * The base of {@link RaftExtension} and {@link ApplicationExtension}. It passes a new cluster to
+ * each test, or to each seed of a test.
  */
 class ClusterExtension
     implements ParameterResolver,
@@ -37,7 +38,8 @@ class ClusterExtension
    * @param cluster the type of the test's parameter
    * @param annotation the annotation of tests that run once per seed
    * @param seeds returns the seeds of an annotated method
-   * @param declared given a test's method and class, returns a function from a test instance to its kit
+   * @param declared given a test's method and class, returns a function from a test instance to its
+   *     kit
    */
   record Kind(
       Class<?> cluster,
@@ -50,7 +52,8 @@ class ClusterExtension
   private final boolean forOneSeed;
 
   /**
-   * @param kit returns the kit for a test instance. It is null in the extension that only expands a test into its seeds
+   * @param kit returns the kit for a test instance. It is null in the extension that only expands a
+   *     test into its seeds
    * @param forOneSeed false if the extension serves plain {@code @Test} methods
    */
   ClusterExtension(Kind kind, @Nullable Function<Object, SeededKit> kit, boolean forOneSeed) {

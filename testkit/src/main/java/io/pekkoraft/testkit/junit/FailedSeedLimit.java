@@ -8,7 +8,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 
 /**
- * Skips the remaining seeds of a test after several have failed. One bug usually fails all seeds, and each failure prints a long report.
+ * Skips the remaining seeds of a test after several have failed. One bug usually fails all seeds,
+ * and each failure prints a long report.
  */
 final class FailedSeedLimit implements ExecutionCondition, AfterTestExecutionCallback {
   private static final Namespace NAMESPACE = Namespace.create(FailedSeedLimit.class);

@@ -43,6 +43,8 @@ public final class RaftExtension extends ClusterExtension {
 
   private static LongStream seeds(Method test) {
     @Nullable RaftTest annotation = test.getAnnotation(RaftTest.class);
-    return annotation == null ? LongStream.empty() : Seeds.wanted(annotation.seeds(), annotation.firstSeed());
+    return annotation == null
+        ? LongStream.empty()
+        : Seeds.wanted(annotation.seeds(), annotation.firstSeed());
   }
 }

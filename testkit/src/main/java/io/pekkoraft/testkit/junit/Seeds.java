@@ -10,7 +10,8 @@ final class Seeds {
   private Seeds() {}
 
   /**
-   * @throws ExtensionConfigurationException if a property is not a number, or the number of seeds is less than 1
+   * @throws ExtensionConfigurationException if a property is not a number, or the number of seeds
+   *     is less than 1
    */
   static LongStream wanted(int annotated, long firstAnnotated) {
     Long only = property("raft.seed");
@@ -33,8 +34,7 @@ final class Seeds {
       return value == null ? null : Long.valueOf(value.strip());
     } catch (NumberFormatException e) {
       throw new ExtensionConfigurationException(
-          "-D" + name + "=" + value + " is not a number; an example is -Draft.seed=17",
-          e);
+          "-D" + name + "=" + value + " is not a number; an example is -Draft.seed=17", e);
     }
   }
 }

@@ -7,7 +7,9 @@ import java.util.Optional;
 import org.apache.pekko.coordination.lease.javadsl.Lease;
 
 /**
- * Records the intervals in which owners certainly held a lease, to detect overlaps. An interval lasts from the end of an acquisition's first successful check to the start of its last one. A delayed thread can only shorten an interval, so there are no false alarms.
+ * Records the intervals in which owners certainly held a lease, to detect overlaps. An interval
+ * lasts from the end of an acquisition's first successful check to the start of its last one. A
+ * delayed thread can only shorten an interval, so there are no false alarms.
  */
 final class HoldingIntervals {
   private final List<Interval> all = new ArrayList<>();

@@ -225,7 +225,9 @@ public abstract class LeaseContract {
     LossCallback losses = losses();
     assertTrue(result(losses.acquire(lease)));
     harness().cutOff(LEFT);
-    assertFalse(resultOrFalse(lease.release().toCompletableFuture()), "the release succeeded without a backend");
+    assertFalse(
+        resultOrFalse(lease.release().toCompletableFuture()),
+        "the release succeeded without a backend");
     acquireEventually(right("b"));
     assertFalse(lease.checkLease());
     reconnectAndUse(LEFT);
@@ -291,7 +293,8 @@ public abstract class LeaseContract {
       threads.shutdownNow();
     }
     intervals.overlap().ifPresent(overlap -> fail(overlap));
-    assertTrue(intervals.count("a") > 0 && intervals.count("b") > 0, "one owner never held the lease");
+    assertTrue(
+        intervals.count("a") > 0 && intervals.count("b") > 0, "one owner never held the lease");
   }
 
   /** Acquires the lease repeatedly and holds it briefly. In some rounds the holder is cut off. */
@@ -368,7 +371,8 @@ public abstract class LeaseContract {
     try {
       return operation.get(patience().toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException e) {
-      throw new AssertionError("the operation failed although the backend is reachable", e.getCause());
+      throw new AssertionError(
+          "the operation failed although the backend is reachable", e.getCause());
     } catch (InterruptedException | TimeoutException e) {
       throw new AssertionError("the operation did not complete in time", e);
     }

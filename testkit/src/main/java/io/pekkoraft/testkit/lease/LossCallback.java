@@ -44,7 +44,9 @@ final class LossCallback implements Consumer<Optional<Throwable>> {
   }
 
   /**
-   * Returns whether the acquisition has succeeded. A callback on another thread waits for {@code acquire} to return, because the acquiring thread may only be slow. The original stage is inspected, because a derived one may complete later.
+   * Returns whether the acquisition has succeeded. A callback on another thread waits for {@code
+   * acquire} to return, because the acquiring thread may only be slow. The original stage is
+   * inspected, because a derived one may complete later.
    */
   private boolean isAcquired() {
     boolean inside = Thread.currentThread() == acquirer && !acquisition.isDone();

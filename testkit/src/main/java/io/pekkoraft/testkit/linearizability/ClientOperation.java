@@ -36,7 +36,10 @@ public record ClientOperation<I, O>(
   public ClientOperation {
     if ((outcome == Outcome.RETURNED) != (output != null)) {
       throw new IllegalArgumentException(
-          outcome + " with " + output + ": an output is required for RETURNED, and forbidden otherwise");
+          outcome
+              + " with "
+              + output
+              + ": an output is required for RETURNED, and forbidden otherwise");
     }
     if (returned <= invoked) {
       throw new IllegalArgumentException("returned at " + returned + ", invoked at " + invoked);

@@ -15,9 +15,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches for a linearization of one partition's operations (Lowe, "Testing for linearizability"). The calls and returns of the completed operations form a doubly linked list in tick order. An operation is removed from the list when it is placed in the linearization.
+ * Searches for a linearization of one partition's operations (Lowe, "Testing for linearizability").
+ * The calls and returns of the completed operations form a doubly linked list in tick order. An
+ * operation is removed from the list when it is placed in the linearization.
  *
- * <p>The candidates for the next place are the operations that were called before the first remaining return. Operations with an unknown outcome are tried last, so that they are placed only where they are needed.
+ * <p>The candidates for the next place are the operations that were called before the first
+ * remaining return. Operations with an unknown outcome are tried last, so that they are placed only
+ * where they are needed.
  */
 final class Search<S, I, O> {
   enum Result {
@@ -195,7 +199,9 @@ final class Search<S, I, O> {
   }
 
   /**
-   * After a failed search, returns the tick of the first return that no order gets past. The history before that tick is linearizable. The operations called before it are not, once all their results are known.
+   * After a failed search, returns the tick of the first return that no order gets past. The
+   * history before that tick is linearizable. The operations called before it are not, once all
+   * their results are known.
    */
   long blockedAt() {
     return blockedAt;
@@ -217,7 +223,8 @@ final class Search<S, I, O> {
   private record Configuration<S>(Placed.Snapshot placed, S state) {}
 
   /**
-   * A bit set of operations. Completed operations are placed nearly in order, so the set begins with ones and ends with zeros. A snapshot stores only the words in between.
+   * A bit set of operations. Completed operations are placed nearly in order, so the set begins
+   * with ones and ends with zeros. A snapshot stores only the words in between.
    */
   private static final class Placed {
     private final long[] words;

@@ -9,7 +9,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Explains why a history is not linearizable. It finds the shortest failing prefix, and shrinks that to a minimal set of conflicting operations. Adding back any single omitted operation does not resolve the conflict.
+ * Explains why a history is not linearizable. It finds the shortest failing prefix, and shrinks
+ * that to a minimal set of conflicting operations. Adding back any single omitted operation does
+ * not resolve the conflict.
  */
 final class ViolationReport<S, I, O> {
   /** The budget of search configurations. If it runs out, the explanation is not minimal. */

@@ -4,7 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes compact JSON that is safe inside a {@code script} element. It escapes all characters that a browser could read as a tag, an entity or a line break.
+ * Writes compact JSON that is safe inside a {@code script} element. It escapes all characters that
+ * a browser could read as a tag, an entity or a line break.
  */
 final class PictureJson {
   private final StringBuilder out = new StringBuilder(1 << 16);

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * events into steps, and has the texts for decisions and answers and a {@link MemberRow} for each
  * lane. A subclass translates the events of its simulator, and reads the state of its members.
  *
- * <p>By default, all activity on one lane at one instant is one step. A simulator can instead delimit a step with {@link #beginEvent} and {@link #endStep}.
+ * <p>By default, all activity on one lane at one instant is one step. A simulator can instead
+ * delimit a step with {@link #beginEvent} and {@link #endStep}.
  */
 @InternalApi
 public abstract class RunRecorder implements Recorder {

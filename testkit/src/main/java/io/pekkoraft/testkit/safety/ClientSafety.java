@@ -8,8 +8,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the outcomes that clients received with the actual effects: I17, I19, I20 and I22. Commands are
- * counted, so an observer that cannot tell two proposals apart may give them the same key.
+ * Compares the outcomes that clients received with the actual effects: I17, I19, I20 and I22.
+ * Commands are counted, so an observer that cannot tell two proposals apart may give them the same
+ * key.
  */
 public final class ClientSafety<K> {
   private static final String NO_EFFECT = "I19 what certainly failed has no effect";

@@ -12,7 +12,9 @@ import java.util.function.ToLongFunction;
 public final class Quorums {
   private Quorums() {}
 
-  /** Returns whether a majority of the voters match. A joint configuration needs both majorities. */
+  /**
+   * Returns whether a majority of the voters match. A joint configuration needs both majorities.
+   */
   public static boolean isMajority(Configuration members, Predicate<NodeId> counts) {
     return isMajority(members.voters(), counts)
         && (members.outgoing().isEmpty() || isMajority(members.outgoing(), counts));
@@ -38,7 +40,8 @@ public final class Quorums {
   }
 
   /**
-   * Returns whether one configuration may follow the other. Every majority of the first must intersect every majority of the second (Raft 6).
+   * Returns whether one configuration may follow the other. Every majority of the first must
+   * intersect every majority of the second (Raft 6).
    */
   public static boolean isStep(Configuration from, Configuration to) {
     boolean sameVoters = ids(from.voters()).equals(ids(to.voters()));

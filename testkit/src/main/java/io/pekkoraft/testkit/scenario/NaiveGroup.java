@@ -12,7 +12,9 @@ import io.pekkoraft.testkit.invariant.Invariants;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Disables pre-vote or leader stickiness in a simulated group, so that scenarios can show why they are needed. The production code is unchanged: this class fakes its incoming messages and its clock.
+ * Disables pre-vote or leader stickiness in a simulated group, so that scenarios can show why they
+ * are needed. The production code is unchanged: this class fakes its incoming messages and its
+ * clock.
  */
 final class NaiveGroup {
   private final Simulator simulation;
@@ -36,7 +38,8 @@ final class NaiveGroup {
   }
 
   /**
-   * Grants a pre-vote request on the receiver's behalf if pre-vote is disabled. The sender then becomes a candidate as soon as its timeout expires.
+   * Grants a pre-vote request on the receiver's behalf if pre-vote is disabled. The sender then
+   * becomes a candidate as soon as its timeout expires.
    *
    * @return whether the message was intercepted
    */
@@ -61,7 +64,8 @@ final class NaiveGroup {
   }
 
   /**
-   * Prepares to fake the clock for a vote request. The member reads its clock twice: first to record the arrival, and then for the stickiness rule.
+   * Prepares to fake the clock for a vote request. The member reads its clock twice: first to
+   * record the arrival, and then for the stickiness rule.
    */
   Envelope onArrival(SimulatedMember node, Envelope envelope) {
     asked = !sticky && envelope.message() instanceof VoteRequest ? node : null;

@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** The scenario keywords for the outcomes of requests and transfers. They follow the API's names. */
+/**
+ * The scenario keywords for the outcomes of requests and transfers. They follow the API's names.
+ */
 final class Outcomes {
   static final List<String> OF_REQUESTS =
       List.of(

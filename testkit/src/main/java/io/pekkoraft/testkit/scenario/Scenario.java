@@ -15,7 +15,9 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A parsed scenario. Its text has a setup, followed by one step per line. The expected trace follows each step, in lines that begin with {@code >}. {@code docs/scenarios.md} describes the language.
+ * A parsed scenario. Its text has a setup, followed by one step per line. The expected trace
+ * follows each step, in lines that begin with {@code >}. {@code docs/scenarios.md} describes the
+ * language.
  */
 @InternalApi
 public final class Scenario {

@@ -10,9 +10,7 @@ import org.apache.pekko.annotation.InternalApi;
 /** Runs scenarios, and compares their actual traces with the expected ones. */
 @InternalApi
 public final class ScenarioRunner {
-  /**
-   * If this system property is {@code write}, the files are updated with the actual traces.
-   */
+  /** If this system property is {@code write}, the files are updated with the actual traces. */
   public static final String PROPERTY = "raft.scenarios";
 
   private ScenarioRunner() {}
@@ -27,7 +25,8 @@ public final class ScenarioRunner {
   }
 
   /**
-   * Runs a scenario and compares its trace. If the scenario asks for more seeds, those runs check only its expectations, and not the trace.
+   * Runs a scenario and compares its trace. If the scenario asks for more seeds, those runs check
+   * only its expectations, and not the trace.
    *
    * @throws ScenarioSyntaxException if the file cannot be parsed
    * @throws AssertionError if a step fails or the trace differs

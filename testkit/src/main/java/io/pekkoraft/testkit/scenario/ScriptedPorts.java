@@ -21,7 +21,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps a member's ports, so that a scenario can control its election timeouts, its outgoing messages and its clock.
+ * Wraps a member's ports, so that a scenario can control its election timeouts, its outgoing
+ * messages and its clock.
  */
 final class ScriptedPorts implements NodePorts {
   private final NodePorts delegate;

@@ -3,7 +3,8 @@ package io.pekkoraft.testkit.scenario;
 import java.util.random.RandomGenerator;
 
 /**
- * A fake random generator that yields a fixed list of election timeouts, and then repeats the last one.
+ * A fake random generator that yields a fixed list of election timeouts, and then repeats the last
+ * one.
  */
 final class ScriptedTimeouts implements RandomGenerator {
   private final long baseNanos;
@@ -12,7 +13,8 @@ final class ScriptedTimeouts implements RandomGenerator {
 
   /**
    * @param baseNanos the minimum election timeout
-   * @param timeoutNanos one or more timeouts, each at least {@code baseNanos} and less than twice that
+   * @param timeoutNanos one or more timeouts, each at least {@code baseNanos} and less than twice
+   *     that
    */
   ScriptedTimeouts(long baseNanos, long... timeoutNanos) {
     this.baseNanos = baseNanos;

@@ -51,7 +51,9 @@ final class Setup {
     return stage;
   }
 
-  /** Adds an action to run before the members start. Invalid values are reported with their line. */
+  /**
+   * Adds an action to run before the members start. Invalid values are reported with their line.
+   */
   private void prepare(Words words, Consumer<Stage> preparation) {
     preparations.add(
         stage -> {

@@ -31,9 +31,11 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link Cluster} with the additional controls that scenarios need. A scenario can disable rules of Raft, make members lie, configure individual links and inspect disks.
+ * A {@link Cluster} with the additional controls that scenarios need. A scenario can disable rules
+ * of Raft, make members lie, configure individual links and inspect disks.
  *
- * <p>With seed 0, all timings are fixed: each member has its own election timeout, a disk access takes 0.2 ms, and a message takes 1 ms.
+ * <p>With seed 0, all timings are fixed: each member has its own election timeout, a disk access
+ * takes 0.2 ms, and a message takes 1 ms.
  */
 @InternalApi
 public final class Stage {

@@ -28,8 +28,7 @@ final class Words {
     int at = 0;
     while (at < text.length()) {
       char c = text.charAt(at);
-      if (Character.isWhitespace(c)
-          || Character.isSpaceChar(c)) { // includes non-breaking spaces
+      if (Character.isWhitespace(c) || Character.isSpaceChar(c)) { // includes non-breaking spaces
         at++;
       } else if (matcher.find(at) && matcher.start() == at) {
         words.add(matcher.group());

@@ -18,7 +18,8 @@ public final class BytesText {
   }
 
   /**
-   * Formats two values on labelled lines, with the offset of their first difference. Long values are shown from shortly before that offset.
+   * Formats two values on labelled lines, with the offset of their first difference. Long values
+   * are shown from shortly before that offset.
    */
   public static String difference(String oneLabel, byte[] one, String otherLabel, byte[] other) {
     int at = Math.max(0, Arrays.mismatch(one, other));

@@ -9,7 +9,8 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
 /**
- * A state machine whose state is a running hash of all commands in their order. Additional registers make its snapshots larger. Each command returns the new hash.
+ * A state machine whose state is a running hash of all commands in their order. Additional
+ * registers make its snapshots larger. Each command returns the new hash.
  */
 public final class HashStateMachine implements StateMachine {
   private static final int REGISTERS = 48;

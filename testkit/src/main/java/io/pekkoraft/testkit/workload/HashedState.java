@@ -16,7 +16,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 
 /**
- * The state for tests of Raft itself: a hash of all commands, which is cheap to compare. Optionally, the commands are also applied to a coordination table.
+ * The state for tests of Raft itself: a hash of all commands, which is cheap to compare.
+ * Optionally, the commands are also applied to a coordination table.
  */
 public final class HashedState implements SimulatedState {
   private final HashStateMachine machine = new HashStateMachine();
@@ -135,7 +136,9 @@ public final class HashedState implements SimulatedState {
     table.writeSnapshot(out);
   }
 
-  /** Returns pseudo-random padding that depends on the state, so that swapped parts are detected. */
+  /**
+   * Returns pseudo-random padding that depends on the state, so that swapped parts are detected.
+   */
   private byte[] ballast() {
     byte[] bytes = new byte[ballastBytes];
     new SplittableRandom(hash()).nextBytes(bytes);

@@ -79,7 +79,9 @@ public final class OtherProcess {
     }
   }
 
-  /** Runs in the child JVM. The arguments are the class name, the input file and the output file. */
+  /**
+   * Runs in the child JVM. The arguments are the class name, the input file and the output file.
+   */
   public static void main(String[] args) throws Exception {
     Class<? extends StateMachine> type = Class.forName(args[0]).asSubclass(StateMachine.class);
     List<byte[]> commands = read(Path.of(args[1]));

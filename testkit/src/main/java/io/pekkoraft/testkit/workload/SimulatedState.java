@@ -13,7 +13,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine of one simulated process, with methods to compare its state with other members' states.
+ * The state machine of one simulated process, with methods to compare its state with other members'
+ * states.
  */
 public interface SimulatedState {
 

@@ -5,7 +5,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports that an application's state machine threw or broke its contract. The message names the method and the command, and the cause is the application's exception.
+ * Reports that an application's state machine threw or broke its contract. The message names the
+ * method and the command, and the cause is the application's exception.
  */
 public final class StateMachineFailure extends RuntimeException {
   /** The name under which this failure is reported as an invariant violation. */
@@ -23,7 +24,8 @@ public final class StateMachineFailure extends RuntimeException {
   }
 
   /**
-   * Calls a method of a state machine. An {@code IOException} also counts as the application's failure, because the test kit's streams never fail.
+   * Calls a method of a state machine. An {@code IOException} also counts as the application's
+   * failure, because the test kit's streams never fail.
    *
    * @param where describes the current command, and is called only on failure
    * @throws StateMachineFailure if the method throws anything, or returns null

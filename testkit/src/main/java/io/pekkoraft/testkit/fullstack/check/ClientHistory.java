@@ -13,7 +13,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Records the applied commands and the outcomes that clients received. It checks that all members apply the same commands in the same order, and only commands that were proposed.
+ * Records the applied commands and the outcomes that clients received. It checks that all members
+ * apply the same commands in the same order, and only commands that were proposed.
  */
 public final class ClientHistory {
   private final VirtualWorld world;

@@ -26,7 +26,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares each disk's durable data with its earlier data, with the other disks, and with the committed entries. A disk is read again only if its durable data may have changed.
+ * Compares each disk's durable data with its earlier data, with the other disks, and with the
+ * committed entries. A disk is read again only if its durable data may have changed.
  */
 public final class DiskChecks {
   private final VirtualWorld world;
@@ -155,7 +156,9 @@ public final class DiskChecks {
   }
 
   /**
-   * Records that a disk has lost durable data. The member's earlier votes and acknowledgements remain valid, so the checks keep using the log as it was last read. The member must not take part any more.
+   * Records that a disk has lost durable data. The member's earlier votes and acknowledgements
+   * remain valid, so the checks keep using the log as it was last read. The member must not take
+   * part any more.
    *
    * @param what the cause of the loss
    */

@@ -24,7 +24,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Checks every message that a member sends. A vote or an acknowledgement must already be durable on the sender's disk, so that it would survive a power loss.
+ * Checks every message that a member sends. A vote or an acknowledgement must already be durable on
+ * the sender's disk, so that it would survive a power loss.
  */
 public final class ProtocolChecks {
 

@@ -1,5 +1,6 @@
 /**
- * Checks the messages, the flushed data and the client outcomes of a {@link io.pekkoraft.testkit.fullstack.FullStackCluster}.
+ * Checks the messages, the flushed data and the client outcomes of a {@link
+ * io.pekkoraft.testkit.fullstack.FullStackCluster}.
  */
 @InternalApi
 @NullMarked

@@ -17,7 +17,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps a state machine and reports each applied command to a {@link ClientHistory}. Its snapshots also contain the last applied index and a hash of the applied commands.
+ * Wraps a state machine and reports each applied command to a {@link ClientHistory}. Its snapshots
+ * also contain the last applied index and a hash of the applied commands.
  */
 public final class CheckedStateMachine implements StateMachine {
   private static final long PRIME = 0x9E3779B97F4A7C15L;

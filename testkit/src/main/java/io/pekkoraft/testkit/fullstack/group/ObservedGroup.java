@@ -32,7 +32,9 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps a member's handle, so that its calls run on the member's machine and its proposals and outcomes are recorded in a history. A request never completes if the process ends first, because a real client would have died with that process.
+ * Wraps a member's handle, so that its calls run on the member's machine and its proposals and
+ * outcomes are recorded in a history. A request never completes if the process ends first, because
+ * a real client would have died with that process.
  */
 final class ObservedGroup implements RaftGroup {
   private final RaftGroup inner;

@@ -14,7 +14,8 @@ import org.apache.pekko.actor.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One process on a machine, from its start to its end. All tasks of its actor system run through this class, so that a crash stops all of them at once.
+ * One process on a machine, from its start to its end. All tasks of its actor system run through
+ * this class, so that a crash stops all of them at once.
  */
 public final class MachineBoot {
   private static final ThreadLocal<@Nullable MachineBoot> CURRENT = new ThreadLocal<>();
@@ -39,7 +40,8 @@ public final class MachineBoot {
   }
 
   /**
-   * Returns the process whose code is running, and fails outside a simulation. Objects that Pekko creates by reflection have no other way to find their process.
+   * Returns the process whose code is running, and fails outside a simulation. Objects that Pekko
+   * creates by reflection have no other way to find their process.
    */
   public static MachineBoot current() {
     return Objects.requireNonNull(

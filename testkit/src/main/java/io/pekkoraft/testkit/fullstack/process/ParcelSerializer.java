@@ -61,7 +61,8 @@ public final class ParcelSerializer {
   }
 
   /**
-   * Wraps a message that is already serialized. The parcel names this process as the sender, so that the receiver verifies the sender as it does on a real connection.
+   * Wraps a message that is already serialized. The parcel names this process as the sender, so
+   * that the receiver verifies the sender as it does on a real connection.
    */
   public Parcel wrap(String recipient, OutgoingMessage letter) {
     Serializer serializer = serialization().findSerializerFor(letter.message());

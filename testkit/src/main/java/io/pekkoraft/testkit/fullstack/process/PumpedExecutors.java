@@ -13,7 +13,8 @@ import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
 import org.apache.pekko.dispatch.ExecutorServiceFactory;
 
 /**
- * Creates the executors for all dispatchers of a simulated machine. Their tasks run on the simulation thread. Pekko instantiates this class from a dispatcher's {@code executor} setting.
+ * Creates the executors for all dispatchers of a simulated machine. Their tasks run on the
+ * simulation thread. Pekko instantiates this class from a dispatcher's {@code executor} setting.
  */
 @InternalApi
 public final class PumpedExecutors extends ExecutorServiceConfigurator {
@@ -95,7 +96,10 @@ public final class PumpedExecutors extends ExecutorServiceConfigurator {
     }
   }
 
-  /** Runs even while the process hangs or is paused, because a deferred log task would count as a step and change the run. */
+  /**
+   * Runs even while the process hangs or is paused, because a deferred log task would count as a
+   * step and change the run.
+   */
   private static final class LogThread extends Pumped {
     LogThread(MachineBoot boot) {
       super(boot, LOG_DISPATCHER);

@@ -17,7 +17,9 @@ import org.apache.pekko.serialization.Serialization;
 import scala.Option;
 
 /**
- * Replaces Pekko's remoting, so that paths such as {@code pekko://system@host:port/...} reach other simulated machines. Remote deployment and remote death watch are not supported. Pekko instantiates this class from {@code pekko.actor.provider}.
+ * Replaces Pekko's remoting, so that paths such as {@code pekko://system@host:port/...} reach other
+ * simulated machines. Remote deployment and remote death watch are not supported. Pekko
+ * instantiates this class from {@code pekko.actor.provider}.
  */
 @InternalApi
 public final class SimulatedRefProvider extends LocalActorRefProvider {

@@ -8,7 +8,8 @@ import java.util.IdentityHashMap;
 import java.util.Map;
 
 /**
- * Adapts the configuration of an actor system to use the simulated dispatchers, scheduler and disk. The results are cached, because merging configurations is a noticeable cost in short runs.
+ * Adapts the configuration of an actor system to use the simulated dispatchers, scheduler and disk.
+ * The results are cached, because merging configurations is a noticeable cost in short runs.
  */
 public final class VirtualConfigurations {
   /** Keyed by identity, because comparing two configurations costs as much as building one. */

@@ -12,7 +12,8 @@ import scala.concurrent.BlockContext;
 import scala.concurrent.CanAwait;
 
 /**
- * The single-threaded event loop of a simulated world. Ready tasks run in a seeded random order, which imitates concurrent threads. When no task is ready, time jumps to the next scheduled event.
+ * The single-threaded event loop of a simulated world. Ready tasks run in a seeded random order,
+ * which imitates concurrent threads. When no task is ready, time jumps to the next scheduled event.
  */
 public final class VirtualTime {
   /** More steps than this at one instant indicate an endless loop. */

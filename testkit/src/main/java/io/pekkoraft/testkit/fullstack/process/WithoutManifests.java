@@ -6,7 +6,8 @@ import java.util.Collections;
 import java.util.Enumeration;
 
 /**
- * Hides the manifests of the class path from Pekko. Pekko reads all of them to compare versions whenever an actor system starts, which would take a tenth of a run's time.
+ * Hides the manifests of the class path from Pekko. Pekko reads all of them to compare versions
+ * whenever an actor system starts, which would take a tenth of a run's time.
  */
 public final class WithoutManifests extends ClassLoader {
   private static final String MANIFEST = "META-INF/MANIFEST.MF";

@@ -23,7 +23,8 @@ import org.apache.pekko.actor.typed.internal.adapter.ActorAdapter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Observes one start of a member, and passes its decisions to the world's listener. The role is read directly from the actor between two messages, because a query message would change the run.
+ * Observes one start of a member, and passes its decisions to the world's listener. The role is
+ * read directly from the actor between two messages, because a query message would change the run.
  */
 public final class ObservedMember implements NodeObserver {
   private final MachineBoot boot;

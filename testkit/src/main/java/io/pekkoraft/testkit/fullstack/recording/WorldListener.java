@@ -9,7 +9,8 @@ import io.pekkoraft.testkit.picture.Recording;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Observes the events of a {@link VirtualWorld}, on the simulation thread. A listener must not change the run.
+ * Observes the events of a {@link VirtualWorld}, on the simulation thread. A listener must not
+ * change the run.
  */
 public interface WorldListener {
   WorldListener NONE = new WorldListener() {};

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * unless several messages arrive then. An actor handles a message in the step in which it arrived,
  * or later in a step of its own.
  *
- * <p>Each lane shows the machine's member of the first group that started. Members of other
- * groups appear in the text of the steps only.
+ * <p>Each lane shows the machine's member of the first group that started. Members of other groups
+ * appear in the text of the steps only.
  */
 public final class WorldRecorder extends RunRecorder implements WorldListener {
   private static final String OWN = "goes on: a timer, or something that has ended";
@@ -154,7 +154,9 @@ public final class WorldRecorder extends RunRecorder implements WorldListener {
     return sent(from, to, peer, command -> "");
   }
 
-  /** Describes a message by its class only. Its contents may be large, and may vary between runs. */
+  /**
+   * Describes a message by its class only. Its contents may be large, and may vary between runs.
+   */
   private int kind(Object message) {
     Object inner = message instanceof ActorSelectionMessage selected ? selected.msg() : message;
     return kinds.computeIfAbsent(

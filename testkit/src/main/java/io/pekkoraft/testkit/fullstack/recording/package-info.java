@@ -1,6 +1,4 @@
-/**
- * Records a run of whole actor systems: the trace for reports, and the steps of a picture.
- */
+/** Records a run of whole actor systems: the trace for reports, and the steps of a picture. */
 @InternalApi
 @NullMarked
 package io.pekkoraft.testkit.fullstack.recording;

@@ -13,7 +13,9 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Corrupts one bit, several nearby bits or a whole sector in one of a member's files. A sector is never zeroed or reverted to its old contents: at the end of the log, that cannot be told apart from a write that never reached the disk (see {@code docs/format.md}).
+ * Corrupts one bit, several nearby bits or a whole sector in one of a member's files. A sector is
+ * never zeroed or reverted to its old contents: at the end of the log, that cannot be told apart
+ * from a write that never reached the disk (see {@code docs/format.md}).
  */
 public final class DiskDamage {
   private static final int SECTOR = 512;
@@ -46,7 +48,8 @@ public final class DiskDamage {
   /**
    * Corrupts a random place on a disk that is not in use.
    *
-   * @return a description of the damage, or null if there is no suitable file. The description omits file names, because some contain the time of day
+   * @return a description of the damage, or null if there is no suitable file. The description
+   *     omits file names, because some contain the time of day
    */
   public static @Nullable String strike(Disk disk, SplittableRandom random) {
     try {

@@ -16,7 +16,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's data in the write-ahead log and the snapshot store. Events are sorted by sequence number, because the write-ahead log sometimes copies old events to its end.
+ * A member's data in the write-ahead log and the snapshot store. Events are sorted by sequence
+ * number, because the write-ahead log sometimes copies old events to its end.
  *
  * @param snapshot the snapshot from which recovery starts, or null
  * @param replaced the sequence number of that snapshot, or 0 if there is none

@@ -27,7 +27,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log that a member would recover if only its flushed data survived. It is read from the bytes on the disk, by the rules of recovery.
+ * The log that a member would recover if only its flushed data survived. It is read from the bytes
+ * on the disk, by the rules of recovery.
  *
  * @param founded whether a log exists at all
  * @param entries the entries by index

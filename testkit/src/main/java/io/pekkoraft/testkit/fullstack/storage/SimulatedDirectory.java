@@ -17,7 +17,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * A directory with two views: the files that the operating system shows, and the files that are durable. They differ by the unflushed changes.
+ * A directory with two views: the files that the operating system shows, and the files that are
+ * durable. They differ by the unflushed changes.
  */
 public final class SimulatedDirectory {
   /** Kinds of calls that change something. */
