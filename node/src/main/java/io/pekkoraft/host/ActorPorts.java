@@ -29,7 +29,7 @@ import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
-/** {@link NodePorts} on Pekko: every answer comes back as a message to the node's actor. */
+/** Implements {@link NodePorts} with Pekko. Results arrive as messages to the member's actor. */
 final class ActorPorts implements NodePorts {
   private final MemberTimers timers;
   private final Peers peers;
@@ -94,7 +94,7 @@ final class ActorPorts implements NodePorts {
     this.snapshots = new SnapshotsUnderWay(time::monotonicNanos, observer);
   }
 
-  /** A member that must not sleep does not offer to, which keeps its whole group awake. */
+  /** Omits the sleep feature if this member must not sleep, which keeps the whole group awake. */
   @Override
   public long features() {
     return sleep.isGiven() ? features : Feature.SLEEP.removeFrom(features);
@@ -143,9 +143,7 @@ final class ActorPorts implements NodePorts {
     journal.write(ticket, batch);
   }
 
-  /**
-   * Old files go when the journal has the descriptor: until then, recovery may want the one before.
-   */
+  /** Old snapshot files are deleted only after the new descriptor is stored, because recovery may need the previous snapshot until then. */
   @Override
   public void compact(SnapshotDescriptor snapshot, Kept kept) {
     snapshotParts.tell(new SnapshotPartsActor.Keep(kept.snapshots()));

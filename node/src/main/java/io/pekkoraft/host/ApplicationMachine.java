@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The application's state machine, as the applier needs it. */
+/** Adapts the application's state machine to the applier. */
 record ApplicationMachine(StateMachine stateMachine, int version, SnapshotPace pace)
     implements MachineAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(StateMachineActor.class);

@@ -23,17 +23,17 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.jspecify.annotations.Nullable;
 
-/** Makes backups of a member's snapshots, on threads that may wait for the disk. */
+/** Creates backups from a member's snapshots, on the dispatcher for blocking I/O. */
 final class Backups {
-  /** A newer snapshot may take the place of one before it is opened. */
+  /** Opening is retried because a newer snapshot may replace the file before it is opened. */
   private static final int ATTEMPTS = 5;
 
-  /** The member's. */
+  /** Takes snapshots of the member. */
   interface Snapshots {
 
     /**
-     * @param leastIndex an entry that the snapshot has to hold
-     * @param unreadable the one that was given before, if its file was damaged or gone
+     * @param leastIndex the index of an entry that the snapshot must include
+     * @param unreadable the snapshot of the previous attempt, if its file was damaged or missing
      */
     CompletionStage<SnapshotDescriptor> take(
         long leastIndex, @Nullable SnapshotDescriptor unreadable);
@@ -53,12 +53,12 @@ final class Backups {
     return files;
   }
 
-  private Executor mayBlock() {
+  private Executor blockingExecutor() {
     return system.dispatchers().lookup(DispatcherSelector.blocking());
   }
 
   /**
-   * Opens a backup that holds all that was confirmed before this call.
+   * Opens a backup that includes all writes confirmed before this call.
    *
    * @param barrier a linearizable read that has just begun
    */
@@ -72,7 +72,7 @@ final class Backups {
                     new IOException(whyNotCurrent(((ReadOutcome.Refused) read).why()))));
   }
 
-  /** Opens a backup that holds a given entry. */
+  /** Opens a backup that includes the given entry. */
   CompletionStage<InputStream> openThrough(long leastIndex, Snapshots snapshots) {
     return open(snapshots, leastIndex, now(), null, ATTEMPTS);
   }
@@ -90,7 +90,7 @@ final class Backups {
             .formatted(read);
   }
 
-  /** Opens a backup of what this member has applied, which is marked as possibly stale. */
+  /** Opens a backup of this member's applied state, marked as possibly stale. */
   CompletionStage<InputStream> openStale(Snapshots snapshots) {
     return open(snapshots, 0, BackupHeader.STALE, null, ATTEMPTS);
   }
@@ -116,7 +116,7 @@ final class Backups {
                 return CompletableFuture.failedFuture(failed);
               }
             },
-            mayBlock());
+            blockingExecutor());
   }
 
   private InputStream state(SnapshotDescriptor snapshot) throws IOException {
@@ -138,6 +138,6 @@ final class Backups {
             throw new CompletionException(failed);
           }
         },
-        mayBlock());
+        blockingExecutor());
   }
 }

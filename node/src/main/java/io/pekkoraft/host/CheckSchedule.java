@@ -4,15 +4,11 @@ import io.pekkoraft.machine.CheckedState;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/**
- * Has a {@link CheckedState} checked soon after it has changed. A check holds up commands, so a
- * pause of a thousand times its length follows it. The pause is cut to less than a minute, unless
- * the checks would then take more than a hundredth of the time.
- */
+/** Schedules the check of a {@link CheckedState} soon after the state has changed. The state may be mutable, so a check blocks commands. Each check is therefore followed by a pause of 1,000 times its duration. The pause is capped at 50 seconds, unless checks would then take more than 1% of the time. */
 final class CheckSchedule {
-  private static final long LEAST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final long MOST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(50);
-  private static final long LONG_CHECK_NANOS = MOST_PAUSE_NANOS / 100;
+  private static final long MIN_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(50);
+  private static final long LONG_CHECK_NANOS = MAX_PAUSE_NANOS / 100;
   private static final int PAUSE_FACTOR = 1000;
 
   private final CheckedState state;
@@ -27,7 +23,7 @@ final class CheckSchedule {
     this.dueNanos = monotonicNanos.getAsLong();
   }
 
-  /** Returns true if the caller has to have the state machine's actor call {@link #run}. */
+  /** Returns true if a check is due. The caller must then ask the state machine's actor to call {@link #run}. */
   boolean begins() {
     if (isUnderWay || !state.needsCheck() || monotonicNanos.getAsLong() - dueNanos < 0) {
       return false;
@@ -40,12 +36,12 @@ final class CheckSchedule {
     long beganNanos = monotonicNanos.getAsLong();
     state.check();
     long now = monotonicNanos.getAsLong();
-    // One slow check says little: it may have loaded classes, or met a pause of the process.
+    // Ignore a single slow check: class loading or a process pause may have delayed it.
     long usualNanos = Math.min(tookNanos, now - beganNanos);
     tookNanos = now - beganNanos;
-    long pauseNanos = Math.max(LEAST_PAUSE_NANOS, PAUSE_FACTOR * usualNanos);
+    long pauseNanos = Math.max(MIN_PAUSE_NANOS, PAUSE_FACTOR * usualNanos);
     dueNanos =
-        now + (usualNanos > LONG_CHECK_NANOS ? pauseNanos : Math.min(pauseNanos, MOST_PAUSE_NANOS));
+        now + (usualNanos > LONG_CHECK_NANOS ? pauseNanos : Math.min(pauseNanos, MAX_PAUSE_NANOS));
     isUnderWay = false;
   }
 

@@ -16,12 +16,12 @@ import org.apache.pekko.stream.javadsl.Source;
 
 /** Delivers the events of a member's {@link Listeners} to streams and actors. */
 public final class EventStreams {
-  /** A stream whose consumer is further behind fails. */
+  /** A stream fails if its consumer lags by more than this many events. */
   static final int BUFFER = 1024;
 
   private EventStreams() {}
 
-  /** As {@link io.pekkoraft.api.RaftGroup#events}. */
+  /** Implements {@link io.pekkoraft.api.RaftGroup#events}. */
   public static Source<GroupEvent, NotUsed> source(Listeners listeners) {
     return Source.<GroupEvent>queue(BUFFER)
         .watchTermination(
@@ -34,7 +34,7 @@ public final class EventStreams {
             });
   }
 
-  /** As {@link io.pekkoraft.api.RaftGroup#subscribe(ActorRef)}. */
+  /** Implements {@link io.pekkoraft.api.RaftGroup#subscribe(ActorRef)}. */
   public static Runnable subscribe(
       ActorSystem<?> system, Listeners listeners, ActorRef<? super GroupEvent> subscriber) {
     UniqueKillSwitch subscription =

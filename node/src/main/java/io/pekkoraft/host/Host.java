@@ -24,16 +24,11 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What the members of all groups in one process share: the transport, the event loop that runs it
- * and them, the timer for the deadlines of requests, the credits for requests, the heap for logs
- * and flight records, and the bandwidth for snapshots. {@link RaftNode} builds a member from these
- * parts. There is one for each actor system, and it is safe to use from any thread.
- */
+/** The resources that all members in a process share: the transport, the event loop, the timer for request deadlines, the request credits, the heap for logs and flight records, and the bandwidth for snapshots. {@link RaftNode} builds a member from these parts. Each actor system has one instance. Thread-safe. */
 public final class Host implements Extension {
   private static final Id ID = new Id();
 
-  private static final Duration LOOK_AGAIN_AFTER = Duration.ofMillis(1);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(1);
 
   private static final class Id extends ExtensionId<Host> {
     @Override
@@ -63,10 +58,10 @@ public final class Host implements Extension {
   }
 
   /**
-   * Begins to listen for other processes, unless it does already. Blocks.
+   * Starts listening for other processes, if not listening yet. Blocks.
    *
-   * @param directory where listen addresses are remembered; null if nowhere
-   * @throws IllegalStateException if it cannot listen as it is configured; names the key
+   * @param directory stores the listen addresses; null if they are not stored
+   * @throws IllegalStateException if listening fails; the message names the setting
    */
   public void open(@Nullable Storage directory) {
     Transport.open(system, directory);
@@ -76,13 +71,13 @@ public final class Host implements Extension {
     return Transport.of(system);
   }
 
-  /** Runs actors on the thread that also serves the transport's sockets. */
+  /** Returns the dispatcher whose thread also serves the transport's sockets. */
   DispatcherSelector eventLoop() {
     return DispatcherSelector.fromConfig(MemberActors.DISPATCHER);
   }
 
   /**
-   * Made on first use, so that a wrong setting fails the start of a member, not this extension.
+   * Creates the budget lazily, so that an invalid setting fails the start of a member rather than the loading of this extension.
    *
    * @throws com.typesafe.config.ConfigException naming the key that is out of range
    */
@@ -94,7 +89,7 @@ public final class Host implements Extension {
   }
 
   /**
-   * Made on first use too.
+   * Creates the log memory lazily, like {@link #snapshotBudget()}.
    *
    * @throws com.typesafe.config.ConfigException naming the key that is out of range
    */
@@ -106,7 +101,7 @@ public final class Host implements Extension {
   }
 
   /**
-   * Creates the queue of one member, which takes its credits from those of the process.
+   * Creates a member's request queue, which draws on the credits of the process.
    *
    * @throws com.typesafe.config.ConfigException naming the key that is out of range
    */
@@ -124,7 +119,7 @@ public final class Host implements Extension {
     return queue;
   }
 
-  /** Where the groups take turns at their starts and elections. */
+  /** Returns the pacers that stagger the starts and elections of groups. */
   @InternalApi
   public Pacers pacers() {
     return pacers;
@@ -135,10 +130,10 @@ public final class Host implements Extension {
   }
 
   /**
-   * Counts a member, and watches the deadlines of its requests.
+   * Registers a member and monitors the deadlines of its requests.
    *
-   * @param tell sends the message on which {@link RequestQueue#expire} is called
-   * @return removes the member; to be run once
+   * @param tell sends the message that triggers {@link RequestQueue#expire}
+   * @return an action that unregisters the member, and must run only once
    */
   Runnable addMember(RequestQueue queue, Runnable tell) {
     ExpiryTimer timer = ExpiryTimer.of(system);
@@ -156,7 +151,7 @@ public final class Host implements Extension {
     };
   }
 
-  /** Whether more than {@link Pacer#FEW_MEMBERS} have run at the same time. */
+  /** Returns whether more than {@link Pacer#FEW_MEMBERS} members have ever run at the same time. */
   boolean hasHadManyMembers() {
     return hasHadManyMembers;
   }
@@ -165,7 +160,7 @@ public final class Host implements Extension {
     return members.get();
   }
 
-  /** Overdue requests are ended off the event loop, since that may be blocked. */
+  /** Returns the dispatcher that expires requests. The event loop cannot do that, because it may be blocked. */
   DispatcherSelector deadlineDispatcher() {
     return DispatcherSelector.fromConfig(Deadlines.DISPATCHER);
   }
@@ -173,16 +168,16 @@ public final class Host implements Extension {
   /**
    * Stops an actor below {@code /system}.
    *
-   * @return completed when another actor can take its name, or the actor system has ended
+   * @return a stage that completes when the actor's name is free or the actor system has terminated
    */
   public CompletionStage<Done> stopActor(ActorRef<?> actor) {
     Adapter.toClassic(system).stop(Adapter.toClassic(actor));
     CompletableFuture<Done> free = new CompletableFuture<>();
-    lookAtName(actor, free);
+    awaitFreeName(actor, free);
     return free;
   }
 
-  private void lookAtName(ActorRef<?> actor, CompletableFuture<Done> free) {
+  private void awaitFreeName(ActorRef<?> actor, CompletableFuture<Done> free) {
     if (!hasItsName(actor)) {
       free.complete(Done.done());
       return;
@@ -190,13 +185,13 @@ public final class Host implements Extension {
     try {
       system
           .scheduler()
-          .scheduleOnce(LOOK_AGAIN_AFTER, () -> lookAtName(actor, free), system.executionContext());
+          .scheduleOnce(POLL_INTERVAL, () -> awaitFreeName(actor, free), system.executionContext());
     } catch (IllegalStateException schedulerIsShutDown) {
       free.complete(Done.done());
     }
   }
 
-  /** A watcher may hear of an actor's end before the parent does, which frees the name. */
+  /** Returns whether the actor's name is still taken. A watcher may learn that an actor has stopped before the parent frees the name. */
   boolean hasItsName(ActorRef<?> actor) {
     return Adapter.toClassic(system) instanceof ExtendedActorSystem extended
         && extended.provider().resolveActorRef(actor.path()).equals(Adapter.toClassic(actor));

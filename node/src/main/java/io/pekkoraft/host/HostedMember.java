@@ -7,19 +7,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.LongConsumer;
 import org.apache.pekko.Done;
 
-/** A member that runs in this process, as its owner sees it. */
+/** The internal handle of a member that runs in this process. */
 public interface HostedMember extends RaftGroup {
 
-  /**
-   * Completed when the member's actors have ended and its names and files are free, so that it can
-   * be started again. Unlike the stage of {@link #stop} it has no timeout, and an actor completes
-   * it: dependent actions must not block.
-   */
+  /** Returns a stage that completes when the member's actors have stopped and released their names and files, so that the member can be restarted. Unlike {@link #stop}, it has no timeout. An actor completes the stage, so dependent actions must not block. */
   CompletionStage<Done> ended();
 
   /**
    * Removes the files that earlier backups and transfers of a {@link
-   * io.pekkoraft.api.FileBackedState} have left at this member. It waits for those that are still
+   * io.pekkoraft.api.FileBackedState} have left at this member. Waits for transfers and backups that are still
    * running, and fails with a {@link java.util.concurrent.TimeoutException} after {@code timeout}.
    *
    * @param idleCommand a command that changes nothing, and which may be proposed several times
@@ -34,23 +30,22 @@ public interface HostedMember extends RaftGroup {
   CompletionStage<Done> dropLogThrough(long index, long laterIndex, Duration timeout);
 
   /**
-   * Lets commands wait at this leader until {@link #releaseWrites} is called with the same id, but
-   * no longer than {@code longest}.
+   * Suspends commands at this leader until {@link #releaseWrites} is called with the same id, for at most {@code longest}.
    *
-   * @return the index of the leader's last entry. It fails if this member does not lead
+   * @return the index of the leader's last entry; the stage fails if this member is not the leader
    */
   CompletionStage<Long> holdWrites(long id, Duration longest);
 
   void releaseWrites(long id);
 
-  /** Returns an index that no entry exceeds which was committed before this call. */
+  /** Returns an index at least as high as that of every entry committed before this call. */
   CompletionStage<Long> currentIndex(Duration timeout);
 
   /**
    * Opens a backup of this member's state, which the caller has to close.
    *
-   * @param leastIndex an entry that it has to hold; 0 for a backup that is marked as possibly stale
-   * @param begun receives the backup's last index as soon as later entries cannot get into it
+   * @param leastIndex the index of an entry that the backup must include; 0 for a backup that is marked as possibly stale
+   * @param begun receives the backup's last index as soon as that index is fixed
    */
   CompletionStage<InputStream> backupThrough(long leastIndex, LongConsumer begun, Duration timeout);
 }

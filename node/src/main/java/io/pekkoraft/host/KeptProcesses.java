@@ -10,10 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/**
- * The processes to which a member keeps connections: those of its group's present members. The
- * {@link AddressBook} forgets nobody, and a removed member would be dialled for ever.
- */
+/** Tracks the addresses of the group's current members, to which this member keeps connections. The {@link AddressBook} also retains removed members, which must not be dialled forever. */
 final class KeptProcesses implements NodeObserver {
   private final AddressBook book;
   private volatile List<NodeId> members = List.of();
@@ -27,7 +24,7 @@ final class KeptProcesses implements NodeObserver {
     members = present.members().stream().map(Member::id).toList();
   }
 
-  /** All known ones until the members are known. For any thread. */
+  /** Returns the members' addresses, or all known addresses until the configuration is known. Thread-safe. */
   Collection<String> addresses() {
     List<NodeId> present = members;
     Map<NodeId, String> known = book.addresses();

@@ -5,13 +5,10 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
-/**
- * The status that a member gave last, for when its actor no longer answers. Safe for use by any
- * thread.
- */
+/** Caches a member's latest status, as a fallback for when its actor does not answer. Thread-safe. */
 final class LastStatus {
-  /** Restarting a busy process makes it worse, so only this long a silence counts as failure. */
-  private static final long PATIENCE_NANOS = Duration.ofSeconds(30).toNanos();
+  /** The time without an answer after which the member counts as failed. It is long because a restart would make an overload worse. */
+  private static final long FAILURE_TIMEOUT_NANOS = Duration.ofSeconds(30).toNanos();
 
   private final LongSupplier clock;
   private final BooleanSupplier ended;
@@ -34,14 +31,14 @@ final class LastStatus {
     answers = true;
   }
 
-  /** As it was, without a leader; failed if the actor is gone, or has been silent for long. */
+  /** Returns the cached status without a leader. The role is FAILED if the actor has stopped or has not answered for a long time. */
   synchronized RaftStatus silent() {
     long now = clock.getAsLong();
     if (answers) {
       answers = false;
       silentSinceNanos = now;
     }
-    boolean failed = ended.getAsBoolean() || now - silentSinceNanos >= PATIENCE_NANOS;
+    boolean failed = ended.getAsBoolean() || now - silentSinceNanos >= FAILURE_TIMEOUT_NANOS;
     RaftStatus was = status;
     return new RaftStatus(
         was.group(),

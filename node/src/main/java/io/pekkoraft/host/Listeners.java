@@ -26,19 +26,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Tells listeners of the application what becomes of a member. Each hears everything in order, one
- * event after the other, as fast as it can: nobody waits for it. Safe to use from any thread.
- */
+/** Publishes a member's events to the application's listeners. Each listener has its own queue and receives the events in order, so a slow listener delays neither the member nor other listeners. Thread-safe. */
 public final class Listeners implements NodeObserver {
   private static final Logger LOG = LoggerFactory.getLogger(Listeners.class);
   private static final String DISPATCHER = "pekko-raft.listener-dispatcher";
 
-  /** A listener that is this far behind is dropped. */
+  /** A listener with more pending events than this is removed. */
   static final int MOST_WAITING = 10_000;
 
   private final Executor executor;
-  private final List<Listening> all = new ArrayList<>();
+  private final List<Subscription> all = new ArrayList<>();
   private LeaderChanged leader = new LeaderChanged(null, 0);
   private @Nullable LeadershipGranted granted;
   private @Nullable MembersChanged members;
@@ -52,49 +49,48 @@ public final class Listeners implements NodeObserver {
     this.executor = executor;
   }
 
-  /** Those of one member of {@code system}, over all of its starts. */
+  /** Creates the listeners of one member. They survive restarts of the member. */
   public static Listeners in(ActorSystem<?> system) {
     return new Listeners(system.dispatchers().lookup(DispatcherSelector.fromConfig(DISPATCHER)));
   }
 
   /**
-   * {@link io.pekkoraft.api.RaftGroup#subscribe}.
+   * Implements {@link io.pekkoraft.api.RaftGroup#subscribe}.
    *
-   * @return ends it
+   * @return an action that removes the listener
    */
   public synchronized Runnable add(Consumer<? super GroupEvent> listener) {
-    return add(new Listening(Objects.requireNonNull(listener, "listener"), executor, () -> {}));
+    return add(new Subscription(Objects.requireNonNull(listener, "listener"), executor, () -> {}));
   }
 
   /**
-   * Adds a listener of the library, which is called by the member's own threads and must not block.
+   * Adds an internal listener, which runs on the member's own threads and must not block.
    *
    * @param onClose called after the last event, or at once if the member has stopped already
-   * @return removes the listener
+   * @return an action that removes the listener
    */
   synchronized Runnable attach(Consumer<? super GroupEvent> listener, Runnable onClose) {
-    Runnable detach = add(new Listening(listener, Runnable::run, onClose));
+    Runnable detach = add(new Subscription(listener, Runnable::run, onClose));
     if (isClosed) {
       onClose.run();
     }
     return detach;
   }
 
-  /** The member has stopped for good. */
+  /** Called when the member has stopped and will not be restarted. */
   public synchronized void close() {
     if (!isClosed) {
       isClosed = true;
       ended();
-      List.copyOf(all).forEach(listening -> listening.onClose.run());
+      List.copyOf(all).forEach(subscription -> subscription.onClose.run());
     }
   }
 
-  /** How many listeners there are. */
   synchronized int size() {
     return all.size();
   }
 
-  private Runnable add(Listening added) {
+  private Runnable add(Subscription added) {
     all.add(added);
     if (members != null) {
       added.tell(members);
@@ -111,30 +107,30 @@ public final class Listeners implements NodeObserver {
     return () -> remove(added);
   }
 
-  private synchronized void remove(Listening listening) {
-    listening.waiting.clear();
-    all.remove(listening);
+  private synchronized void remove(Subscription subscription) {
+    subscription.waiting.clear();
+    all.remove(subscription);
   }
 
   private void tell(GroupEvent event) {
-    List.copyOf(all).forEach(listening -> listening.tell(event));
+    List.copyOf(all).forEach(subscription -> subscription.tell(event));
   }
 
-  private synchronized @Nullable GroupEvent next(Listening listening) {
-    GroupEvent next = listening.waiting.poll();
-    listening.isRunning = next != null;
+  private synchronized @Nullable GroupEvent next(Subscription subscription) {
+    GroupEvent next = subscription.waiting.poll();
+    subscription.isRunning = next != null;
     return next;
   }
 
-  /** One listener; guarded by the lock of all. */
-  private final class Listening implements Runnable {
+  /** A listener and its pending events. Guarded by the lock of the enclosing instance. */
+  private final class Subscription implements Runnable {
     final Consumer<? super GroupEvent> listener;
     final Deque<GroupEvent> waiting = new ArrayDeque<>();
     final Executor caller;
     final Runnable onClose;
     boolean isRunning;
 
-    Listening(Consumer<? super GroupEvent> listener, Executor caller, Runnable onClose) {
+    Subscription(Consumer<? super GroupEvent> listener, Executor caller, Runnable onClose) {
       this.listener = listener;
       this.caller = caller;
       this.onClose = onClose;
@@ -168,7 +164,7 @@ public final class Listeners implements NodeObserver {
     }
   }
 
-  // --- what the member decides
+  // --- Events from the member
 
   @Override
   public synchronized void leading(@Nullable Leadership leadership) {
@@ -185,27 +181,27 @@ public final class Listeners implements NodeObserver {
   @Override
   public synchronized void leaderKnown(NodeId known, long term) {
     failed = null;
-    leads(known, term);
+    updateLeader(known, term);
   }
 
-  /** The member is gone. */
+  /** Called when the member has stopped. Revokes its leadership and clears the known leader. */
   public synchronized void ended() {
     leading(null);
-    leads(null, leader.term());
+    updateLeader(null, leader.term());
   }
 
-  /** A follower goes on knowing its leader only in the same term. */
+  /** Clears the known leader, unless this member becomes leader or returns to following in the same term. */
   @Override
   public synchronized void roleChanged(Role from, Role to, long term, String reason) {
     if (to != Role.LEADER && (to != Role.FOLLOWER || from == Role.LEADER || term > leader.term())) {
-      leads(null, term);
+      updateLeader(null, term);
     }
   }
 
-  private void leads(@Nullable NodeId known, long term) {
-    boolean isNews =
+  private void updateLeader(@Nullable NodeId known, long term) {
+    boolean hasChanged =
         !Objects.equals(known, leader.leader()) || (known != null && term != leader.term());
-    if (isNews) {
+    if (hasChanged) {
       leader = new LeaderChanged(known, term);
       tell(leader);
     }
@@ -224,7 +220,7 @@ public final class Listeners implements NodeObserver {
     failed(reason);
   }
 
-  /** The member cannot take part, or not any more. */
+  /** Reports that the member has failed or could not start. */
   public synchronized void failed(String reason) {
     if (failed == null) {
       failed = new MemberFailed(reason);

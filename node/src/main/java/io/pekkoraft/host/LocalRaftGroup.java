@@ -53,21 +53,20 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
-/** The handle of a member that runs here. */
+/** The handle of a member that runs in this process. */
 final class LocalRaftGroup implements HostedMember {
   private static final String STOPPED = Refusal.MEMBER_HAS_STOPPED.reason();
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
 
-  /** So many requests are asked about. */
+  /** The number of pending requests that {@link #why} describes. */
   private static final int REQUESTS_SHOWN = 5;
 
-  /** Far from overflowing, and more than a transfer or the patience with a snapshot needs. */
-  private static final Duration LONGEST = Duration.ofHours(1);
+  /** Caps the timeouts of leadership transfers and snapshots, to avoid overflow. */
+  private static final Duration MAX_TIMEOUT = Duration.ofHours(1);
 
-  /** A snapshot that was asked for gives way to requests for this share of its timeout. */
-  private static final int PATIENT_SHARE = 4;
+  /** A requested snapshot is throttled in favour of client requests for the first quarter of its timeout. */
+  private static final int THROTTLED_SHARE = 4;
 
-  /** Why a snapshot is asked for. */
   private enum Purpose {
     SNAPSHOT,
     BACKUP,
@@ -90,8 +89,8 @@ final class LocalRaftGroup implements HostedMember {
   private final Backups backups;
 
   /**
-   * @param last what is answered when the node's actor does not
-   * @param leadership where the node's actor puts it
+   * @param last the fallback status for when the member's actor does not answer
+   * @param leadership the current leadership, set by the member's actor
    */
   LocalRaftGroup(
       ActorSystem<?> system,
@@ -178,7 +177,7 @@ final class LocalRaftGroup implements HostedMember {
   public CompletionStage<TransferOutcome> transferLeadership(
       @Nullable NodeId to, Duration timeout) {
     CompletableFuture<TransferOutcome> answer = new CompletableFuture<>();
-    Duration atMost = timeout.compareTo(LONGEST) < 0 ? RequestQueue.bounded(timeout) : LONGEST;
+    Duration atMost = timeout.compareTo(MAX_TIMEOUT) < 0 ? RequestQueue.bounded(timeout) : MAX_TIMEOUT;
     long deadline = time.monotonicNanos() + atMost.toNanos();
     node.tell(new NodeCommand.TransferLeadership(to, deadline, answer::complete));
     stop.ifEndedBefore(answer, () -> answer.complete(new TransferOutcome.Aborted(STOPPED)));
@@ -195,7 +194,7 @@ final class LocalRaftGroup implements HostedMember {
   @Override
   public CompletionStage<Long> snapshot(Duration timeout) {
     return completions.handOver(
-        take(Purpose.SNAPSHOT, 0, 0, null, unheard -> {}, timeout)
+        take(Purpose.SNAPSHOT, 0, 0, null, ignored -> {}, timeout)
             .thenApply(SnapshotDescriptor::index));
   }
 
@@ -204,12 +203,12 @@ final class LocalRaftGroup implements HostedMember {
     return completions.handOver(
         backups.open(
             retries.retryIdempotent(ResultType.READ, timeout, requestQueue::submitReadBarrier),
-            within(timeout, unheard -> {})));
+            within(timeout, ignored -> {})));
   }
 
   @Override
   public CompletionStage<InputStream> staleBackup(Duration timeout) {
-    return completions.handOver(backups.openStale(within(timeout, unheard -> {})));
+    return completions.handOver(backups.openStale(within(timeout, ignored -> {})));
   }
 
   @Override
@@ -237,7 +236,7 @@ final class LocalRaftGroup implements HostedMember {
 
   @Override
   public void releaseWrites(long id) {
-    node.tell(new HoldWrites(id, false, unheard -> {}));
+    node.tell(new HoldWrites(id, false, ignored -> {}));
   }
 
   @Override
@@ -293,13 +292,13 @@ final class LocalRaftGroup implements HostedMember {
             system,
             backups.files(),
             () -> requestQueue.submit(idleCommand, timeout),
-            index -> take(Purpose.RELEASE, index, 0, null, unheard -> {}, timeout))
+            index -> take(Purpose.RELEASE, index, 0, null, ignored -> {}, timeout))
         .start(timeout);
   }
 
   @Override
   public CompletionStage<Done> dropLogThrough(long index, long laterIndex, Duration timeout) {
-    return take(Purpose.RELEASE, laterIndex, index, null, unheard -> {}, timeout)
+    return take(Purpose.RELEASE, laterIndex, index, null, ignored -> {}, timeout)
         .thenApply(taken -> Done.done());
   }
 
@@ -311,14 +310,14 @@ final class LocalRaftGroup implements HostedMember {
       LongConsumer begun,
       Duration timeout) {
     CompletableFuture<SnapshotDescriptor> answer = new CompletableFuture<>();
-    Duration atMost = timeout.compareTo(LONGEST) < 0 ? RequestQueue.bounded(timeout) : LONGEST;
+    Duration atMost = timeout.compareTo(MAX_TIMEOUT) < 0 ? RequestQueue.bounded(timeout) : MAX_TIMEOUT;
     Consumer<String> refused =
         why -> answer.completeExceptionally(new IOException("no snapshot: " + why));
     NodeCommand.TakeSnapshot request =
         new NodeCommand.TakeSnapshot(
             purpose == Purpose.BACKUP,
             unreadable,
-            atMost.toNanos() / PATIENT_SHARE,
+            atMost.toNanos() / THROTTLED_SHARE,
             answer::complete,
             refused);
     node.tell(
@@ -371,7 +370,7 @@ final class LocalRaftGroup implements HostedMember {
               List<String> requests = new ArrayList<>();
               for (int i = 0; i < oldest.size(); i++) {
                 if (!oldest.get(i).isDone()) {
-                  requests.add(waits(oldest.get(i), explained.awaited().get(i), status));
+                  requests.add(describeWait(oldest.get(i), explained.awaited().get(i), status));
                 }
               }
               answer.complete(explained(status, unanswered.size(), requests, explained.queues()));
@@ -382,7 +381,7 @@ final class LocalRaftGroup implements HostedMember {
             explained(
                 last.silent(),
                 unanswered.size(),
-                oldest.stream().map(request -> waits(request, "this member", null)).toList(),
+                oldest.stream().map(request -> describeWait(request, "this member", null)).toList(),
                 List.of()));
   }
 
@@ -392,9 +391,9 @@ final class LocalRaftGroup implements HostedMember {
   }
 
   /**
-   * @param awaited as {@link NodeCommand.Explain} has it
+   * @param awaited the event that the request waits for, as reported by {@link NodeCommand.Explain}
    */
-  private String waits(ClientRequest request, String awaited, @Nullable RaftStatus status) {
+  private String describeWait(ClientRequest request, String awaited, @Nullable RaftStatus status) {
     String what = awaited;
     if (awaited.isEmpty() && requestQueue.isWaiting(request)) {
       what = "this member, which is busy";

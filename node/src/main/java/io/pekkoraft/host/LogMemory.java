@@ -4,22 +4,16 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * The heap that the logs of all groups in a process share: {@code
- * pekko-raft.total-retained-log-bytes}. A log may take what the others leave, and an equal part in
- * any case. So a member never has to wait for another one. When the total is exceeded, the members
- * that have more than an equal part see their limit fall, and cut their logs. Safe to use from any
- * thread.
- */
+/** The heap that the logs of all groups in a process share: {@code pekko-raft.total-retained-log-bytes}. Each log is guaranteed an equal share, so no member waits for another, and may also use memory that the others leave free. When the total is exceeded, members above their share get a lower limit and trim their logs. Thread-safe. */
 final class LogMemory {
   private static final String TOTAL = "pekko-raft.total-retained-log-bytes";
   private static final String OF_GROUP = "pekko-raft.retained-log-bytes";
 
-  /** By default, so many groups can have all of their own limit at once. */
+  /** The default total is this multiple of the limit for one group. */
   private static final int AUTO_GROUPS = 8;
 
-  /** As good as no limit, and small multiples of it do not overflow. */
-  private static final long MOST_BYTES = 1L << 56;
+  /** Effectively unlimited, but low enough that small multiples do not overflow. */
+  private static final long MAX_BYTES = 1L << 56;
 
   private final long totalBytes;
   private final AtomicLong usedBytes = new AtomicLong();
@@ -27,7 +21,7 @@ final class LogMemory {
   private volatile long equalPartBytes;
 
   LogMemory(long totalBytes) {
-    this.totalBytes = Math.min(totalBytes, MOST_BYTES);
+    this.totalBytes = Math.min(totalBytes, MAX_BYTES);
   }
 
   /**
@@ -35,7 +29,7 @@ final class LogMemory {
    */
   static LogMemory from(Config config) {
     if (config.getString(TOTAL).equals("auto")) {
-      return new LogMemory(AUTO_GROUPS * Math.min(config.getBytes(OF_GROUP), MOST_BYTES));
+      return new LogMemory(AUTO_GROUPS * Math.min(config.getBytes(OF_GROUP), MAX_BYTES));
     }
     String advice = "give a size above 0, such as 256 MiB, or auto";
     long bytes;
@@ -61,14 +55,14 @@ final class LogMemory {
     equalPartBytes = Math.max(1, totalBytes / Math.max(1, members));
   }
 
-  /** One member's use of the memory. Only the member's actor reports, and any thread may close. */
+  /** One member's memory usage. Only the member's actor updates it, but any thread may close it. */
   final class Share {
     private volatile long ownBytes;
     private boolean isClosed;
 
     private Share() {}
 
-    /** {@link io.pekkoraft.role.context.NodePorts#logAllowance}. */
+    /** Implements {@link io.pekkoraft.role.context.NodePorts#logAllowance}. */
     long allowance(long logBytes, int multiple) {
       if (logBytes != ownBytes) {
         report(logBytes);
@@ -84,7 +78,7 @@ final class LogMemory {
       }
     }
 
-    /** To be called once. */
+    /** Must be called only once. */
     synchronized void close() {
       report(0);
       isClosed = true;

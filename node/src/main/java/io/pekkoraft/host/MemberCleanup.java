@@ -26,17 +26,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Ends what a member's actor leaves unfinished. While that runs, these are the requests whose
- * deadline has passed. When it has ended, in order or not, or could not be started, this ends its
- * leadership, answers waiting and later requests, and releases its snapshot directory and its share
- * of the {@link Host}.
- */
+/** Expires a member's overdue requests, and cleans up when the member's actor stops or fails to start. The cleanup ends the leadership, answers pending and future requests, and releases the snapshot directory and the member's share of the {@link Host}. */
 final class MemberCleanup {
   private static final Logger LOG = LoggerFactory.getLogger(MemberCleanup.class);
-  private static final Duration LOOK_AGAIN_AFTER = Duration.ofMillis(1);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(1);
 
-  /** An actor of an earlier start may still have its name. */
+  /** Makes actor names unique, because the cleanup actor of an earlier start may still exist. */
   private static final AtomicLong STARTED = new AtomicLong();
 
   private final ActorSystem<?> system;
@@ -52,7 +47,7 @@ final class MemberCleanup {
 
   private sealed interface Command {}
 
-  /** From the {@link ExpiryTimer}. */
+  /** Sent by the {@link ExpiryTimer}. */
   private record Expire() implements Command, DeadLetterSuppression {}
 
   private record Watch(ActorRef<NodeCommand> node) implements Command {}
@@ -60,7 +55,7 @@ final class MemberCleanup {
   private record NodeEnded(ActorRef<NodeCommand> node) implements Command {}
 
   /**
-   * @param files from now on in the hands of this
+   * @param files the snapshot files, which this object takes over and closes
    */
   MemberCleanup(ActorSystem<?> system, RequestQueue requestQueue, SnapshotFiles files) {
     this.system = system;
@@ -70,28 +65,25 @@ final class MemberCleanup {
     this.logShare = host.logMemory().open();
   }
 
-  /** For the node's actor; it is closed when that has ended. */
+  /** Returns the member's share of the log memory, which the cleanup closes. */
   LogMemory.Share logShare() {
     return logShare;
   }
 
-  /** Where the node's actor puts its leadership. */
+  /** Returns the reference in which the member's actor publishes its leadership. */
   AtomicReference<@Nullable Leadership> leadership() {
     return leadership;
   }
 
-  /**
-   * Completed, by an actor, when the node's actor is gone with all that it left, and its name is
-   * free: the member may be started again. Also when the actor system ends.
-   */
+  /** Returns a future that an actor completes when the cleanup is done and the member's actor name is free, so that the member can be restarted. It also completes when the actor system terminates. */
   CompletableFuture<Done> ended() {
     return ended;
   }
 
   /**
-   * Begins before the node's actor does, so that none is ever alone.
+   * Starts the cleanup actor. Call this first, so that the member's actor never runs without one.
    *
-   * @param nodeName the name that the node's actor will have
+   * @param nodeName the name that the member's actor will have
    */
   void start(String nodeName) {
     ActorRef<Command> started =
@@ -103,12 +95,12 @@ final class MemberCleanup {
     leaveHost = host.addMember(requestQueue, () -> started.tell(new Expire()));
   }
 
-  /** The node's actor has been started. */
+  /** Watches the member's actor once it has been started. */
   void watch(ActorRef<NodeCommand> node) {
     Objects.requireNonNull(actor, "started").tell(new Watch(node));
   }
 
-  /** There will be no node's actor: when this returns, nothing is left. */
+  /** Cleans up synchronously if the member's actor could not be started. */
   void startFailed() {
     cleanUp();
     ActorRef<Command> started = actor;
@@ -134,7 +126,7 @@ final class MemberCleanup {
                       if (!host.hasItsName(nodeEnded.node())) {
                         return Behaviors.stopped();
                       }
-                      timers.startSingleTimer(nodeEnded, LOOK_AGAIN_AFTER);
+                      timers.startSingleTimer(nodeEnded, POLL_INTERVAL);
                       return Behaviors.same();
                     })
                 .onSignal(
@@ -156,7 +148,7 @@ final class MemberCleanup {
     return Behaviors.same();
   }
 
-  @SuppressWarnings("deprecation") // to users alone: here it is the member's own leadership
+  @SuppressWarnings("deprecation") // Leadership.end is deprecated only for applications
   private void cleanUp() {
     if (!cleanedUp.compareAndSet(false, true)) {
       return; // the directory may have another owner by now

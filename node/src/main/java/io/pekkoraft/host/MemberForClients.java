@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** A member that runs here, as clients in other processes see it. */
+/** Exposes a local member to remote clients. */
 record MemberForClients(RequestQueue requestQueue, ActorRef<NodeCommand> node, AddressBook book)
     implements ServedMember {
 
@@ -34,15 +34,15 @@ record MemberForClients(RequestQueue requestQueue, ActorRef<NodeCommand> node, A
     node.tell(new NodeCommand.GetStatus(status -> replyTo.accept(view(status))));
   }
 
-  /** A member that takes no part still names the others: a client may know nobody else. */
+  /** A failed or removed member still lists the other members, because it may be the client's only contact. */
   private ClientMessage.View view(RaftStatus status) {
     NodeId leader = status.leader();
     Configuration members = status.configuration();
-    boolean isPart = !status.removed() && status.role() != RaftStatus.Role.FAILED;
+    boolean isActive = !status.removed() && status.role() != RaftStatus.Role.FAILED;
     return new ClientMessage.View(
-        isPart ? status.term() : 0,
+        isActive ? status.term() : 0,
         status.commitIndex(),
-        isPart && leader != null ? address(members, leader) : "",
+        isActive && leader != null ? address(members, leader) : "",
         status.reason(),
         members.members().stream()
             .filter(member -> !member.witness())

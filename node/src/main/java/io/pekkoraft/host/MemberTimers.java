@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The timers of one member, which are scheduled messages to its actor.
  *
- * @param alignHeartbeat returns the time to the next heartbeat, given the time that was asked for
- * @param election null if the group's elections never wait for those of others
+ * @param alignHeartbeat maps the requested delay of a heartbeat to the actual delay
+ * @param election the member's place in the election queue; null if its elections are not paced
  */
 record MemberTimers(
     TimerScheduler<NodeCommand> timers, LongUnaryOperator alignHeartbeat, @Nullable Turn election) {

@@ -11,8 +11,8 @@ public final class OptionalSetting {
 
   /**
    * @param getter such as {@code Config::getDuration}
-   * @return null if it is off
-   * @throws ConfigException naming the key, if it is neither
+   * @return the value, or null if the setting is {@code off}
+   * @throws ConfigException if the value is invalid; the message names the key
    */
   public static <T> @Nullable T or(
       BiFunction<Config, String, T> getter, Config config, String key) {

@@ -12,10 +12,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Stops a member in order: leadership first, while requests are still taken; then what waits is let
- * be answered; then the actor. Safe for use by any thread.
- */
+/** Stops a member gracefully. It transfers the leadership while still accepting requests, then drains the pending requests, and finally stops the actor. Thread-safe. */
 final class OrderedStop {
   private final ActorSystem<?> system;
   private final RequestQueue requestQueue;
@@ -24,8 +21,8 @@ final class OrderedStop {
   private @Nullable CompletionStage<Done> answer;
 
   /**
-   * @param stopActor ends the node's actor and its helpers
-   * @param ended completed when they are gone, in order or not
+   * @param stopActor stops the member's actor and its children
+   * @param ended completes when these actors have stopped, for any reason
    */
   OrderedStop(
       ActorSystem<?> system,
@@ -42,7 +39,7 @@ final class OrderedStop {
     return ended.copy();
   }
 
-  /** Half of the time is for the transfer, a quarter for requests, the rest for the actors. */
+  /** Allows half of the timeout for the transfer, a quarter for draining, and the rest for stopping the actors. */
   synchronized CompletionStage<Done> begin(RaftGroup group, Duration timeout) {
     CompletionStage<Done> present = answer;
     if (present == null) {
@@ -58,13 +55,13 @@ final class OrderedStop {
   }
 
   /**
-   * Ends a wait for the member's actor when that is gone.
+   * Runs {@code giveUp} if the member's actor stops before it has answered.
    *
-   * @param giveUp completes {@code answer}; run at once if the actor is gone already
+   * @param giveUp completes {@code answer}; runs immediately if the actor has already stopped
    */
   void ifEndedBefore(CompletableFuture<?> answer, Runnable giveUp) {
     var unused =
-        CompletableFuture.anyOf(answer, ended) // unlike thenRun, leaves nothing behind in "ended"
+        CompletableFuture.anyOf(answer, ended) // unlike thenRun, leaks no callback in "ended"
             .thenRun(
                 () -> {
                   if (!answer.isDone()) {

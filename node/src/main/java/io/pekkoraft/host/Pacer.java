@@ -13,18 +13,17 @@ import org.apache.pekko.annotation.InternalApi;
  * Lets many groups take turns at one kind of work, such as elections, as fast as the process can do
  * it. If they all began at once, each would time out and try again, and none might ever finish.
  *
- * <p>Groups get their turns in order and in batches. The pause after a batch grows with the time
- * that a task waits for the threads that do the work. Safe to use from any thread.
+ * <p>Groups get their turns in order and in batches. The pause after a batch grows with the queueing delay of the worker threads, because a fixed rate that suits a warm JVM would overload a cold one. Thread-safe.
  */
 @InternalApi
 public final class Pacer {
-  /** Nobody waits until the process has had more members than this. */
+  /** Pacing begins once the process has had more members than this. */
   static final int FEW_MEMBERS = 32;
 
   private static final Duration SHORTEST_PAUSE = Duration.ofMillis(10);
   private static final Duration LONGEST_PAUSE = Duration.ofMillis(500);
 
-  /** A pause grows by this multiple of the wait for the threads. */
+  /** A pause grows by this multiple of the queueing delay. */
   private static final int PAUSE_PER_WAIT = 4;
 
   private final int batch;
@@ -37,7 +36,7 @@ public final class Pacer {
 
   /**
    * @param scheduler runs a task after a pause, on its own thread
-   * @param threads those that do the work
+   * @param threads the threads that do the paced work
    */
   Pacer(int batch, LongSupplier clock, BiConsumer<Duration, Runnable> scheduler, Executor threads) {
     this.batch = batch;
@@ -49,7 +48,7 @@ public final class Pacer {
   /**
    * Adds a member.
    *
-   * @param tryAgain sends its actor a message on which that calls {@link Turn#take} again
+   * @param tryAgain tells the member's actor to call {@link Turn#take} again
    */
   public synchronized Turn newTurn(Runnable tryAgain) {
     members++;
@@ -91,7 +90,7 @@ public final class Pacer {
       }
     }
 
-    /** The work is no longer needed. A message that is under way still arrives. */
+    /** Leaves the queue. A notification that was already sent still arrives. */
     public void cancel() {
       synchronized (Pacer.this) {
         waiting.remove(this);

@@ -14,9 +14,9 @@ import org.apache.pekko.dispatch.ExecutionContexts;
  * The kinds of work at which the groups of a process take turns.
  *
  * @param starts forming a group, or reading its log
- * @param questions repeating the questions with which a node forms or joins a group
- * @param checks a member's repeated question who and where the others are. Learners, witnesses and
- *     members without a leader never stop asking, so this queue can stay long
+ * @param questions retrying the requests with which a node forms or joins a group
+ * @param checks polling for the group's members and their addresses. Learners, witnesses and
+ *     members without a leader poll continuously, so this queue can stay long
  * @param elections asking for votes
  */
 @InternalApi
@@ -38,7 +38,7 @@ public record Pacers(Pacer starts, Pacer questions, Pacer checks, Pacer election
         };
     DispatcherSelector members = DispatcherSelector.fromConfig(MemberActors.DISPATCHER);
     Executor loop = task -> system.dispatchers().lookup(members).execute(task);
-    // Formation runs on the default dispatcher. Elections must not depend on that one.
+    // Formation also uses the default dispatcher, on which elections must not depend.
     Executor both = task -> system.executionContext().execute(() -> loop.execute(task));
     return new Pacers(
         new Pacer(STARTS_IN_BATCH, clock, scheduler, both),

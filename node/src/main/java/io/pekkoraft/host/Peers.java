@@ -9,10 +9,7 @@ import java.util.Map;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The actors of a group's other members, wherever they are at present. Safe to use from any thread;
- * asking costs two volatile reads and a look into a map as long as nobody moves.
- */
+/** Resolves the actors of a group's other members at their current addresses. Thread-safe. Unless an address has changed, a lookup costs two volatile reads and one map access. */
 final class Peers {
   private final Transport transport;
   private final AddressBook book;
@@ -20,12 +17,12 @@ final class Peers {
   private volatile Resolved resolved;
 
   /**
-   * @param addresses what the references were resolved of
+   * @param addresses the addresses from which the references were resolved
    */
   private record Resolved(Map<NodeId, String> addresses, Map<NodeId, Recipient> references) {}
 
   /**
-   * @param actorName of the members' actors below {@code /system}
+   * @param actorName the name of each member's actor below {@code /system}
    */
   Peers(ActorSystem<?> system, AddressBook book, String actorName) {
     this.transport = Transport.of(system);
@@ -34,18 +31,18 @@ final class Peers {
     this.resolved = resolve(book.addresses());
   }
 
-  /** The actor of a member, or null while nobody knows where it is. */
+  /** Returns the member's actor, or null if its address is unknown. */
   @Nullable Recipient get(NodeId member) {
     Map<NodeId, String> present = book.addresses();
     Resolved known = resolved;
     if (known.addresses() != present) {
-      known = resolve(present); // by two threads at once: twice the same
+      known = resolve(present); // a race is harmless: both threads compute the same result
       resolved = known;
     }
     return known.references().get(member);
   }
 
-  /** {@link Transport#answers}, for the process of a member. */
+  /** Returns {@link Transport#answers} for the member's process. */
   boolean answers(NodeId member) {
     String address = book.address(member);
     return address != null && transport.answers(address);

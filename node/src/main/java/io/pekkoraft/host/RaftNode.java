@@ -66,34 +66,28 @@ public final class RaftNode {
 
   private RaftNode() {}
 
-  /**
-   * The name of the actor that a member of this group has below {@code /system}, on every member
-   * alike.
-   */
+  /** Returns the name of a member's actor below {@code /system}. All members of a group use the same name. */
   public static String actorName(GroupIdentity group) {
     return MemberActors.name(group.group());
   }
 
   /**
-   * Starts a member. It recovers, then takes part; until then, and whenever there is no leader,
-   * requests are refused with the reason.
+   * Starts a member without waiting for its recovery. During recovery, and whenever there is no leader, requests are rejected with a reason. If this method throws, nothing is left running.
    *
-   * @param system its Artery address must be this member's address in {@code settings.members()}
-   * @return the member's handle, at once
-   * @throws IllegalStateException if the system's serialization or remoting would lose messages;
-   *     says what to set
+   * @param system the actor system, whose Artery address must be this member's address in {@code settings.members()}
+   * @return the member's handle
+   * @throws IllegalStateException if the system's serialization or remoting would lose messages; the exception names the settings to change
    * @throws UncheckedIOException if the snapshot directory cannot be used
-   * @throws org.apache.pekko.actor.InvalidActorNameException if a member of the group runs in this
-   *     actor system; whatever is thrown, nothing that was begun goes on
+   * @throws org.apache.pekko.actor.InvalidActorNameException if a member of the group already runs in this actor system
    */
   public static RaftGroup start(ActorSystem<?> system, RaftNodeSettings settings) {
     return start(system, settings, new AddressBook(addresses(settings.members())));
   }
 
   /**
-   * As {@link #start(ActorSystem, RaftNodeSettings)}, with members that may move.
+   * Like {@link #start(ActorSystem, RaftNodeSettings)}, for members whose addresses may change.
    *
-   * @param book where the members are; may change at any time
+   * @param book the members' current addresses
    */
   public static RaftGroup start(
       ActorSystem<?> system, RaftNodeSettings settings, AddressBook book) {
@@ -101,10 +95,9 @@ public final class RaftNode {
   }
 
   /**
-   * As {@link #start(ActorSystem, RaftNodeSettings, AddressBook)}.
+   * Like {@link #start(ActorSystem, RaftNodeSettings, AddressBook)}, with a failure callback.
    *
-   * @param onFailure told the reason, once at most, by the member's actor, when it fails and takes
-   *     no part any more; must not throw
+   * @param onFailure receives the reason if the member fails. It is called at most once, in the member's actor, and must not throw
    */
   public static RaftGroup start(
       ActorSystem<?> system,
@@ -125,10 +118,10 @@ public final class RaftNode {
   }
 
   /**
-   * As {@link #start(ActorSystem, RaftNodeSettings, AddressBook)}.
+   * Like {@link #start(ActorSystem, RaftNodeSettings, AddressBook)}, with an observer.
    *
-   * @param observer hears what the member decides, in its actor; must neither block nor throw
-   * @param listeners of the application
+   * @param observer is called in the member's actor, and must neither block nor throw
+   * @param listeners the application's listeners
    */
   public static HostedMember start(
       ActorSystem<?> system,
@@ -139,7 +132,7 @@ public final class RaftNode {
     SerializationCheck.check(system);
     RemotingCheck.check(system);
     Host host = Host.of(system);
-    SnapshotBudget unusedYet = host.snapshotBudget(); // a wrong setting is thrown to the caller
+    SnapshotBudget unusedYet = host.snapshotBudget(); // fail early on an invalid setting
     LogMemory unusedYetToo = host.logMemory();
     RemotingCheck.checkSizes(system, settings.protocol(), settings.group().group());
     host.open(null);
@@ -213,7 +206,7 @@ public final class RaftNode {
           node,
           history,
           recorder,
-          new LastStatus(notYetAsked(settings), time::monotonicNanos, cleanup.ended()::isDone),
+          new LastStatus(initialStatus(settings), time::monotonicNanos, cleanup.ended()::isDone),
           cleanup.leadership(),
           listeners,
           new OrderedStop(
@@ -400,16 +393,13 @@ public final class RaftNode {
     return new Recovering(new Subsystems(identity, roles, ports));
   }
 
-  /**
-   * A helper that was stopped must not leave a member that only seems to work. One that told of a
-   * failure first is heard first.
-   */
+  /** Fails the member if the child actor stops, so that the member does not appear healthy without it. A failure that the child has reported arrives before this one. */
   private static void failWith(ActorContext<NodeCommand> context, ActorRef<?> helper) {
     context.watchWith(
         helper, new NodeCommand.StorageFailed(new ActorStoppedException(helper.path().name())));
   }
 
-  private static RaftStatus notYetAsked(RaftNodeSettings settings) {
+  private static RaftStatus initialStatus(RaftNodeSettings settings) {
     return new RaftStatus(
         settings.group(),
         settings.self(),
@@ -426,7 +416,7 @@ public final class RaftNode {
         "");
   }
 
-  /** Turns what the journal says into messages to the node. */
+  /** Forwards the callbacks of the log storage to the member's actors. */
   private record JournalListener(
       ActorRef<NodeCommand> node, ActorRef<SnapshotPartsActor.Command> snapshotParts, int kept)
       implements Journal.Listener {

@@ -10,21 +10,19 @@ import io.pekkoraft.role.NodeSettings;
 import java.nio.file.Path;
 
 /**
- * What a member is started with.
+ * The parameters for starting a member.
  *
  * @param group the group that was formed
  * @param self this member
- * @param incarnation identity of this member's data directory, as the group's configuration has it
- * @param members the members that the group was formed with, at their present addresses
- * @param mayFound true at this member's very first start only: an empty journal is then founded;
- *     later it means a lost log
- * @param stateMachine fresh and empty; from now on in the hands of this member's actor
- * @param snapshotDirectory where the state machine's snapshots are kept; used by this member of
- *     this group alone
+ * @param incarnation the id of this member's data directory, as recorded in the group's configuration
+ * @param members the group's founding members, at their current addresses
+ * @param mayFound true only at this member's first start, when an empty log is initialized. At later starts, an empty log means that data was lost
+ * @param stateMachine a new, empty state machine, which the member takes over
+ * @param snapshotDirectory the directory for snapshots, which no other member may use
  * @param protocol timeouts and limits, the same on all members
  * @param journalPlugin configuration path of the journal plug-in
  * @param snapshotPlugin configuration path of the snapshot-store plug-in that keeps the descriptors
- * @param maxRequests how many requests of clients may be unanswered
+ * @param maxRequests the maximum number of pending client requests
  * @param witness true if this member keeps neither commands nor a state; the state machine is not
  *     used then
  * @param followsDeleted true if a group of this name was deleted from the data directory
@@ -44,12 +42,12 @@ public record RaftNodeSettings(
     boolean witness,
     boolean followsDeleted) {
 
-  /** Keeps only that part of the autopilot which the group's policy allows. */
+  /** Restricts the autopilot settings to those that the group's policy allows. */
   public RaftNodeSettings {
     protocol = protocol.with(GroupPolicy.of(stateMachine).autopilot(protocol.autopilot()));
   }
 
-  /** Of one of the members that the group was formed with. */
+  /** Creates the settings of a founding member. */
   public RaftNodeSettings(
       GroupIdentity group,
       NodeId self,

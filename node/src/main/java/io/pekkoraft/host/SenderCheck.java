@@ -8,10 +8,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Each member speaks from where it is known to be. The node is told who else speaks in a member's
- * name: a process with a copy of its data directory has to stop.
- */
+/** Checks that a peer's messages come from its known address. Messages from another address are reported to the member's actor, so that a process running on a copied data directory can be told to stop. */
 final class SenderCheck implements Transport.Speaker<Envelope> {
   private final ActorSystem<?> system;
   private final AddressBook book;
@@ -19,7 +16,7 @@ final class SenderCheck implements Transport.Speaker<Envelope> {
   private volatile @Nullable ActorRef<NodeCommand> node;
 
   /**
-   * @param actorName of the members' actors below {@code /system}
+   * @param actorName the name of each member's actor below {@code /system}
    */
   SenderCheck(ActorSystem<?> system, AddressBook book, String actorName) {
     this.system = system;
@@ -27,7 +24,7 @@ final class SenderCheck implements Transport.Speaker<Envelope> {
     this.actorName = actorName;
   }
 
-  /** From now on this node is told. */
+  /** Sets the actor that receives the reports. */
   void tell(ActorRef<NodeCommand> started) {
     node = started;
   }

@@ -24,10 +24,10 @@ public final class SettingsReader {
 
   /**
    * @param config the configuration below {@code pekko-raft}
-   * @throws ConfigException naming the key that is missing, of another type or out of range
+   * @throws ConfigException naming the key that is missing or invalid
    */
   public static NodeSettings protocol(Config config) {
-    Config full = config.atPath(ROOT); // so that mistakes are named by their whole path
+    Config full = config.atPath(ROOT); // so that errors show the full path
     SnapshotBudget unusedBudget = SnapshotBudget.from(full, 0); // checks its settings
     LogMemory unusedMemory = LogMemory.from(full);
     long unusedSleep = sleepAfterNanos(full, "");
@@ -53,13 +53,13 @@ public final class SettingsReader {
     }
   }
 
-  /** Adds the settings that {@link NodeSettings} lacks to those of a member. */
+  /** Combines a member's {@link NodeSettings} with its policy and the limit on idempotency keys. */
   static RoleSettings roles(Config full, RaftNodeSettings member) {
     return new RoleSettings(member.protocol(), member.policy(), keyLimitBytes(full));
   }
 
   /**
-   * @throws ConfigException if the setting is of another type or out of range
+   * @throws ConfigException if the setting has the wrong type or is out of range
    */
   private static long keyLimitBytes(Config full) {
     long bytes = full.getBytes(KeyRoom.SETTING);
@@ -70,15 +70,15 @@ public final class SettingsReader {
     return bytes;
   }
 
-  /** What a member understands, as {@link Feature} has it. */
+  /** Returns the bit set of the {@link Feature}s that this member supports. */
   static long features(Config full) {
     return Feature.allBut(full.getStringList(PREFIX + "without-features"));
   }
 
   /**
-   * For how long a group must be idle before it sleeps; 0 if it never does.
+   * Returns how long the group must be idle before it sleeps, or 0 if it never sleeps.
    *
-   * @throws ConfigException naming the key that is of another type or out of range
+   * @throws ConfigException naming the key that is invalid
    */
   static long sleepAfterNanos(Config full, String group) {
     String key = PREFIX + "sleep.after";
@@ -94,7 +94,7 @@ public final class SettingsReader {
     return after == null || isExcepted ? 0 : after.toNanos();
   }
 
-  /** Whether groups sleep only where there are many; see {@link SleepPermission}. */
+  /** Returns whether groups sleep only in a process with many members; see {@link SleepPermission}. */
   static boolean sleepsAutomatically(Config full) {
     String key = PREFIX + "sleep.after";
     return full.hasPath(key) && "auto".equals(full.getAnyRef(key));
@@ -131,7 +131,7 @@ public final class SettingsReader {
     }
   }
 
-  /** Setting only the other limit, to a lower value, sets both. */
+  /** The default is lowered to {@code max-uncommitted-bytes}, so that users need not lower both settings. */
   private static int maxCommandBytes(Config config) {
     int bytes = bytes(config, PREFIX + "max-command-bytes");
     long uncommitted = config.getBytes(PREFIX + "max-uncommitted-bytes");

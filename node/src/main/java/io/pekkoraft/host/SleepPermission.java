@@ -9,16 +9,14 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * Whether one member may sleep, and after how long. Safe to use from any thread.
+ * Decides whether a member may sleep, and after how much idle time. Thread-safe.
  *
- * <p>With {@code sleep.after = auto}, it may once its process has had many members. The application
- * has not asked for that, and may rely on the lease of an idle leader. So a member whose lease has
- * been checked no longer puts its group to sleep, and the first check waits for the group to wake.
+ * <p>With {@code sleep.after = auto}, sleep is enabled once the process has had many members. The application has not opted in, and may rely on the lease of an idle leader. So once the application checks the lease, the member keeps its group awake. The first check blocks until the group has woken.
  *
- * <p>The permission is never taken back, because the other members may already have relied on it.
+ * <p>The permission is never revoked, because other members may already have relied on it.
  */
 final class SleepPermission {
-  private static final long LOOK_AGAIN_NANOS = 200_000;
+  private static final long POLL_NANOS = 200_000;
 
   private final Host host;
   private final TimeAndChance time;
@@ -55,14 +53,14 @@ final class SleepPermission {
   /**
    * Called on the application's thread, before it reads the lease of this member.
    *
-   * @return for how many nanoseconds it has blocked
+   * @return the time for which this call blocked, in nanoseconds
    */
   long beforeLeaseCheck(Leadership own, ActorRef<NodeCommand> member) {
     if (!isAutomatic || needsNoWait || own.isOver()) {
       return 0;
     }
     boolean isFirst = !keepsLease;
-    keepsLease = true; // before the permission is read, which may be given at this moment
+    keepsLease = true; // set first, because the permission may be granted concurrently
     if (!isGiven()) {
       needsNoWait = true;
       return 0;
@@ -78,16 +76,13 @@ final class SleepPermission {
     return waitedNanos;
   }
 
-  /**
-   * Half a lease has to be left, so that it lasts until the next answers. A majority that does not
-   * answer within a whole lease would have let it end without sleep too.
-   */
+  /** Waits until at least half of the lease remains, which lasts until the next acknowledgements. Gives up after one lease duration, when the lease would have expired even without sleep. */
   private long awaitRenewal(Leadership own) {
     long askedNanos = time.monotonicNanos();
     while (!own.isOver()
         && !own.holds(askedNanos + own.leaseNanos() / 2)
         && time.monotonicNanos() - askedNanos < own.leaseNanos()) {
-      LockSupport.parkNanos(LOOK_AGAIN_NANOS);
+      LockSupport.parkNanos(POLL_NANOS);
     }
     return time.monotonicNanos() - askedNanos;
   }

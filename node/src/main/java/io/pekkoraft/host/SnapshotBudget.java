@@ -5,25 +5,21 @@ import com.typesafe.config.ConfigException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/**
- * How fast the snapshots of this process move, of all its groups together: {@code
- * pekko-raft.snapshot-bytes-per-second} and {@code snapshot-bytes-per-second-under-load}. Safe to
- * use from any thread.
- */
+/** Limits the total snapshot bandwidth of all groups in this process, according to {@code pekko-raft.snapshot-bytes-per-second} and {@code snapshot-bytes-per-second-under-load}. Thread-safe. */
 final class SnapshotBudget {
   private static final String LIMIT = "pekko-raft.snapshot-bytes-per-second";
   private static final String UNDER_LOAD = LIMIT + "-under-load";
 
-  /** So long a request counts as load. */
+  /** The process counts as under load for this long after a request. */
   private static final long LOAD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** Under load a snapshot may be so far ahead: a small one by itself does not wait. */
+  /** The burst allowed under load, so that a single small snapshot is not delayed. */
   static final long AHEAD_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  /** Bytes that wait are not told of a hurry: so none wait for long. */
+  /** The minimum rate under load. It keeps waits short, because {@link #hurry} does not interrupt a wait. */
   private static final long LEAST_UNDER_LOAD = 1 << 20;
 
-  /** Bytes that follow each other at some speed. */
+  /** A rate limiter for bytes. */
   private static final class Rate {
     private static final double NANOS_PER_SECOND = 1e9;
 
@@ -35,7 +31,7 @@ final class SnapshotBudget {
       this.freeNanos = nowNanos;
     }
 
-    /** For how long these bytes wait for those that were taken earlier. */
+    /** Reserves bandwidth, and returns how many nanoseconds the caller must wait for earlier reservations. */
     synchronized long take(int bytes, long nowNanos) {
       if (bytesPerSecond == 0) {
         return 0;
@@ -53,8 +49,8 @@ final class SnapshotBudget {
   private volatile long hurriedUntilNanos;
 
   /**
-   * @param bytesPerSecond 0: no limit
-   * @param bytesPerSecondUnderLoad 0: no other limit than that
+   * @param bytesPerSecond the limit for sending; 0 for none
+   * @param bytesPerSecondUnderLoad the additional limit under load; 0 for none
    */
   SnapshotBudget(long bytesPerSecond, long bytesPerSecondUnderLoad, long nowNanos) {
     this.limit = new Rate(bytesPerSecond, nowNanos);
@@ -85,40 +81,40 @@ final class SnapshotBudget {
     return bytes;
   }
 
-  /** A state machine is given commands or reads. */
+  /** Records that a state machine has received commands or reads. */
   void load(long nowNanos) {
     loadedUntilNanos = nowNanos + LOAD_NANOS;
   }
 
-  /** A snapshot cannot wait. Then none does: it may be queued behind the others. */
+  /** Suspends the limit under load for an urgent snapshot. This applies to all snapshots, because the urgent one may be queued behind others. */
   synchronized void hurry(long untilNanos) {
     if (untilNanos - hurriedUntilNanos > 0) {
       hurriedUntilNanos = untilNanos;
     }
   }
 
-  /** The writer of a member needs a thread to end, which others may hold: they hurry until then. */
+  /** Suspends the limit under load while a member stops, because its snapshot writer needs a thread that throttled writers may occupy. */
   void memberStops() {
     stopping.incrementAndGet();
   }
 
-  /** Once for each {@link #memberStops}, in any order. */
+  /** Must be called once for each {@link #memberStops}, before or after it. */
   void writerEnded() {
     stopping.decrementAndGet();
   }
 
-  /** Whether snapshots wait for the sake of requests now. */
+  /** Returns whether the limit under load currently applies. */
   boolean givesWay(long nowNanos) {
     boolean hurries = hurriedUntilNanos - nowNanos > 0 || stopping.get() > 0;
     return loadedUntilNanos - nowNanos > 0 && !hurries;
   }
 
-  /** Takes bytes that are to be written, and says for how long they wait. */
+  /** Reserves bandwidth for writing, and returns the delay in nanoseconds. */
   long toWrite(int bytes, long nowNanos) {
     return givesWay(nowNanos) ? Math.max(0, underLoad.take(bytes, nowNanos) - AHEAD_NANOS) : 0;
   }
 
-  /** Takes bytes that are to be sent, and says for how long they wait. */
+  /** Reserves bandwidth for sending, and returns the delay in nanoseconds. */
   long toSend(int bytes, long nowNanos) {
     return Math.max(limit.take(bytes, nowNanos), toWrite(bytes, nowNanos));
   }

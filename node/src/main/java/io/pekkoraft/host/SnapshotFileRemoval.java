@@ -14,11 +14,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 
-/**
- * One call of {@link HostedMember#removeSnapshotFiles}. A member deletes old snapshots when it has
- * stored a later one. So each round writes an entry, commits the store, and looks whether the files
- * are gone.
- */
+/** Runs one call of {@link HostedMember#removeSnapshotFiles}. A member deletes old snapshots when it has stored a newer one, so each round writes an entry, commits the store, and checks whether the files are gone. */
 final class SnapshotFileRemoval {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(200);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
@@ -29,7 +25,7 @@ final class SnapshotFileRemoval {
   private final LongFunction<CompletionStage<?>> commit;
   private final CompletableFuture<Done> result = new CompletableFuture<>();
 
-  /** The first entry that a round has written, or 0. Snapshots of earlier entries have to go. */
+  /** The index of the first entry that a round wrote, or 0. All earlier snapshots must be removed. */
   private volatile long firstIndex;
 
   /**

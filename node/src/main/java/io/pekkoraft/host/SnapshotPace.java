@@ -10,12 +10,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
-/**
- * Has a member's captured states written within the {@link SnapshotBudget}, and no further once the
- * member stops.
- */
+/** Throttles the writing of a member's snapshots to the {@link SnapshotBudget}, and aborts it when the member stops. */
 final class SnapshotPace {
-  /** The budget is asked for so many bytes at a time. */
+  /** The number of bytes reserved from the budget at a time. */
   static final int STEP = 128 * 1024;
 
   private final SnapshotBudget budget;
@@ -47,18 +44,18 @@ final class SnapshotPace {
     return new PacedStream(OutputStream.nullOutputStream());
   }
 
-  /** Writing fails from now on. For any thread. */
+  /** Makes further writing fail. Thread-safe. */
   void stop() {
     stopped.countDown();
     budget.memberStops();
   }
 
-  /** The actor that writes has stopped. */
+  /** Called when the snapshot writer's actor has stopped. */
   void writerEnded() {
     budget.writerEnded();
   }
 
-  /** About so many bytes of captured states were written so far. For any thread. */
+  /** Returns the approximate number of bytes written so far. Thread-safe. */
   long writtenBytes() {
     return writtenBytes.get();
   }
@@ -67,7 +64,7 @@ final class SnapshotPace {
     private final OutputStream out;
     private int left = STEP;
 
-    /** A virtual clock stands still while this thread waits. */
+    /** The end of the last wait. It is tracked here because a virtual clock does not advance during the wait. */
     private long waitedUntilNanos = monotonicNanos.getAsLong();
 
     PacedStream(OutputStream out) {
@@ -96,11 +93,11 @@ final class SnapshotPace {
       if (left == 0) {
         left = STEP;
         writtenBytes.addAndGet(STEP);
-        rest();
+        throttle();
       }
     }
 
-    private void rest() throws IOException {
+    private void throttle() throws IOException {
       long shown = monotonicNanos.getAsLong();
       long now = waitedUntilNanos - shown > 0 ? waitedUntilNanos : shown;
       long waitNanos = budget.toWrite(STEP, now);

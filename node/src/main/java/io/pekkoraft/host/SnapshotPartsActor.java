@@ -39,13 +39,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Reads the parts of a snapshot that are to be sent, and stores those that are received (Raft 7).
- * An actor of its own, so that neither the node nor the state machine waits for these files.
+ * It is a separate actor so that the file I/O blocks neither the member nor the state machine.
  */
 final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Command> {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotPartsActor.class);
   private static final Duration PAUSE_WITHOUT_ROOM = Duration.ofSeconds(1);
 
-  /** What the node asks of it. */
   sealed interface Command {}
 
   record Read(NodeId follower, SnapshotDescriptor snapshot, long offset, int maxBytes)
@@ -54,20 +53,20 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
   record Store(SnapshotDescriptor snapshot, long offset, Bytes bytes) implements Command {}
 
   /**
-   * @param kept so many of them stay all the same
+   * @param kept the number of older snapshots to retain
    */
   record DeleteBefore(long index, int kept) implements Command {}
 
   /**
-   * @param indexes of snapshots that stay, however old they are
+   * @param indexes the snapshots to retain regardless of their age
    */
   record Keep(Set<Long> indexes) implements Command {}
 
-  private enum Go implements Command {
-    ON
+  private enum SendDue implements Command {
+    INSTANCE
   }
 
-  /** The pause after a part for which the disk had no room is over. */
+  /** Ends the pause that follows a write to a full disk. */
   private record Resume() implements Command {}
 
   private record Waiting(NodeCommand.SnapshotPartRead part, long untilNanos) {}
@@ -78,27 +77,27 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
   private final SnapshotBudget budget;
   private final LongSupplier monotonicNanos;
 
-  /** Parts that were read, and wait until they may leave. */
+  /** Parts that have been read and are delayed by the rate limit. */
   private final Deque<Waiting> waiting = new ArrayDeque<>();
 
-  /** Of the followers that are being sent a snapshot. */
+  /** One reader for each follower that is receiving a snapshot. */
   private final Map<NodeId, SnapshotPartReader> readers = new HashMap<>();
 
-  /** One for each part that has come during the pause. The sender would repeat them at once. */
+  /** The parts received during the pause. Their rejections are delayed, because the sender would retry immediately. */
   private final List<SnapshotDescriptor> refused = new ArrayList<>();
 
   private boolean hasWarnedOfRoom;
 
   private Set<Long> needed = Set.of();
 
-  /** Of this one a warning was logged: its parts are asked for until it is replaced. */
+  /** The last snapshot logged as unreadable. This avoids repeated warnings until it is replaced. */
   private @Nullable SnapshotDescriptor unreadable;
 
   private @Nullable SnapshotWriter writer;
   private @Nullable FileListReceiver listReceiver;
   private @Nullable SnapshotDescriptor receiving;
 
-  /** The one received last, so that a repeated last part is answered again. */
+  /** The last completely received snapshot, so that a duplicate part is acknowledged again. */
   private @Nullable SnapshotDescriptor received;
 
   private SnapshotPartsActor(
@@ -130,7 +129,7 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
         .onMessage(Read.class, this::onRead)
-        .onMessage(Go.class, go -> onGo())
+        .onMessage(SendDue.class, go -> onSendDue())
         .onMessage(Store.class, this::onStore)
         .onMessage(Resume.class, resume -> onResume())
         .onMessage(Keep.class, this::onKeep)
@@ -139,10 +138,7 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
         .build();
   }
 
-  /**
-   * A part that cannot be read is not sent: the leader sees no bytes and starts with what it has by
-   * then.
-   */
+  /** Reports an unreadable part as empty. The leader then restarts the transfer with its current snapshot. */
   private Behavior<Command> onRead(Read read) {
     byte[] bytes;
     try {
@@ -165,15 +161,15 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
             new NodeCommand.SnapshotPartRead(
                 read.follower(), read.snapshot(), read.offset(), new Bytes(bytes)),
             now + budget.toSend(bytes.length, now)));
-    return waiting.size() == 1 ? onGo() : this;
+    return waiting.size() == 1 ? onSendDue() : this;
   }
 
-  /** In their order: one that comes too early looks as if another was lost. */
-  private Behavior<Command> onGo() {
+  /** Releases due parts in order, because the receiver would mistake reordering for a lost part. */
+  private Behavior<Command> onSendDue() {
     for (Waiting first = waiting.peekFirst(); first != null; first = waiting.peekFirst()) {
       long leftNanos = first.untilNanos() - monotonicNanos.getAsLong();
       if (leftNanos > 0) {
-        getContext().scheduleOnce(Duration.ofNanos(leftNanos), getContext().getSelf(), Go.ON);
+        getContext().scheduleOnce(Duration.ofNanos(leftNanos), getContext().getSelf(), SendDue.INSTANCE);
         return this;
       }
       node.tell(first.part());
@@ -204,7 +200,7 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
       LOG.warn(
           "a received snapshot is not what was announced and will be asked for again: {}",
           e.getMessage());
-      forget();
+      closeTransfer();
       node.tell(new NodeCommand.SnapshotPartStored(store.snapshot(), 0, false));
     } catch (IOException e) {
       onNotStored(store.snapshot(), e);
@@ -214,7 +210,7 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
 
   private void onNotStored(SnapshotDescriptor snapshot, IOException cause) {
     boolean isFull = files.lacksRoomFor(snapshot.length());
-    forget();
+    closeTransfer();
     String what =
         "[%s] cannot take a snapshot of %d bytes from another member: %s. "
             .formatted(files.describe(), snapshot.length(), cause.getMessage());
@@ -241,10 +237,7 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
     return this;
   }
 
-  /**
-   * Whatever the file is called. A snapshot of another index is another one even if the state is
-   * the same: its file has to outlive those of the indexes before.
-   */
+  /** Compares content and log position, but not the file name. The same state at a later index needs its own file, which must survive the deletion of earlier snapshots. */
   private static boolean isSame(SnapshotDescriptor one, SnapshotDescriptor other) {
     return one.contentHash().equals(other.contentHash()) && one.position().equals(other.position());
   }
@@ -254,7 +247,7 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
     SnapshotWriter open = writer;
     SnapshotDescriptor begun = receiving;
     if (open == null || begun == null || !isSame(begun, snapshot)) {
-      forget();
+      closeTransfer();
       open = files.receive(snapshot.index(), snapshot.length(), snapshot.contentHash());
       writer = open;
       receiving = snapshot;
@@ -273,7 +266,7 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
     SnapshotDescriptor snapshot = part.snapshot();
     FileListReceiver open = listReceiver;
     if (open == null || receiving == null || !isSame(receiving, snapshot)) {
-      forget();
+      closeTransfer();
       open =
           files.receiveList(
               snapshot.index(), snapshot.length(), snapshot.contentHash(), reusableFiles());
@@ -307,7 +300,7 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
             file.name(),
             file.length(),
             file.contentHash());
-    forget();
+    closeTransfer();
     received = local;
     hasWarnedOfRoom = false;
     node.tell(new NodeCommand.SnapshotPartStored(local, local.length(), true));
@@ -319,9 +312,9 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
   }
 
   private Behavior<Command> onDelete(DeleteBefore delete) {
-    readers.clear(); // one may be of a follower that is not served any more
+    readers.clear(); // drops the readers of abandoned transfers
     if (receiving != null && receiving.index() < delete.index()) {
-      forget();
+      closeTransfer();
     }
     try {
       files.deleteBefore(delete.index(), delete.kept(), needed);
@@ -335,10 +328,10 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
     return this;
   }
 
-  /** The next start may go on with it. */
+  /** Keeps a partly received snapshot, so that the transfer can resume after a restart. */
   private Behavior<Command> onStop(PostStop stop) {
     if (listReceiver != null) {
-      forget();
+      closeTransfer();
     }
     SnapshotWriter open = writer;
     if (open != null) {
@@ -351,7 +344,7 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
     return this;
   }
 
-  private void forget() {
+  private void closeTransfer() {
     Closeable open = writer == null ? listReceiver : writer;
     listReceiver = null;
     writer = null;

@@ -7,17 +7,12 @@ import org.apache.pekko.dispatch.Dispatcher;
 import org.apache.pekko.dispatch.ExecutorServiceDelegate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Adds threads to the pool of the state machines while all of its threads are blocked, so that
- * stuck groups do not stop the others. A pool that finishes tasks keeps its size, however busy it
- * is. So does a pool of one thread, because an application may rely on its state machines taking
- * turns.
- */
+/** Adds threads to the pool of the state machines while all of its threads are blocked, so that stuck groups do not stop the others. A pool that completes tasks does not grow, so its configured size still limits busy groups. A single-threaded pool never grows, because the application may rely on its state machines not running concurrently. */
 final class SpareThreads {
-  /** The pool counts as blocked after this many checks at which tasks waited and none had ended. */
+  /** The pool counts as blocked after this many consecutive checks with queued tasks and no completed task. */
   static final int PATIENCE = 5;
 
-  private static final int MOST_THREADS = 1024;
+  private static final int MAX_THREADS = 1024;
 
   private @Nullable ThreadPoolExecutor watched;
   private int configuredCore;
@@ -55,8 +50,8 @@ final class SpareThreads {
       if (size > configuredCore) {
         resize(pool, Math.min(size, configuredCore + pool.getActiveCount()));
       }
-    } else if (isBlocked(pool) && size > 1 && size < MOST_THREADS) {
-      resize(pool, Math.min(MOST_THREADS, size + Math.min(size, waiting)));
+    } else if (isBlocked(pool) && size > 1 && size < MAX_THREADS) {
+      resize(pool, Math.min(MAX_THREADS, size + Math.min(size, waiting)));
     }
   }
 

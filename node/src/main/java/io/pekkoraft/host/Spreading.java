@@ -8,11 +8,11 @@ import io.pekkoraft.spread.LeaderSpreader;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
-/** Connects a member to the {@link LeaderSpreader}, if that owns the leadership of its group. */
+/** Registers a member with the {@link LeaderSpreader}, if the group's policy lets the spreader choose the leader. */
 final class Spreading {
   private Spreading() {}
 
-  /** Returns the observer of a starting member, joined with that of the spreader. */
+  /** Returns the given observer, combined with the spreader's observer if the member was registered. */
   static NodeObserver join(
       ActorContext<NodeCommand> member,
       RaftNodeSettings settings,

@@ -36,25 +36,21 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Has the state machine while there is anything to do for it: applies committed entries in order,
- * answers the requests that wait for them, writes and restores snapshots. On a dispatcher of its
- * own, for it may be slow and it waits for the disk. Told by {@link StateMachinePort} alone.
- */
+/** Runs the state machine: applies committed entries in order, answers their requests, and writes and restores snapshots. It has its own dispatcher, because the state machine may be slow or block on the disk. {@link StateMachinePort} sends the commands, and does not run the state machine itself while any are pending. */
 final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command> {
 
-  /** With more to do, the time that it takes to wake another thread counts for little. */
-  private static final int LITTLE = 64;
+  /** For larger batches, the cost of waking another thread is negligible. */
+  private static final int SMALL_BATCH = 64;
 
-  /** What the node asks of it, in order. */
+  /** A task for the state machine. */
   sealed interface Command {
 
     /**
-     * @return what the node is to be told; null if there is nothing to say
+     * @return the message for the member's actor, or null if there is none
      */
     @Nullable NodeCommand perform(Applier applier);
 
-    /** Whether a quick state machine has done it before another thread is awake. */
+    /** Returns whether a fast state machine would finish this task before another thread could wake. */
     default boolean isLittle() {
       return false;
     }
@@ -68,7 +64,7 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
 
     @Override
     public boolean isLittle() {
-      return entries.size() <= LITTLE;
+      return entries.size() <= SMALL_BATCH;
     }
   }
 
@@ -80,12 +76,12 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
 
     @Override
     public boolean isLittle() {
-      return reads.size() <= LITTLE;
+      return reads.size() <= SMALL_BATCH;
     }
   }
 
-  /** Said by the actor to itself: there are reads left. */
-  private record GoOn() implements Command {
+  /** Sent by the actor to itself to continue with pending reads. */
+  private record ResumeReads() implements Command {
     @Override
     public @Nullable NodeCommand perform(Applier applier) {
       return null;
@@ -100,7 +96,7 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
     }
   }
 
-  /** On a thread of its own always: nobody knows what the application does there. */
+  /** Runs effects. This never happens on the member's thread, because the application's code may block. */
   record CarryOut() implements Command {
     @Override
     public @Nullable NodeCommand perform(Applier applier) {
@@ -144,7 +140,7 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
     }
   }
 
-  /** The state machine threw, on another thread, what the whole process cannot survive. */
+  /** Rethrows a fatal error that the state machine threw on the member's thread. */
   record Die(Error cause) implements Command {
     @Override
     public NodeCommand perform(Applier applier) {
@@ -154,10 +150,10 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
 
   private static final Logger LOG = LoggerFactory.getLogger(StateMachineActor.class);
 
-  /** Reads go on for so long before commands that have come meanwhile have their turn. */
+  /** The time slice for reads, after which queued commands run. */
   private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /** A read that takes longer is told, if none has taken half as long yet. */
+  /** A slower read is logged, provided that it took over twice as long as the last logged one. */
   private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final ActorContext<Command> context;
@@ -172,10 +168,10 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
 
   private final BackgroundReads slowReads;
 
-  /** What is left of each query. */
+  /** The unanswered reads of each {@link Query}. */
   private final Deque<Deque<ReadRequest>> reads = new ArrayDeque<>();
 
-  /** What reads have taken since anything else had its turn. */
+  /** The time spent on reads in the current time slice. */
   private long readNanos;
 
   private boolean isTurnOver;
@@ -217,14 +213,14 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
         group);
   }
 
-  /** On a witness. */
+  /** Creates the applier of a witness, which has no state. */
   static Applier witness(GroupIdentity group) {
     Witness nothing = new Witness();
     return new Applier(nothing, nothing, group);
   }
 
   /**
-   * @param unfinished counted down when a command is done: then the applier is the sender's again
+   * @param unfinished decremented after each command; at zero, the sender may use the applier directly
    */
   static Behavior<Command> create(
       Applier applier,
@@ -236,7 +232,7 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
         context -> new StateMachineActor(context, applier, pace, unfinished, node, monotonicNanos));
   }
 
-  /** Writes the states that were captured for that, while the state machine goes on. */
+  /** Returns the behaviour that writes captured states in the background. */
   static Behavior<Supplier<NodeCommand>> snapshotWriter(
       ActorRef<NodeCommand> node, SnapshotPace pace) {
     return Behaviors.receive(
@@ -258,7 +254,7 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
   public Receive<Command> createReceive() {
     return newReceiveBuilder()
         .onMessage(Query.class, this::onQuery)
-        .onMessage(GoOn.class, goOn -> onGoOn())
+        .onMessage(ResumeReads.class, resume -> onResumeReads())
         .onMessage(Restore.class, this::onRestore)
         .onMessage(ReadEnded.class, this::onReadEnded)
         .onMessage(TakeSnapshot.class, this::isCommit, take -> onCommit())
@@ -267,7 +263,7 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
         .build();
   }
 
-  /** The member waits for its writer too, which may have minutes to go. */
+  /** Aborts any snapshot being written, which could otherwise delay the member's stop by minutes. */
   private Behavior<Command> onStop() {
     pace.stop();
     return this;
@@ -287,14 +283,14 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
     return this;
   }
 
-  private Behavior<Command> onGoOn() {
+  private Behavior<Command> onResumeReads() {
     isTurnOver = false;
     readNanos = 0;
     read(TURN_NANOS);
     return this;
   }
 
-  /** No read is to see an older state than one before it. */
+  /** Answers pending reads first, so that none sees an older state than an earlier read did. */
   private Behavior<Command> onRestore(Restore restore) {
     read(Long.MAX_VALUE);
     slowReads.finish();
@@ -321,10 +317,7 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
     return this;
   }
 
-  /**
-   * Reads may see more than they have to. So once they have had their time, what came meanwhile has
-   * its turn before the others.
-   */
+  /** Answers reads for one time slice, and then yields to queued commands. This is safe because a read may see a newer state than it requires. */
   private void read(long turnNanos) {
     while (!reads.isEmpty()) {
       ReadRequest next = reads.element().poll();
@@ -343,7 +336,7 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
       readNanos += nanos;
       if (readNanos >= turnNanos) {
         isTurnOver = true;
-        context.getSelf().tell(new GoOn());
+        context.getSelf().tell(new ResumeReads());
         return;
       }
     }
@@ -358,10 +351,7 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
     }
   }
 
-  /**
-   * An error that the whole process cannot survive is for Pekko to end; any other, as an
-   * assertion's, must not end this actor: it would leave a member that leads and never applies.
-   */
+  /** Reports to the member, and rethrows only fatal errors for Pekko to handle. Other errors, such as a failed assertion, must not stop this actor, or the member could lead without applying entries. */
   private void tell(@Nullable NodeCommand report) {
     if (report != null) {
       node.tell(report);

@@ -17,25 +17,20 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * A member's way to its state machine. That belongs to an actor of its own while this has anything
- * to do, and all that comes meanwhile follows it there. After that a quick one is asked at once, on
- * the member's thread, if it is asked for little. So everything is done in order, and by one thread
- * at a time.
- */
+/** Dispatches a member's tasks to its state machine. Small tasks for a fast state machine run directly on the member's thread, provided that the {@link StateMachineActor} is idle. All other tasks go to that actor. Tasks therefore run in order, and on one thread at a time. */
 final class StateMachinePort {
   private static final Logger LOG = LoggerFactory.getLogger(StateMachinePort.class);
 
-  /** What is above this adds up, and what is below makes up for it: a pause may happen once. */
+  /** The expected duration of a direct task. Slower tasks accumulate lateness and faster ones reduce it, so an occasional pause is tolerated. */
   private static final long USUAL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-  private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final long MAX_LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final String member;
   private final Applier applier;
   private final ActorRef<StateMachineActor.Command> actor;
 
-  /** How much the actor was told that it has not done; counted down by it. */
+  /** The number of commands pending at the actor, which decrements it. */
   private final AtomicInteger unfinished;
 
   private final ActorRef<NodeCommand> node;
@@ -46,8 +41,8 @@ final class StateMachinePort {
   private long lateNanos;
 
   /**
-   * @param member for the log
-   * @param quick whether the state machine says so
+   * @param member the member's name for log messages
+   * @param quick whether the state machine declares that it applies commands quickly
    */
   StateMachinePort(
       String member,
@@ -66,7 +61,7 @@ final class StateMachinePort {
     this.quick = quick;
   }
 
-  /** From now on its state is checked after it has changed, if the state machine can do that. */
+  /** Enables checks of the state after changes, if the state machine supports them. */
   StateMachinePort checking(StateMachine stateMachine) {
     if (stateMachine instanceof CheckedState state) {
       checks = new CheckSchedule(state, monotonicNanos);
@@ -82,7 +77,7 @@ final class StateMachinePort {
     return checks == null ? "" : checks.finding();
   }
 
-  /** What the state machine says; false if it throws, which is always safe. */
+  /** Asks the state machine whether it is fast. If it throws, returns the safe default of false. */
   static boolean appliesQuickly(StateMachine stateMachine) {
     if (stateMachine instanceof SlowQueries) {
       return false; // its actor captures views whenever a read has ended
@@ -112,15 +107,15 @@ final class StateMachinePort {
     return applier.storedBytes();
   }
 
-  /** Has it done after what it was asked before, when the present handler has returned. */
+  /** Queues a task, to be dispatched after the current message handler has returned. */
   void ask(StateMachineActor.Command command) {
     asked.add(command);
   }
 
-  /** To be called when there is nothing else to do: it may take a while. */
+  /** Dispatches the queued tasks. Call this last, because running them directly takes time. */
   void proceed() {
     for (var command = asked.poll(); command != null; command = asked.poll()) {
-      if (isDoneHere(command)) {
+      if (runsDirectly(command)) {
         perform(command);
       } else {
         tell(command);
@@ -136,8 +131,8 @@ final class StateMachinePort {
     actor.tell(command);
   }
 
-  /** Not before the first entry: with that, the state before it is written. */
-  private boolean isDoneHere(StateMachineActor.Command command) {
+  /** The first entry always goes to the actor, because applying it also serializes the initial state. */
+  private boolean runsDirectly(StateMachineActor.Command command) {
     return quick && command.isLittle() && unfinished.get() == 0 && applier.appliedIndex() > 0;
   }
 
@@ -156,7 +151,7 @@ final class StateMachinePort {
 
   private void took(long nanos) {
     lateNanos = Math.max(0, lateNanos + nanos - USUAL_NANOS);
-    if (lateNanos > PATIENCE_NANOS) {
+    if (lateNanos > MAX_LATE_NANOS) {
       quick = false;
       LOG.info(
           "{}: applying has taken {} ms, too long for the node's thread (appliesQuickly): the state"

@@ -9,13 +9,13 @@ import java.util.function.IntSupplier;
  * @param members how many members the process has at present
  */
 record WakeSlots(long electionTimeoutNanos, IntSupplier members) {
-  /** With fewer members, there is hardly anything to share. */
+  /** With fewer members, aligning heartbeats saves too little. */
   private static final int FEWEST_MEMBERS = 32;
 
   private static final int TIMEOUTS_BETWEEN_SLOTS = 4;
 
   /**
-   * Returns when a leader's next heartbeat is due. It is never later, and at most a tenth earlier.
+   * Returns the delay until a leader's next heartbeat: the requested delay, shortened by at most a tenth.
    */
   long align(long nowNanos, long afterNanos) {
     long slotNanos = TIMEOUTS_BETWEEN_SLOTS * electionTimeoutNanos;

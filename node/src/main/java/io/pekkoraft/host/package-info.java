@@ -1,6 +1,6 @@
 /**
  * Runs members in an actor system. {@link io.pekkoraft.host.RaftNode} starts the actor whose
- * behaviours are the roles, and connects it to the transport, the journal, the timers and the state
+ * behaviours are the roles, and connects it to the transport, the log, the timers and the state
  * machine.
  */
 @InternalApi

@@ -38,10 +38,10 @@ import org.slf4j.LoggerFactory;
 public final class Applier {
   private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
 
-  /** In place of a {@link #storedIndex}: the state is in memory alone. */
+  /** The {@link #storedIndex} of a state machine that keeps its state only in memory. */
   public static final long NO_STORE = -1;
 
-  /** In place of a {@link #storedIndex}: the store was not asked yet, or is of no use. */
+  /** The {@link #storedIndex} of a store that is not open yet or is unusable. */
   public static final long UNKNOWN = Long.MAX_VALUE;
 
   private static final byte[] NOTHING = {};
@@ -52,17 +52,17 @@ public final class Applier {
   private final StateWriting writing;
   private final QueryAnswers answers;
 
-  /** Null if the state is in memory alone. */
+  /** Null if the state is only in memory. */
   private final @Nullable OwnStore store;
 
-  private EffectRunner carryingOut = new EffectRunner();
+  private EffectRunner effectRunner = new EffectRunner();
   private ProtocolState own = new ProtocolState();
   private volatile KeyRoom keyRoom = KeyRoom.UNUSED;
   private long appliedIndex;
   private long appliedHash = ChainHash.EMPTY;
 
-  /** The state before any command, for the case that there is no snapshot to go back to. */
-  private byte @Nullable [] first;
+  /** The serialized initial state, for a rollback before the first snapshot. */
+  private byte @Nullable [] initialState;
 
   private @Nullable String stopped;
   private boolean hasReportedDamage;
@@ -76,30 +76,27 @@ public final class Applier {
     this.store = durable == null ? null : new OwnStore(durable, machine, group);
   }
 
-  /** The last entry that was applied; the state may hold more, if it is in a store of its own. */
+  /** Returns the index of the last applied entry. A state machine's own store may be further ahead. */
   public long appliedIndex() {
     return appliedIndex;
   }
 
-  /** The last entry whose effect the state holds. */
+  /** Returns the index of the last entry that the state includes. */
   public long stateIndex() {
     return Math.max(appliedIndex, store == null ? 0 : store.index());
   }
 
-  /**
-   * The last entry that the state machine's own store has committed; {@link #NO_STORE} or {@link
-   * #UNKNOWN} otherwise. For any thread: a state machine that hangs in a command tells nothing.
-   */
+  /** Returns the last index that the state machine's store has committed, or {@link #NO_STORE} or {@link #UNKNOWN}. Thread-safe, so that the value is available even if the state machine hangs. */
   public long storedIndex() {
     return store == null ? NO_STORE : store.usableIndex();
   }
 
-  /** The size of the state machine's own store, or 0. For any thread. */
+  /** Returns the size of the state machine's store, or 0. Thread-safe. */
   public long storedBytes() {
     return store == null ? 0 : store.sizeBytes();
   }
 
-  /** How full the table of idempotency keys was at the last report, for any thread. */
+  /** Returns the usage of the idempotency key table as of the last report. Thread-safe. */
   public KeyRoom keyRoom() {
     return keyRoom;
   }
@@ -109,28 +106,27 @@ public final class Applier {
     return machine.version();
   }
 
-  /** What the state has beside that of the state machine. */
+  /** Returns the replicated state that the protocol keeps beside the state machine's state. */
   public ProtocolState own() {
     return own;
   }
 
   /**
-   * Applies committed entries, and answers the requests that wait for them. Those entries that one
-   * of them has skipped have no effect.
+   * Applies committed entries and answers their requests. An entry has no effect if a skip entry in the same batch names it.
    *
-   * @return null if there is nothing to say
+   * @return the message for the member, or null if there is none
    */
   public @Nullable NodeCommand apply(
       List<LogEntry> entries, List<@Nullable ClientRequest> requests) {
     NodeCommand failure = null;
     if (stopped == null && store != null && !store.isOpen()) {
       failure = open(store, entries);
-    } else if (stopped == null && store == null && appliedIndex == 0 && first == null) {
-      first = writing.inMemory(own);
+    } else if (stopped == null && store == null && appliedIndex == 0 && initialState == null) {
+      initialState = writing.inMemory(own);
     }
     Set<Long> skipped = SkippedEntry.indexesIn(entries);
     int[] results = new int[entries.size()];
-    boolean hasResults = skipped.isEmpty(); // else they are of two histories
+    boolean hasResults = skipped.isEmpty(); // results before and after a skip are not comparable
     for (int i = 0; i < entries.size(); i++) {
       LogEntry entry = entries.get(i);
       if (stopped == null && store != null && store.isOpen()) {
@@ -141,7 +137,7 @@ public final class Applier {
           failure =
               new NodeCommand.StateMachineFailed(entry.index(), new StateLostException(wrong));
         } else if (entry.index() <= store.index()) {
-          passBy(entry, requests.get(i));
+          advancePastStored(entry, requests.get(i));
           hasResults = false;
           continue;
         }
@@ -199,12 +195,12 @@ public final class Applier {
     return Long.hashCode(hash);
   }
 
-  // --- a state in a store of its own
+  // --- state machines with their own store
 
-  /** Before the first entry, if there is no snapshot. */
+  /** Opens the store before the first entry is applied, if no snapshot was restored. */
   private @Nullable NodeCommand open(OwnStore of, List<LogEntry> entries) {
     try {
-      goBack(of, 0, ChainHash.EMPTY);
+      resetToLastCommit(of, 0, ChainHash.EMPTY);
       return null;
     } catch (Throwable e) {
       stopped = "the state machine's store cannot be used: " + e;
@@ -219,16 +215,16 @@ public final class Applier {
     }
   }
 
-  /** The state is that of the store's last commit now. See {@link OwnStore#rollBack}. */
-  private StatePosition goBack(OwnStore of, long index, long hash) throws IOException {
+  /** Resets the state to the store's last commit. See {@link OwnStore#rollBack}. */
+  private StatePosition resetToLastCommit(OwnStore of, long index, long hash) throws IOException {
     StatePosition found = of.rollBack(index, hash);
     own = found.own();
-    carryingOut = new EffectRunner();
+    effectRunner = new EffectRunner();
     return found;
   }
 
-  /** The store has this entry already. Its request was made before this start, or in a lost log. */
-  private void passBy(LogEntry entry, @Nullable ClientRequest request) {
+  /** Advances past an entry that the store already includes. Its request dates from before this start, or from a lost log. */
+  private void advancePastStored(LogEntry entry, @Nullable ClientRequest request) {
     appliedIndex = entry.index();
     appliedHash = entry.hash();
     machine.held(entry);
@@ -255,12 +251,12 @@ public final class Applier {
     hasReportedDamage = false;
     try {
       from.setAsideIfDamaged(snapshot, files);
-      StatePosition found = goBack(from, index, snapshot.chainHash());
+      StatePosition found = resetToLastCommit(from, index, snapshot.chainHash());
       if (found.reaches(index, snapshot.chainHash())) {
         appliedIndex = index;
         appliedHash = snapshot.chainHash();
         stopped = null;
-        // A proven store is marked as this group's now: the proof may be cut from the log later.
+        // Commit under this group's identity now: the entry that verified the store may be compacted.
         NodeCommand marked = from.isOfThisGroup() ? null : commit(from);
         return marked instanceof NodeCommand.StateMachineFailed ? marked : applied(NO_RESULTS);
       }
@@ -291,9 +287,9 @@ public final class Applier {
   // --- reads and effects
 
   /**
-   * Answers reads by the present state, unless that may hold a half of a command.
+   * Answers reads from the current state, or rejects them if a command may be partly applied.
    *
-   * @return null if there is nothing to say
+   * @return the message for the member, or null if there is none
    */
   public @Nullable NodeCommand query(List<ReadRequest> reads) {
     try {
@@ -312,7 +308,7 @@ public final class Applier {
     return stopped != null;
   }
 
-  /** Reports what a query, a commit, an export or a check has found wrong with the store. */
+  /** Reports a full disk or store damage found by a query, a commit, an export or a check. */
   public @Nullable NodeCommand checkStore() {
     Throwable diskFull = answers.takeDiskFull();
     if (diskFull != null && stopped == null) {
@@ -327,13 +323,13 @@ public final class Applier {
   }
 
   /**
-   * Goes on with the effects of what is applied. On the leader alone.
+   * Starts or retries the pending effects. Called only on the leader.
    *
-   * @return what to append; may be empty
+   * @return the requests that record completed effects in the log
    */
   public List<ClientRequest> carryOut() {
     return stopped == null && stateIndex() == appliedIndex
-        ? carryingOut.goOn(own.effects().waiting(), machine::carryOut)
+        ? effectRunner.goOn(own.effects().waiting(), machine::carryOut)
         : List.of();
   }
 
@@ -376,46 +372,42 @@ public final class Applier {
   }
 
   /**
-   * Makes a snapshot of the state, unless that may hold a half of a command.
+   * Takes a snapshot, unless a command may be partly applied.
    *
-   * @param beside does the writing, by another thread, if the state was captured for that; in the
-   *     order in which it is told
-   * @return null if there is nothing to say yet
+   * @param background runs the writing of captured states on another thread, in order
+   * @return the message for the member, or null if the background task will return it
    */
-  public @Nullable NodeCommand takeSnapshot(Consumer<Supplier<NodeCommand>> beside) {
+  public @Nullable NodeCommand takeSnapshot(Consumer<Supplier<NodeCommand>> background) {
     if (stopped == null && store != null && appliedIndex == stateIndex()) {
-      return store.beginCommit(appliedIndex, appliedHash, own, beside);
+      return store.beginCommit(appliedIndex, appliedHash, own, background);
     }
-    return commitOrWrite(beside);
+    return commitOrWrite(background);
   }
 
-  private @Nullable NodeCommand commitOrWrite(Consumer<Supplier<NodeCommand>> beside) {
+  private @Nullable NodeCommand commitOrWrite(Consumer<Supplier<NodeCommand>> background) {
     if (stopped != null) {
       return new NodeCommand.SnapshotNotTaken(new SnapshotLaterException(stopped));
     }
-    return store != null ? commit(store) : writing.write(appliedIndex, own, false, beside);
+    return store != null ? commit(store) : writing.write(appliedIndex, own, false, background);
   }
 
-  /**
-   * As {@link #takeSnapshot}; a state that is in a store of its own is written to a file too, for
-   * another member.
-   */
+  /** Like {@link #takeSnapshot}, but also exports the state machine's own store to a file for another member. */
   public @Nullable NodeCommand takeSnapshotToSend(
-      boolean mayBeList, Consumer<Supplier<NodeCommand>> beside) {
-    NodeCommand taken = commitOrWrite(beside);
+      boolean mayBeList, Consumer<Supplier<NodeCommand>> background) {
+    NodeCommand taken = commitOrWrite(background);
     if (store == null || !(taken instanceof NodeCommand.SnapshotTaken)) {
       return taken;
     }
     return stateIndex() > appliedIndex
         ? new NodeCommand.SnapshotNotTaken(
             new SnapshotLaterException("the log has yet to reach the state"))
-        : writing.write(appliedIndex, own, mayBeList, beside);
+        : writing.write(appliedIndex, own, mayBeList, background);
   }
 
   /**
-   * Puts the state of a snapshot in place of the present one.
+   * Replaces the current state with a snapshot.
    *
-   * @param snapshot of index 0, and without a file, for the state before any command
+   * @param snapshot the snapshot; index 0 without a file denotes the initial state
    */
   public NodeCommand restore(SnapshotDescriptor snapshot) {
     if (store != null) {
@@ -429,7 +421,7 @@ public final class Applier {
         files.open(new SnapshotFile(snapshot.file(), snapshot.length(), snapshot.contentHash()))) {
       return restore(snapshot.index(), in);
     } catch (IOException e) {
-      // A list shares its files with the store, so it is replaced as a damaged store is.
+      // A file-list snapshot shares files with the store, so treat this as damage to the store.
       return e instanceof SnapshotDamagedException && FileList.isList(snapshot.file())
           ? failed(snapshot.index(), new StateLostException(String.valueOf(e.getMessage())))
           : new NodeCommand.StorageFailed(e);
@@ -437,7 +429,7 @@ public final class Applier {
   }
 
   private NodeCommand restoreFirst() {
-    byte[] state = first;
+    byte[] state = initialState;
     if (state == null) {
       return failed(0, new IOException("the state before the first command could not be written"));
     }
@@ -455,7 +447,7 @@ public final class Applier {
         machine.restore(index, parts.state());
       }
       own = parts.own();
-      carryingOut = new EffectRunner(); // what has the same place may be another effect now
+      effectRunner = new EffectRunner(); // the same id may now denote a different effect
       appliedIndex = index;
       stopped = null;
       return applied(NO_RESULTS);

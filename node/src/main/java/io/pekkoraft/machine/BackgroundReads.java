@@ -9,12 +9,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has {@link SlowQueries} answered by another thread. Each read sees the state at one moment after
+ * Answers {@link SlowQueries} on another thread. Each read sees the state at one moment after
  * it was handed over, and reports the index of that state, so it is as consistent as any other
  * read. Used by the thread of the {@link Applier}.
  */
 public final class BackgroundReads {
-  /** Views keep old values in the store, so further reads wait without one. */
+  /** Limits the open views of the store, because each retains old values. Further reads are queued. */
   private static final int MAX_VIEWS = 32;
 
   private final Applier applier;
@@ -23,7 +23,7 @@ public final class BackgroundReads {
   private final Queue<ReadRequest> waiting = new ArrayDeque<>();
   private final Queue<Task> begun = new ArrayDeque<>();
 
-  /** The worker runs its tasks in order, and has {@link #proceed} called after each. */
+  /** The worker must run its tasks in order, and trigger a call of {@link #proceed} after each. */
   public BackgroundReads(Applier applier, Consumer<Runnable> worker) {
     this.applier = applier;
     this.queries = applier.answers().slowQueries();

@@ -1,14 +1,14 @@
 package io.pekkoraft.machine;
 
-/** A state machine that can find out whether a snapshot would give back its present state. */
+/** A state machine that can check whether its current state survives a snapshot round trip. */
 public interface CheckedState {
 
-  /** Whether a command was applied since the last check. Any thread may ask. */
+  /** Returns whether a command was applied since the last check. Thread-safe. */
   boolean needsCheck();
 
   /** Called between two commands, by the thread that runs the state machine. */
   void check();
 
-  /** What the last check has found, and the remedy; empty if nothing. Any thread may ask. */
+  /** Returns the problem that the last check found and its remedy, or an empty string. Thread-safe. */
   String finding();
 }

@@ -13,16 +13,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Carries out effects while this member leads. It retries each effect until it has succeeded once,
- * and then proposes an entry that records this, until the log has it. It makes progress only when
- * the leader calls it. Used only by the thread that runs the state machine.
- */
+/** Runs effects while this member is the leader. Each effect is retried until it succeeds, and an entry that records the success is then proposed until it is applied. The leader drives this by polling. Used only by the thread that runs the state machine. */
 public final class EffectRunner {
   static final int MOST_AT_ONCE = 64;
 
-  /** After each failure it waits for twice as many words of the leader. */
-  private static final int MOST_DOUBLINGS = 7;
+  /** Caps the backoff, which is counted in polls and doubles after each failure. */
+  private static final int MAX_DOUBLINGS = 7;
 
   private enum Phase {
     UNDER_WAY,
@@ -34,14 +30,14 @@ public final class EffectRunner {
     volatile Phase phase = Phase.UNDER_WAY;
     int failures;
     int pause;
-    @Nullable InternalRequest told;
+    @Nullable InternalRequest doneRequest;
   }
 
   private Map<String, Attempt> attempts = new HashMap<>();
 
   /**
-   * @param machine begins to carry one out
-   * @return what is to be appended, of those that are done
+   * @param machine starts an effect
+   * @return the requests that record completed effects in the log
    */
   public List<ClientRequest> goOn(
       Collection<Effect> waiting, Function<Effect, CompletionStage<?>> machine) {
@@ -57,10 +53,10 @@ public final class EffectRunner {
         begin(attempt, effect, machine);
       } else if (attempt.phase == Phase.FAILED && --attempt.pause <= 0) {
         begin(attempt, effect, machine);
-      } else if (attempt.phase == Phase.DONE && (attempt.told == null || attempt.told.isDone())) {
-        attempt.told =
+      } else if (attempt.phase == Phase.DONE && (attempt.doneRequest == null || attempt.doneRequest.isDone())) {
+        attempt.doneRequest =
             new InternalRequest(new SessionRequest.EffectDone(effect.index(), effect.number()));
-        done.add(attempt.told);
+        done.add(attempt.doneRequest);
       }
       present.put(effect.id(), attempt);
     }
@@ -71,7 +67,7 @@ public final class EffectRunner {
   private static void begin(
       Attempt attempt, Effect effect, Function<Effect, CompletionStage<?>> machine) {
     attempt.phase = Phase.UNDER_WAY;
-    attempt.pause = 1 << Math.min(attempt.failures++, MOST_DOUBLINGS);
+    attempt.pause = 1 << Math.min(attempt.failures++, MAX_DOUBLINGS);
     try {
       var unused =
           machine

@@ -18,14 +18,14 @@ final class EffectTable {
 
   private final Map<String, Effect> waiting = new LinkedHashMap<>();
   private long newestIndex;
-  private int numberThere;
+  private int newestNumber;
   private long bytes;
 
   boolean isEmpty() {
     return waiting.isEmpty();
   }
 
-  /** The place of the newest one; 0 if none waits. */
+  /** Returns the entry index of the newest effect, or 0 if no effect is pending. */
   long newestIndex() {
     return waiting.isEmpty() ? 0 : newestIndex;
   }
@@ -40,10 +40,10 @@ final class EffectTable {
           "%d effects with %d bytes wait to be carried out: there is no room for another of %d"
               .formatted(waiting.size(), bytes, content.length));
     }
-    put(new Effect(index, index == newestIndex ? numberThere + 1 : 0, content, origin));
+    put(new Effect(index, index == newestIndex ? newestNumber + 1 : 0, content, origin));
   }
 
-  /** Gives an origin to the effects without one, from this entry on. */
+  /** Sets the origin of all effects from the given index on that have none yet. */
   void name(long fromIndex, long origin) {
     waiting.replaceAll(
         (place, effect) ->
@@ -59,11 +59,11 @@ final class EffectTable {
   private void put(Effect effect) {
     waiting.put(place(effect.index(), effect.number()), effect);
     newestIndex = effect.index();
-    numberThere = effect.number();
+    newestNumber = effect.number();
     bytes += effect.content().length;
   }
 
-  /** If it is done already, nothing happens. */
+  /** Removes an effect, if it is still pending. */
   void done(long index, long number) {
     Effect effect = waiting.remove(place(index, number));
     if (effect != null) {

@@ -5,23 +5,21 @@ import io.pekkoraft.rules.AutopilotSettings;
 import java.time.Duration;
 
 /**
- * Who changes the members of a group, who chooses its leader, and whether it may sleep or wait.
+ * Decides which component changes a group's members and chooses its leader, and whether the group may sleep or be paced.
  *
- * <p>The settings of the autopilot and of spreading apply to a whole process. A group gets them
- * only through its policy, which gives each decision to one owner, so none undoes another's work.
- * An operator may still change any group, and a leader that cannot work always makes way.
+ * <p>The settings of the autopilot and of leader spreading apply to a whole process. The policy filters them for each group, so that each decision has one owner and components do not undo each other's work. An operator may still change any group, and a leader that cannot work always steps down.
  */
 public enum GroupPolicy {
-  /** The autopilot owns the members. */
+  /** A group of the application. The autopilot manages its members. */
   APPLICATION,
 
-  /** The autopilot owns the members. The leader is not spread, because all leases depend on it. */
+  /** The coordination group. The autopilot manages its members. It is exempt from leader spreading, because all leases depend on its leader. */
   COORDINATION,
 
-  /** A partition of the journal that all members store. The autopilot owns the members. */
+  /** A journal partition that all members store. The autopilot manages its members. */
   PARTITION,
 
-  /** A partition of the journal whose members the placement owns. */
+  /** A journal partition whose members are managed by the placement. */
   PLACED_PARTITION,
 
   /**
@@ -30,7 +28,7 @@ public enum GroupPolicy {
    */
   PLACEMENT;
 
-  /** Who moves the leadership away from a leader that works. */
+  /** The mechanism that may move the leadership away from a healthy leader. */
   public enum LeaderChoice {
     NOBODY,
     PREFERRED_LEADERS,
@@ -42,7 +40,7 @@ public enum GroupPolicy {
     return machine instanceof SystemMachine system ? system.policy() : APPLICATION;
   }
 
-  /** Returns the part of the process's autopilot that applies to such a group. */
+  /** Returns the autopilot settings of the process, restricted by this policy. */
   public AutopilotSettings autopilot(AutopilotSettings ofProcess) {
     Duration replaceAfter = this == PLACED_PARTITION ? null : ofProcess.replaceAfter();
     boolean removes = this != PLACED_PARTITION && this != PLACEMENT;
@@ -57,9 +55,9 @@ public enum GroupPolicy {
   }
 
   /**
-   * Returns the owner of the leadership.
+   * Returns the mechanism that chooses the group's leader.
    *
-   * @param spreads whether the settings of spreading include the group
+   * @param spreads whether leader spreading is enabled for the group
    */
   public LeaderChoice leaderChoice(AutopilotSettings autopilot, boolean spreads) {
     if (!autopilot.preferredLeaders().isEmpty()) {
@@ -78,7 +76,7 @@ public enum GroupPolicy {
     return this != APPLICATION;
   }
 
-  /** Whether the group waits for its turn among those of its process, to start and to elect. */
+  /** Returns whether the group's starts and elections are paced together with other groups of its process. */
   public boolean takesTurns() {
     return this == APPLICATION;
   }

@@ -14,40 +14,36 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the idempotency keys of a {@link SessionTable} with their answers, in little heap. It
- * decides nothing.
+ * Compact storage for idempotency keys and their results. The {@link SessionTable} enforces the limits.
  *
- * <p>Each key is one array that never changes, called a <em>row</em>. Two references lead to it:
- * one in a hash table, and one in a queue by the time of its end. A bucket of the hash table is
- * sorted, so keys with equal hashes are still found quickly. It is replaced instead of changed, so
- * any thread may look a key up. Keys are stored and compared whole.
+ * <p>Each key is stored in one immutable byte array, called a <em>row</em>. Rows are indexed by a hash table and by a queue ordered by expiry. Buckets are sorted, so lookups stay fast despite collisions, and copied on write, so any thread may look up a key. Keys are stored whole, because digests could collide and members of 0.3.0 could not read them in snapshots.
  */
 final class KeyTable {
   /**
-   * The most heap that a row takes beside its key and its result: 16 for the array's header, 26 for
+   * The maximum heap overhead of a row, in addition to its key and result: 16 for the array's header, 26 for
    * the fields, 7 for padding, 15 in the hash table and 8 in the queue. Part of the stored format,
    * because it decides which commands are refused.
    */
   static final int ROW_BYTES = 72;
 
-  // The offsets in a row. The key is as DataOutput.writeUTF writes it, and the result follows it.
+  // Offsets in a row. The key has the format of DataOutput.writeUTF, and is followed by the result.
   private static final int END = 0;
   private static final int INDEX = 8; // negative if the command is skipped
   private static final int COMMAND_HASH = 16;
   private static final int KEY_LENGTH = 24;
   private static final int KEY = 26;
 
-  /** What a key takes in a snapshot, beside its text and its result. */
+  /** The size of a key's record in a snapshot, excluding the key itself and its result. */
   private static final int SESSION_FIELD_BYTES = 66;
 
-  private static final int FEWEST_BUCKETS = 4;
+  private static final int MIN_BUCKETS = 4;
 
   /** A larger table gets longer buckets, because rehashing it would stall the state machine. */
-  private static final int MOST_BUCKETS = 16_384;
+  private static final int MAX_BUCKETS = 16_384;
 
   private static final int GROWTH = 16;
-  private static final int MOST_ROWS_PER_BUCKET = 64;
-  private static final int FEWEST_ROWS_PER_BUCKET = 2;
+  private static final int MAX_ROWS_PER_BUCKET = 64;
+  private static final int MIN_ROWS_PER_BUCKET = 2;
   private static final byte[][] NO_ROWS = {};
 
   private static final Comparator<byte[]> BY_KEY =
@@ -64,10 +60,10 @@ final class KeyTable {
   @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
   record First(long index, long commandHash, byte @Nullable [] result) {}
 
-  private volatile AtomicReferenceArray<byte[][]> buckets = emptyBuckets(FEWEST_BUCKETS);
+  private volatile AtomicReferenceArray<byte[][]> buckets = emptyBuckets(MIN_BUCKETS);
   private PriorityQueue<byte[]> byEnd = new PriorityQueue<>(1, BY_END);
 
-  /** The largest size of the present queue, which never gives room back. */
+  /** The peak size of the current queue, whose backing array never shrinks. */
   private int peak;
 
   private long keyBytes;
@@ -92,12 +88,12 @@ final class KeyTable {
     return resultBytes;
   }
 
-  /** When the next key ends; {@link SessionTable#NEVER} if there is none. */
+  /** Returns the log time at which the next key expires, or {@link SessionTable#NEVER}. */
   long dueNanos() {
     return byEnd.isEmpty() ? SessionTable.NEVER : field(byEnd.element(), END);
   }
 
-  /** May be asked by any thread. */
+  /** Thread-safe. */
   boolean contains(String key) {
     return rowOf(key) != null;
   }
@@ -115,19 +111,19 @@ final class KeyTable {
         index < 0 ? null : Arrays.copyOfRange(row, resultAt(row), row.length));
   }
 
-  /** Adds a key that is unknown. */
+  /** Adds a key, which must not be present yet. */
   void add(String key, long endNanos, First first) {
     byte[] row = row(key, endNanos, first);
     insert(buckets, row);
     byEnd.add(row);
     peak = Math.max(peak, size());
     count(row, 1);
-    if (size() > buckets.length() * MOST_ROWS_PER_BUCKET && buckets.length() < MOST_BUCKETS) {
+    if (size() > buckets.length() * MAX_ROWS_PER_BUCKET && buckets.length() < MAX_BUCKETS) {
       rehash(buckets.length() * GROWTH);
     }
   }
 
-  /** Forgets the key that is due first. */
+  /** Removes the key that expires first. */
   void endFirst() {
     byte[] row = byEnd.remove();
     remove(buckets, row);
@@ -136,7 +132,7 @@ final class KeyTable {
       byEnd = new PriorityQueue<>(byEnd);
       peak = size();
     }
-    if (size() < buckets.length() * FEWEST_ROWS_PER_BUCKET && buckets.length() > FEWEST_BUCKETS) {
+    if (size() < buckets.length() * MIN_ROWS_PER_BUCKET && buckets.length() > MIN_BUCKETS) {
       rehash(buckets.length() / GROWTH);
     }
   }
@@ -227,8 +223,7 @@ final class KeyTable {
   // --- snapshots
 
   /**
-   * Returns the present keys, which any thread may write later. Each is written as a session with
-   * one answer, which is how all releases read it.
+   * Captures the current keys, so that any thread can write them later. Each key is written as a session with one answer, a format that all releases can read.
    */
   SnapshotFileAccess.Content capture() {
     byte[][] rows = byEnd.toArray(NO_ROWS);
@@ -248,7 +243,7 @@ final class KeyTable {
     fields.putLong(Math.abs(index));
     fields.put(row, KEY_LENGTH, resultAt - KEY_LENGTH);
     fields.putLong(field(row, COMMAND_HASH));
-    fields.putLong(0); // the time to live, by which no key is ever prolonged
+    fields.putLong(0); // the time to live, unused because keys are never renewed
     fields.putLong(field(row, END));
     fields.putLong(1).putInt(1).putLong(1); // command 1 is unconfirmed, and has the only answer
     fields.putLong(Math.abs(index));

@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
  */
 public interface MachineAdapter {
 
-  /** The newest that it knows; always the same. */
+  /** Returns the newest version that the state machine supports. The value never changes. */
   int version();
 
-  /** Of the state; 0 if there is none. */
+  /** Returns a hash of the state, or 0 if the state machine provides none. */
   default long stateHash() {
     return 0;
   }
@@ -34,7 +34,7 @@ public interface MachineAdapter {
     return null;
   }
 
-  /** This one is in force from here on. */
+  /** Switches the state machine to the given version. */
   void useVersion(int version);
 
   /**
@@ -42,12 +42,12 @@ public interface MachineAdapter {
    */
   byte[] apply(CommandContext context, LogEntry command);
 
-  /** A timer's time has come. */
+  /** Called when a timer fires. */
   void timer(CommandContext context, String name);
 
   void sessionEnded(CommandContext context, long session);
 
-  /** Begins to do what the state machine wants done. */
+  /** Starts an effect that the state machine has requested. */
   CompletionStage<?> carryOut(Effect effect);
 
   /**
@@ -57,25 +57,21 @@ public interface MachineAdapter {
 
   void writeSnapshot(OutputStream out) throws IOException;
 
-  /**
-   * @return null if the state is in memory alone
-   */
+  /** Returns the state machine's own store, or null if the state is only in memory. */
   default @Nullable DurableState store() {
     return null;
   }
 
-  /** An entry went by whose effect the store holds since an earlier run. */
+  /** Called for an entry that is not applied because the store already includes it. */
   default void held(LogEntry entry) {}
 
-  /**
-   * @return null if the state can only be written while nothing is applied
-   */
+  /** Captures the state for writing in the background. Returns null if that is not supported. */
   default @Nullable CapturedState capture() throws IOException {
     return null;
   }
 
   /**
-   * @param index up to where the state goes
+   * @param index the last entry that the snapshot includes
    */
   void restore(long index, InputStream in) throws IOException;
 
@@ -92,6 +88,6 @@ public interface MachineAdapter {
   /** See {@link SessionUsage}. */
   default void sessionsUse(long bytes, long keyLimitBytes, Predicate<String> knowsKey) {}
 
-  /** An entry has had its effect, if it has one; nobody was answered yet. */
+  /** Called after an entry was applied, and before its request is answered. */
   default void applied(LogEntry entry, byte[] result) {}
 }

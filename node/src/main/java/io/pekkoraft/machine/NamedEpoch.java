@@ -6,12 +6,12 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 
 /**
- * The epoch that the log has named last. It is replicated state, as opposed to the identity that a
+ * The latest epoch recorded in the log. It is replicated state, as opposed to the identity that a
  * member was started with: a recovered group replays the entries of its predecessor, and their
  * effects have to keep their ids.
  *
- * @param epoch 0 if the log has named none
- * @param term of the entry that named it
+ * @param epoch 0 if the log has recorded no epoch
+ * @param term the term of the entry that recorded the epoch
  */
 record NamedEpoch(long epoch, long term) {
 
@@ -24,11 +24,7 @@ record NamedEpoch(long epoch, long term) {
     return epoch != 0;
   }
 
-  /**
-   * The origin of the effects of an entry of this term; 0 if it belongs to a later epoch, which has
-   * no name yet. The epoch alone would not do: a recovery may commit an entry that the lost group
-   * had replaced with one of a later term.
-   */
+  /** Returns the origin (a part of the id) for effects created in the given term, or 0 if the epoch of that term is not recorded yet. The origin includes the term, because a recovery may commit an entry that the lost group had replaced in a later term. */
   long origin(long entryTerm) {
     boolean isNamed = exists() && entryTerm / GroupIdentity.TERMS == term / GroupIdentity.TERMS;
     return isNamed ? epoch + entryTerm * TERM_SPREAD : 0;

@@ -14,17 +14,13 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The store in which a state machine keeps its state ({@link DurableState}): which entry its last
- * commit has reached, and whether that commit belongs to this group and this log. Used by the
- * thread of the {@link Applier}.
- */
+/** Wraps a state machine's {@link DurableState}. Tracks the log position of the store's last commit, and checks that the commit belongs to this group and this log. Used by the thread of the {@link Applier}. */
 final class OwnStore {
   private final DurableState state;
   private final MachineAdapter machine;
   private final GroupIdentity group;
 
-  /** The last commit; null as long as the store was not asked. */
+  /** The position of the last commit, or null until the store is opened. */
   private @Nullable StatePosition stored;
 
   private volatile long usableIndex = Applier.UNKNOWN;
@@ -37,7 +33,7 @@ final class OwnStore {
     this.group = group;
   }
 
-  /** Whether the store has said what it holds. */
+  /** Returns whether the position of the last commit has been read. */
   boolean isOpen() {
     return stored != null;
   }
@@ -47,17 +43,17 @@ final class OwnStore {
     return stored == null ? 0 : stored.index();
   }
 
-  /** The same for any thread; {@link Applier#UNKNOWN} if the store is not open, or of no use. */
+  /** A thread-safe variant of {@link #index}. Returns {@link Applier#UNKNOWN} if the store is not open or is unusable. */
   long usableIndex() {
     return usableIndex;
   }
 
-  /** The last value of {@link DurableState#sizeBytes}, for any thread. */
+  /** Returns the last known {@link DurableState#sizeBytes}. Thread-safe. */
   long sizeBytes() {
     return sizeBytes;
   }
 
-  /** The store is of no use until it is rolled back or committed again. */
+  /** Marks the store as unusable until the next rollback or commit. */
   void markUnusable() {
     usableIndex = Applier.UNKNOWN;
   }
@@ -67,19 +63,18 @@ final class OwnStore {
     return stored != null && stored.group().equals(group);
   }
 
-  /** The last commit if it holds entries after this one, else null. */
+  /** Returns the last commit if it is ahead of the given index, otherwise null. */
   @Nullable StatePosition commitAfter(long index) {
     return stored != null && stored.index() > index ? stored : null;
   }
 
   /**
-   * Takes the state back to the last commit. A store of another incarnation of the group is
-   * accepted only if it stands exactly at the given entry of the committed log.
+   * Rolls the state back to the last commit. A store from another incarnation of the group is accepted only if that commit matches the given index and hash of the committed log.
    */
   StatePosition rollBack(long index, long hash) throws IOException {
     finishBackgroundCommit();
-    byte[] place = rollBackUndamaged();
-    StatePosition found = place == null ? StatePosition.before(group) : StatePosition.read(place);
+    byte[] position = rollBackUndamaged();
+    StatePosition found = position == null ? StatePosition.before(group) : StatePosition.read(position);
     if (!found.group().hasSameNames(group)) {
       throw new IOException(
           "the state machine's store belongs to the group %s, not to %s: give each member of each"
@@ -97,7 +92,7 @@ final class OwnStore {
     return found;
   }
 
-  /** Why the store's state cannot be the one of this log; null if it can. */
+  /** Describes how the entry conflicts with the store's state, or returns null if it does not. */
   @Nullable String contradiction(LogEntry entry) {
     if (stored == null) {
       return null;
@@ -114,24 +109,24 @@ final class OwnStore {
     return null;
   }
 
-  /** The state was replaced by that of a snapshot, so the last commit says nothing about it. */
+  /** Resets the commit position after a snapshot has replaced the state. */
   void forgetCommit() {
     stored = StatePosition.before(group);
   }
 
-  /** Commits the present state, which is that after the given entry. */
+  /** Commits the current state, whose last applied entry has the given index and hash. */
   void commit(long index, long hash, ProtocolState own) throws IOException {
     finishBackgroundCommit();
-    StatePosition place = new StatePosition(group, index, hash, own);
-    byte[] bytes = place.toBytes();
+    StatePosition position = new StatePosition(group, index, hash, own);
+    byte[] bytes = position.toBytes();
     StateWriting.guarded(
         () -> {
           sizeBytes = state.sizeBytes();
           state.commit(bytes);
           return bytes;
         });
-    stored = place;
-    usableIndex = place.index();
+    stored = position;
+    usableIndex = position.index();
   }
 
   /**
@@ -143,18 +138,18 @@ final class OwnStore {
   @Nullable NodeCommand beginCommit(
       long index, long hash, ProtocolState own, Consumer<Supplier<NodeCommand>> beside) {
     finishBackgroundCommit();
-    StatePosition place = new StatePosition(group, index, hash, own);
+    StatePosition position = new StatePosition(group, index, hash, own);
     PreparedCommit prepared;
     try {
       StateWriting.guarded(() -> sizeBytes = state.sizeBytes());
-      prepared = StateWriting.guarded(() -> state.prepareCommit(place.toBytes()));
+      prepared = StateWriting.guarded(() -> state.prepareCommit(position.toBytes()));
     } catch (IOException e) {
       return new NodeCommand.SnapshotNotTaken(e);
     } catch (VirtualMachineError fatal) {
       return new NodeCommand.StateMachineFailed(index, fatal);
     }
     // The commit may become durable at any moment, so its commands can no longer be skipped.
-    stored = place;
+    stored = position;
     usableIndex = index;
     if (prepared == null) {
       return new NodeCommand.SnapshotTaken(index, "", 0, "");
@@ -195,7 +190,7 @@ final class OwnStore {
   }
 
   /**
-   * Blames a damaged store rather than the command, which the operator must not be told to skip.
+   * Returns the store's damage, if any, in place of the thrown exception, so that the operator is not told to skip a valid command.
    */
   Throwable explain(Throwable thrown) {
     StateLostException lost = UserCode.isFatal(thrown) ? null : damage();

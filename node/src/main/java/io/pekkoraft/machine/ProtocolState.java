@@ -28,10 +28,10 @@ public final class ProtocolState {
   private static final int VERSION_WITHOUT_KEY_LIMIT = 5;
   private static final int VERSION = 6;
 
-  /** Of a state machine, before any other has come into force. */
-  private static final int FIRST = 1;
+  /** The initial version of a state machine. */
+  private static final int INITIAL_MACHINE_VERSION = 1;
 
-  private static final long LEAST_BETWEEN_NANOS = 1_000_000_000;
+  private static final long MIN_TICK_INTERVAL_NANOS = 1_000_000_000;
 
   private final SessionTable sessions;
   private final TimerTable timers;
@@ -41,7 +41,7 @@ public final class ProtocolState {
   private NamedEpoch named;
 
   public ProtocolState() {
-    this(0, new SessionTable(), new TimerTable(), new EffectTable(), FIRST, NamedEpoch.NONE);
+    this(0, new SessionTable(), new TimerTable(), new EffectTable(), INITIAL_MACHINE_VERSION, NamedEpoch.NONE);
   }
 
   private ProtocolState(
@@ -59,19 +59,15 @@ public final class ProtocolState {
     this.timers = timers;
   }
 
-  /** The log time of the newest entry that says one; 0 before the first. */
+  /** Returns the latest timestamp in the applied entries, or 0 if there is none. */
   public long logTimeNanos() {
     return logTimeNanos;
   }
 
-  /**
-   * When an entry has to say how late it is, at the latest; {@link SessionTable#NEVER} if nothing
-   * ends by log time. Also now and then before a timer is due: what no entry has said is lost with
-   * the leader, and so it loses a tenth of what was left at most.
-   */
+  /** Returns the log time by which the leader must append a timestamp, or {@link SessionTable#NEVER} if nothing can expire. Time since the last timestamp is lost when the leader fails, so long timers get intermediate timestamps, each after a tenth of their remaining time. */
   public long dueNanos() {
     long timer = timers.dueNanos();
-    long betweenNanos = Math.max(LEAST_BETWEEN_NANOS, (timer - logTimeNanos) / 10);
+    long betweenNanos = Math.max(MIN_TICK_INTERVAL_NANOS, (timer - logTimeNanos) / 10);
     return Math.min(
         nextEndNanos(), timer == SessionTable.NEVER ? timer : logTimeNanos + betweenNanos);
   }
@@ -80,22 +76,22 @@ public final class ProtocolState {
     return Math.min(sessions.dueNanos(), timers.dueNanos());
   }
 
-  /** Of the state machine, that is in force. */
+  /** Returns the active version of the state machine. */
   public int version() {
     return machineVersion;
   }
 
-  /** The newest entry with an effect that is not said to be done; 0 if there is none. */
+  /** Returns the entry index of the newest effect, or 0 if no effect is pending. */
   public long effectIndex() {
     return effects.newestIndex();
   }
 
-  /** The epoch that the log has named last; 0 if it has named none. */
+  /** Returns the latest epoch recorded in the log, or 0 if there is none. */
   long epoch() {
     return named.epoch();
   }
 
-  /** Whether there is a reason for the log to name the present epoch, if it has not yet. */
+  /** Returns whether the state needs the current epoch to be recorded in the log. It is recorded only on demand, because older releases cannot apply that entry. */
   boolean needsEpoch() {
     return !effects.isEmpty() || (!named.exists() && sessions.hasRefused());
   }
@@ -108,24 +104,20 @@ public final class ProtocolState {
     return sessions;
   }
 
-  /** True if no entry has changed it. */
+  /** Returns whether this is still the initial state. */
   boolean isNew() {
     return logTimeNanos == 0
         && sessions.isEmpty()
         && timers.isEmpty()
         && effects.isEmpty()
-        && machineVersion == FIRST
+        && machineVersion == INITIAL_MACHINE_VERSION
         && !named.exists()
         && !sessions.hasKeyLimit();
   }
 
   // --- entries
 
-  /**
-   * Has the state machine apply an entry that is a command and no more.
-   *
-   * @return its answer
-   */
+  /** Applies a plain command, which has no session or timestamp, and returns its result. */
   byte[] applyCommand(LogEntry entry, MachineAdapter machine) {
     Call call = new Call(machine, entry, false);
     byte[] result = machine.apply(call, entry);
@@ -134,20 +126,19 @@ public final class ProtocolState {
   }
 
   /**
-   * Applies an entry of the kind {@code SESSION}. What the state machine throws goes through, and
-   * this state is worth nothing then.
+   * Applies an entry of the kind {@code SESSION}. Exceptions from the state machine propagate, and leave this object invalid.
    *
-   * @param isSkipped the state machine is called for nothing that happens at this entry
+   * @param isSkipped if true, the state machine receives no callbacks for this entry
    * @return the answer to the caller
    */
   public Outcome apply(LogEntry entry, boolean isSkipped, MachineAdapter machine) {
     SessionEntry asked = SessionEntry.ofPayload(entry.payload());
-    boolean saysTime = asked.logTimeNanos() != SessionEntry.UNKNOWN;
-    Call call = new Call(isSkipped ? null : machine, entry, saysTime);
-    if (saysTime) {
+    boolean hasTimestamp = asked.logTimeNanos() != SessionEntry.UNKNOWN;
+    Call call = new Call(isSkipped ? null : machine, entry, hasTimestamp);
+    if (hasTimestamp) {
       logTimeNanos = Math.max(logTimeNanos, asked.logTimeNanos());
       timers.begin(logTimeNanos);
-      endWhatIsDue(call);
+      expireDue(call);
     }
     Outcome outcome = apply(asked.request(), call, machine.varyingResults());
     call.isOver = true;
@@ -163,7 +154,7 @@ public final class ProtocolState {
       return new Outcome.Committed(call.index(), new byte[0]);
     }
     if (request instanceof SessionRequest.RaiseVersion raise) {
-      if (raise.version() > machineVersion) { // else two leaders have asked for it
+      if (raise.version() > machineVersion) { // two leaders may have proposed the same version
         machineVersion = raise.version();
         call.useVersion(machineVersion);
       }
@@ -184,8 +175,8 @@ public final class ProtocolState {
         : new Outcome.Committed(call.index(), result);
   }
 
-  /** In the order of time; if a session and a timer end together, the session first. */
-  private void endWhatIsDue(Call call) {
+  /** Expires sessions and fires timers in time order. Sessions go first on a tie. */
+  private void expireDue(Call call) {
     while (nextEndNanos() <= logTimeNanos) {
       if (sessions.dueNanos() <= timers.dueNanos()) {
         sessions.endFirst(call);
@@ -195,21 +186,21 @@ public final class ProtocolState {
     }
   }
 
-  /** The state machine, as one entry has it called. */
+  /** The context for all calls to the state machine during one entry. */
   private final class Call implements CommandContext, SessionTable.Calls {
     private final @Nullable MachineAdapter machine;
     private final LogEntry entry;
-    private final boolean saysTime;
+    private final boolean hasTimestamp;
     private long session;
     private boolean isOver;
 
     /**
-     * @param machine null if it is to notice nothing
+     * @param machine null if the entry is skipped
      */
-    Call(@Nullable MachineAdapter machine, LogEntry entry, boolean saysTime) {
+    Call(@Nullable MachineAdapter machine, LogEntry entry, boolean hasTimestamp) {
       this.machine = machine;
       this.entry = entry;
-      this.saysTime = saysTime;
+      this.hasTimestamp = hasTimestamp;
     }
 
     @Override
@@ -278,7 +269,7 @@ public final class ProtocolState {
     @Override
     public void startTimer(String name, Duration after) {
       checkIsValid();
-      timers.start(name, after, saysTime ? logTimeNanos : TimerTable.UNKNOWN);
+      timers.start(name, after, hasTimestamp ? logTimeNanos : TimerTable.UNKNOWN);
     }
 
     @Override
@@ -303,7 +294,7 @@ public final class ProtocolState {
 
   // --- snapshots
 
-  /** As {@code docs/format.md}, "Snapshot files", has it. */
+  /** Writes the format described under "Snapshot files" in {@code docs/format.md}. */
   public void write(OutputStream to) throws IOException {
     DataOutputStream out = new DataOutputStream(to);
     writeBeforeKeys(out);
@@ -311,7 +302,7 @@ public final class ProtocolState {
     writeAfterKeys(out);
   }
 
-  /** What {@link #write} would write now, for any thread to write later. Keys are not copied. */
+  /** Captures the output of {@link #write}, so that any thread can write it later. Keys are not copied. */
   SnapshotFileAccess.Content capture() throws IOException {
     ByteArrayOutputStream before = new ByteArrayOutputStream();
     ByteArrayOutputStream after = new ByteArrayOutputStream();
@@ -352,7 +343,7 @@ public final class ProtocolState {
     out.flush();
   }
 
-  /** The oldest that says all. */
+  /** Returns the oldest format version that can represent this state. */
   private int formatVersion() {
     if (sessions.hasKeyLimit()) {
       return VERSION;
@@ -360,7 +351,7 @@ public final class ProtocolState {
     if (named.exists()) {
       return VERSION_WITHOUT_KEY_LIMIT;
     }
-    if (machineVersion != FIRST) {
+    if (machineVersion != INITIAL_MACHINE_VERSION) {
       return VERSION_WITHOUT_EPOCH;
     }
     if (!effects.isEmpty()) {
@@ -369,7 +360,7 @@ public final class ProtocolState {
     return timers.isEmpty() ? VERSION_WITHOUT_TIMERS : VERSION_WITHOUT_EFFECTS;
   }
 
-  /** Reads what {@link #write} wrote after its first eight bytes, and no byte more. */
+  /** Reads exactly the output of {@link #write}, whose first eight bytes the caller has consumed. */
   static ProtocolState read(InputStream from) throws IOException {
     DataInputStream in = new DataInputStream(from);
     int version = in.readInt();
@@ -385,7 +376,7 @@ public final class ProtocolState {
             SessionTable.read(in),
             version >= VERSION_WITHOUT_EFFECTS ? TimerTable.read(in) : new TimerTable(),
             version >= VERSION_WITHOUT_MACHINE ? EffectTable.read(in, hasEpoch) : new EffectTable(),
-            version >= VERSION_WITHOUT_EPOCH ? in.readInt() : FIRST,
+            version >= VERSION_WITHOUT_EPOCH ? in.readInt() : INITIAL_MACHINE_VERSION,
             hasEpoch ? NamedEpoch.read(in) : NamedEpoch.NONE);
     if (version >= VERSION) {
       state.sessions.limitKeys(in.readLong());

@@ -26,11 +26,11 @@ final class QueryAnswers {
     return store instanceof SlowQueries slow ? slow : null;
   }
 
-  /** Answers from the present state, or refuses if {@code stopped} says why that is unusable. */
+  /** Answers from the current state. If {@code stopped} is not null, rejects the reads with that reason. */
   void answer(List<ReadRequest> reads, long index, @Nullable String stopped) {
     for (ReadRequest read : reads) {
       byte[] query = read.command();
-      if (!read.isDone()) { // else the query may be gone
+      if (!read.isDone()) { // a completed request may have released its query
         read.complete(
             stopped == null
                 ? outcome(index, () -> machine.query(query))
@@ -39,7 +39,7 @@ final class QueryAnswers {
     }
   }
 
-  /** For any thread. */
+  /** Thread-safe. */
   ReadOutcome outcome(long index, Supplier<byte[]> query) {
     try {
       return new ReadOutcome.Answered(index, query.get());
@@ -49,7 +49,7 @@ final class QueryAnswers {
     }
   }
 
-  /** Returns, once, the exception of a query that the store's full disk has failed. */
+  /** Returns and clears the exception of a query that failed because the disk is full. */
   @Nullable Throwable takeDiskFull() {
     return diskFull.get() == null ? null : diskFull.getAndSet(null);
   }

@@ -4,15 +4,11 @@ import io.pekkoraft.api.DurableState;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A store that recognizes damage of its files. The member then asks another member for a snapshot,
- * and has the store set aside once that snapshot is on its disk. It stops applying when a command
- * meets the damage, or a snapshot is offered.
- */
+/** A store that detects damage to its files. The member then requests a snapshot from another member, and moves the store aside once the snapshot is on disk. The member stops applying entries when a command hits the damage or a snapshot is offered. */
 public interface ReplaceableStore extends DurableState {
 
   /**
-   * Returns the damage that was found so far, or null. A full disk is not damage. For any thread.
+   * Returns the damage found so far, or null. A full disk is not damage. Thread-safe.
    */
   @Nullable IOException damage();
 

@@ -24,10 +24,10 @@ public final class ResultHashes {
   /** Grows up to {@link #KEPT}, so that a group with few entries needs little heap. */
   private int[] hashes = new int[0];
 
-  /** The hash of each result alone, at the same places. */
+  /** The hashes of individual results, indexed like {@link #hashes}. */
   private int[] singles = new int[0];
 
-  /** Nothing is known of the entries up to here. */
+  /** No results are known up to this index. */
   private long base;
 
   private long newest;
@@ -63,7 +63,7 @@ public final class ResultHashes {
     }
   }
 
-  /** 0 if it is not known. */
+  /** Returns the cumulative hash at an index, or 0 if it is unknown. */
   public int hashAt(long index) {
     long blockBefore = Math.max(0, (index - 1) / BLOCK - 1) * BLOCK;
     return index % KEPT >= hashes.length
@@ -74,7 +74,7 @@ public final class ResultHashes {
         : hashes[(int) (index % KEPT)];
   }
 
-  /** Those of a run of entries, for a member whose results differ at its end. */
+  /** Returns the cumulative hashes of a range, so that a diverged member can find the first difference. */
   public List<Integer> since(long agreed, long through) {
     List<Integer> run = new ArrayList<>();
     for (long index = Math.max(agreed, through - KEPT) + 1; index <= through; index++) {
@@ -84,10 +84,10 @@ public final class ResultHashes {
   }
 
   /**
-   * Looks for the first command that resulted in something else here.
+   * Finds the first entry whose local result differs from the leader's.
    *
-   * @param through the last of the entries that the leader tells of
-   * @return its index; 0 if there is none to be found
+   * @param through the index of the leader's last hash
+   * @return the index of that entry, or 0 if no difference is found
    */
   public long compare(NodeId leader, long through, List<Integer> theirs) {
     for (int i = 0; i < theirs.size(); i++) {
@@ -107,7 +107,7 @@ public final class ResultHashes {
     return newest;
   }
 
-  /** The hashes of the single results in this range, without its start if that is not known. */
+  /** Returns the hashes of the individual results in a range, omitting any unknown prefix. */
   public List<Integer> singles(long after, long through) {
     List<Integer> run = new ArrayList<>();
     for (long index = firstKnown(after); index <= through; index++) {
@@ -120,7 +120,7 @@ public final class ResultHashes {
     return Math.max(after, Math.max(base, newest - KEPT)) + 1;
   }
 
-  /** As {@link #compare}, for the leader's {@link #singles} of the entries behind {@code after}. */
+  /** Like {@link #compare}, for the leader's {@link #singles} at indexes above {@code after}. */
   public long compareSingles(NodeId leader, long after, long through, List<Integer> theirs) {
     long before = through - theirs.size();
     long last = Math.min(through, newest);
@@ -134,17 +134,17 @@ public final class ResultHashes {
     return 0;
   }
 
-  /** Whether a result of the present state has differed from that of any leader. */
+  /** Returns whether the current state is known to have diverged from any leader's. */
   public boolean differs() {
     return differsAt != 0;
   }
 
-  /** The first command with another result than this leader's, if one was found; else 0. */
+  /** Returns the first index whose result is known to differ from this leader's, or 0. */
   public long differsAt(NodeId leader) {
     return leader.equals(differsFrom) ? differsAt : 0;
   }
 
-  /** In words; empty if nothing is wrong. */
+  /** Describes the divergence, or returns an empty string if there is none. */
   public String trouble() {
     return differsAt == 0
         ? ""

@@ -24,7 +24,7 @@ public final class SessionSnapshot {
   }
 
   /**
-   * @param own null if no entry has changed it
+   * @param own the protocol state, or null if it is still the initial one
    */
   static void write(
       SnapshotFileAccess.@Nullable Content own, OutputStream out, SnapshotFileAccess.Content state)
@@ -34,16 +34,16 @@ public final class SessionSnapshot {
       state.writeTo(out);
       return;
     }
-    Beginning beginning = new Beginning(out);
-    state.writeTo(beginning);
-    beginning.end();
+    MarkerGuard guard = new MarkerGuard(out);
+    state.writeTo(guard);
+    guard.end();
   }
 
-  /** What is the protocol's, and what is left for the state machine to read. */
+  /** The protocol state, and the rest of the stream for the state machine. */
   public record Parts(ProtocolState own, InputStream state) {}
 
   /**
-   * @param in what {@link #write} wrote, or a state machine alone
+   * @param in the output of {@link #write}, or only a state machine's bytes
    */
   public static Parts read(InputStream in) throws IOException {
     PushbackInputStream state = new PushbackInputStream(in, Long.BYTES);
@@ -59,14 +59,14 @@ public final class SessionSnapshot {
     return length == Long.BYTES && ByteBuffer.wrap(first).getLong() == SnapshotFiles.PROTOCOLS_OWN;
   }
 
-  /** Holds the first bytes back until it is known what they look like. */
-  private static final class Beginning extends OutputStream {
+  /** Buffers the first eight bytes, to check whether they equal the marker of a protocol state. */
+  private static final class MarkerGuard extends OutputStream {
     private final OutputStream out;
     private final byte[] first = new byte[Long.BYTES];
     private int held;
     private boolean passed;
 
-    Beginning(OutputStream out) {
+    MarkerGuard(OutputStream out) {
       this.out = out;
     }
 

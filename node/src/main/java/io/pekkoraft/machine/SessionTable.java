@@ -21,29 +21,25 @@ import org.jspecify.annotations.Nullable;
  * effect twice (thesis 6.3). The limits are constants or come from the log, because members with
  * different limits would refuse different commands.
  *
- * <p>Until the log names a limit for idempotency keys, each of them counts as a session with one
- * answer, as it does in 0.3.0. From then on they count what they take in the {@link KeyTable}, and
- * share no room with sessions.
+ * <p>Until the log sets a limit for idempotency keys, each key counts as a session with one answer, as in 0.3.0. After that, keys have a separate budget and count with their size in the {@link KeyTable}.
  *
- * <p>{@link VaryingResults} do not count towards the limits, which they would make differ. Each
- * member bounds them by itself: it keeps a placeholder for a result that does not fit.
+ * <p>{@link VaryingResults} do not count towards the limits, because their sizes differ between members. Each member bounds them locally, and keeps a placeholder for a result that does not fit.
  */
 public final class SessionTable {
-  /** Log time at which nothing happens. */
+  /** A log time that is never reached. */
   public static final long NEVER = Long.MAX_VALUE;
 
-  /** Answers that a client has not confirmed, for each session. */
+  /** The maximum number of unacknowledged answers per session. */
   public static final int MAX_ANSWERS = 1_000;
 
-  /** Their bytes; a single answer may have more. */
+  /** The maximum size of a session's answers. A single answer may exceed it. */
   public static final long MAX_SESSION_BYTES = 4L << 20;
 
-  /** All sessions with their answers; and the keys, until they have a limit of their own. */
+  /** The limit for all sessions and their answers. It includes keys until they have their own limit. */
   public static final long MAX_BYTES = KeyRoom.FIRST_LIMIT_BYTES;
 
   /**
-   * Room above {@link #MAX_BYTES} that keys cannot take, once the log has named an epoch. As much
-   * again is kept for the lowest unanswered command of each session.
+   * Extra capacity above {@link #MAX_BYTES} that only sessions may use, once the log has recorded an epoch. A second reserve of this size is kept for the lowest unanswered command of each session.
    */
   static final long RESERVED_BYTES = 8L << 20;
 
@@ -53,7 +49,7 @@ public final class SessionTable {
   private static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
   /**
-   * How a command was answered.
+   * The stored answer to a command.
    *
    * @param result null if the command is skipped
    */
@@ -72,11 +68,11 @@ public final class SessionTable {
     }
   }
 
-  /** What the state machine is called for. */
+  /** Callbacks to the state machine. */
   interface Calls {
 
     /**
-     * @param session 0 if the command came by a key
+     * @param session 0 for a command with an idempotency key
      * @return the answer; null if the command is skipped
      */
     byte @Nullable [] apply(byte[] command, long session);
@@ -85,7 +81,7 @@ public final class SessionTable {
   }
 
   private static final class Session {
-    /** The index of the entry that opened it. */
+    /** The index of the entry that opened the session. */
     final long id;
 
     final long timeToLiveNanos;
@@ -112,24 +108,24 @@ public final class SessionTable {
       new TreeSet<>(
           Comparator.<Session>comparingLong(one -> one.endNanos).thenComparingLong(one -> one.id));
 
-  /** 0 until the log names one. */
+  /** Zero until a log entry sets the limit. */
   private long keyLimitBytes;
 
-  /** Of the sessions, without the keys. */
+  /** The size of all sessions, excluding keys. */
   private long bytes;
 
   /** The part of {@link #bytes} that the results take. */
   private long resultBytes;
 
-  /** Not replicated: only a reason for a leader to have the reserves opened. */
+  /** Not replicated. It only prompts the leader to enable the reserves. */
   private boolean hasRefused;
 
-  /** Whether a request was refused for lack of room, since this was made or read. */
+  /** Returns whether this instance has rejected a request for lack of space. */
   boolean hasRefused() {
     return hasRefused;
   }
 
-  /** Of all sessions and keys, with their answers. */
+  /** Returns the size of all sessions and keys, including their answers. */
   long bytes() {
     return bytes + keyBytes();
   }
@@ -150,7 +146,7 @@ public final class SessionTable {
     return hasKeyLimit() ? keyLimitBytes : MAX_BYTES;
   }
 
-  /** Keys that are above a lower limit stay until they end. */
+  /** Sets the limit. Existing keys stay until they expire, even if they exceed it. */
   void limitKeys(long limitBytes) {
     keyLimitBytes = Math.max(1, Math.min(limitBytes, KeyRoom.HIGHEST_LIMIT_BYTES));
   }
@@ -160,7 +156,7 @@ public final class SessionTable {
         keys.size() == 0 ? 0 : countedForKeys(varying), keyLimitBytes(), hasKeyLimit());
   }
 
-  /** May be asked by any thread. */
+  /** Thread-safe. */
   boolean knowsKey(String key) {
     return keys.contains(key);
   }
@@ -169,7 +165,7 @@ public final class SessionTable {
     return sessions.isEmpty() && keys.size() == 0;
   }
 
-  /** When the next session or key is over, unless it is used; {@link #NEVER} if there is none. */
+  /** Returns the log time at which the next session or key expires, or {@link #NEVER}. */
   public long dueNanos() {
     return Math.min(keys.dueNanos(), byEnd.isEmpty() ? NEVER : byEnd.first().endNanos);
   }
@@ -189,10 +185,9 @@ public final class SessionTable {
   }
 
   /**
-   * Applies what was asked, after all that is over by then has ended.
+   * Applies a request. The caller must first expire all sessions and keys that are due.
    *
-   * @param hasReserves false for entries before the log has named an epoch, which all versions have
-   *     to apply alike
+   * @param hasReserves false until the log has recorded an epoch, because all releases must apply earlier entries identically
    * @param varying null if equal results have equal sizes on all members
    * @return the answer to the caller
    */
@@ -291,17 +286,17 @@ public final class SessionTable {
     return varying == null ? keyBytes() : keyBytes() - keys.resultBytes();
   }
 
-  /** The bytes of the results in the room that sessions use. */
+  /** Returns the size of the results that belong to the budget for sessions. */
   private long resultsBesideSessions() {
     return hasKeyLimit() ? resultBytes : resultBytes + keys.resultBytes();
   }
 
-  /** The bytes of the results in the room that keys use. */
+  /** Returns the size of the results that belong to the budget for keys. */
   private long resultsBesideKeys() {
     return hasKeyLimit() ? keys.resultBytes() : resultBytes + keys.resultBytes();
   }
 
-  /** What this member keeps of an answer, if so many bytes are left for results. */
+  /** Returns the answer to store: a placeholder if a varying result does not fit, otherwise the original. */
   private static Answer kept(Answer answer, long leftBytes, @Nullable VaryingResults varying) {
     byte[] result = answer.result();
     return varying == null || result == null || result.length <= leftBytes
@@ -343,8 +338,7 @@ public final class SessionTable {
   }
 
   /**
-   * The client can confirm no later answer before it has that of its lowest command. So that one is
-   * admitted however full its session is, or the room would never be freed.
+   * A client acknowledges answers in order, so its lowest unanswered command is admitted even if the session is full. Otherwise the space could never be freed.
    */
   private boolean hasRoom(
       Session session, long number, long reserve, @Nullable VaryingResults varying) {
@@ -367,7 +361,7 @@ public final class SessionTable {
       long logTimeNanos,
       @Nullable VaryingResults varying,
       Calls calls) {
-    if (command.key().isEmpty()) { // no client sends it, and a snapshot would make it a session
+    if (command.key().isEmpty()) { // in a snapshot, an empty key would denote a session
       return new Outcome.Rejected("the key is empty");
     }
     long hash = ChainHash.xxh64(command.command(), 0, command.command().length, 0);
@@ -388,7 +382,7 @@ public final class SessionTable {
     return whole.outcome();
   }
 
-  /** A state machine may use the array of its result again: so a copy is kept. */
+  /** Applies a command and copies the result, because the state machine may reuse the array. */
   private static Answer act(long index, byte[] command, long session, Calls calls) {
     byte[] result = calls.apply(command, session);
     return new Answer(index, result == null ? null : result.clone());
@@ -396,13 +390,13 @@ public final class SessionTable {
 
   // --- snapshots
 
-  /** The list of a snapshot has the sessions first, and goes on with {@link #captureKeys}. */
+  /** Writes the total count and the sessions. The output of {@link #captureKeys} must follow. */
   void writeBeforeKeys(DataOutputStream out) throws IOException {
     out.writeInt(sessions.size() + keys.size());
     for (Session session : sessions.values()) {
       out.writeLong(session.id);
-      out.writeUTF(""); // it has no key,
-      out.writeLong(0); // and no hash of a key's command
+      out.writeUTF(""); // the key, which sessions do not have
+      out.writeLong(0); // the command hash, used only by keys
       out.writeLong(session.timeToLiveNanos);
       out.writeLong(session.endNanos);
       out.writeLong(session.unanswered);

@@ -3,7 +3,7 @@ package io.pekkoraft.machine;
 import java.util.function.Predicate;
 import org.apache.pekko.annotation.InternalApi;
 
-/** A state machine that wants to know the size of the {@link SessionTable} beside it. */
+/** A state machine that is notified of the size of its group's {@link SessionTable}. */
 @InternalApi
 public interface SessionUsage {
 
@@ -11,7 +11,7 @@ public interface SessionUsage {
    * Called after entries were applied or a state was restored. Must not throw.
    *
    * @param keyLimitBytes the limit on idempotency keys that is in force
-   * @param knowsKey whether an idempotency key is remembered; may be asked by any thread
+   * @param knowsKey tests whether an idempotency key is stored; thread-safe
    */
   void sessionsUse(long bytes, long keyLimitBytes, Predicate<String> knowsKey);
 }

@@ -8,7 +8,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
 
-/** Where the {@link Applier} writes and reads snapshots. */
+/** The storage in which the {@link Applier} writes and reads snapshots. */
 public interface SnapshotFileAccess {
 
   /** Writes a state. */
@@ -16,11 +16,11 @@ public interface SnapshotFileAccess {
     void writeTo(OutputStream out) throws IOException;
   }
 
-  /** Makes a file of what the state machine writes. */
+  /** Writes a state to a new snapshot file. */
   SnapshotFile write(long index, Content state) throws IOException;
 
   /**
-   * @throws IOException if the file is not what it was
+   * @throws IOException if the file is missing or damaged
    */
   InputStream open(SnapshotFile file) throws IOException;
 

@@ -2,7 +2,7 @@ package io.pekkoraft.machine;
 
 import java.io.IOException;
 
-/** A snapshot cannot be written now, but later. This is not a failure. */
+/** A snapshot has to be postponed. This is not a failure. */
 public final class SnapshotLaterException extends IOException {
   private static final long serialVersionUID = 1;
 

@@ -12,13 +12,13 @@ import java.io.IOException;
  * The log position and the protocol state of a state machine that has its own store. They are
  * committed to that store in the same transaction as the state.
  *
- * @param index the last entry whose effect the state holds
+ * @param index the last entry that the state includes
  * @param hash chain hash of that entry
  */
 record StatePosition(GroupIdentity group, long index, long hash, ProtocolState own) {
   private static final int VERSION = 1;
 
-  /** Of a store that holds nothing yet. */
+  /** Returns the position of an empty store. */
   static StatePosition before(GroupIdentity group) {
     return new StatePosition(group, 0, ChainHash.EMPTY, new ProtocolState());
   }
@@ -37,7 +37,7 @@ record StatePosition(GroupIdentity group, long index, long hash, ProtocolState o
   }
 
   /**
-   * @throws IOException if it is something else
+   * @throws IOException if the bytes are not a valid position
    */
   static StatePosition read(byte[] bytes) throws IOException {
     DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
@@ -56,7 +56,7 @@ record StatePosition(GroupIdentity group, long index, long hash, ProtocolState o
     return new StatePosition(group, in.readLong(), in.readLong(), SessionSnapshot.read(in).own());
   }
 
-  /** Whether the state holds all of a snapshot, and no other history. */
+  /** Returns whether this position is after the snapshot, or at its index with the same hash. */
   boolean reaches(long snapshotIndex, long snapshotHash) {
     return index > snapshotIndex || (index == snapshotIndex && hash == snapshotHash);
   }

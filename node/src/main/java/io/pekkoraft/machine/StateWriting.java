@@ -26,10 +26,10 @@ import org.slf4j.LoggerFactory;
 final class StateWriting {
   private static final Logger LOG = LoggerFactory.getLogger(StateWriting.class);
 
-  /** A list of files holds the protocol state, and has at most 256 MiB. A stream has no limit. */
-  private static final long MOST_SESSION_BYTES_IN_LIST = 192L << 20;
+  /** A file list embeds the protocol state and is limited to 256 MiB, so larger session tables need a stream. */
+  private static final long MAX_SESSION_BYTES_IN_LIST = 192L << 20;
 
-  /** What the application's code does when its state is written. */
+  /** A call into the application's code for writing its state. */
   interface Step<T> {
     @Nullable T run() throws IOException;
   }
@@ -37,8 +37,8 @@ final class StateWriting {
   private final MachineAdapter machine;
   private final SnapshotFileAccess files;
 
-  /** A captured state is not closed yet. */
-  private final AtomicBoolean writesBeside = new AtomicBoolean();
+  /** True while a captured state is open. */
+  private final AtomicBoolean isWritingInBackground = new AtomicBoolean();
 
   StateWriting(MachineAdapter machine, SnapshotFileAccess files) {
     this.machine = machine;
@@ -46,32 +46,32 @@ final class StateWriting {
   }
 
   /**
-   * Makes the file of a snapshot.
+   * Writes a snapshot file.
    *
-   * @param index of the last entry that was applied
+   * @param index the last applied entry
    * @param mayBeList whether a {@link FileBackedState} is asked for its files
-   * @return null if {@code beside} was given the writing, which then has the report
+   * @return the message for the member, or null if the background task will return it
    */
   @Nullable NodeCommand write(
-      long index, ProtocolState own, boolean mayBeList, Consumer<Supplier<NodeCommand>> beside) {
-    if (writesBeside.get()) {
+      long index, ProtocolState own, boolean mayBeList, Consumer<Supplier<NodeCommand>> background) {
+    if (isWritingInBackground.get()) {
       return new NodeCommand.SnapshotNotTaken(
           new SnapshotLaterException("one is still being written"));
     }
     try {
       if (mayBeList
-          && own.sessions().bytes() <= MOST_SESSION_BYTES_IN_LIST
+          && own.sessions().bytes() <= MAX_SESSION_BYTES_IN_LIST
           && machine.store() instanceof FileBackedState store
-          && beginList(store, index, own, beside)) {
+          && beginList(store, index, own, background)) {
         return null;
       }
       CapturedState captured = capture();
       if (captured == null) {
         return written(index, out -> writeAtOnce(own, out));
       }
-      Content ownThen = captured(own);
-      writesBeside.set(true);
-      beside.accept(() -> writeBeside(index, ownThen, captured));
+      Content capturedProtocolState = captured(own);
+      isWritingInBackground.set(true);
+      background.accept(() -> writeInBackground(index, capturedProtocolState, captured));
       return null;
     } catch (IOException e) {
       return new NodeCommand.SnapshotNotTaken(e);
@@ -90,7 +90,7 @@ final class StateWriting {
 
   /** Returns false if the state machine wants its snapshot written as a stream. */
   private boolean beginList(
-      FileBackedState store, long index, ProtocolState own, Consumer<Supplier<NodeCommand>> beside)
+      FileBackedState store, long index, ProtocolState own, Consumer<Supplier<NodeCommand>> background)
       throws IOException {
     ByteArrayOutputStream protocolState = new ByteArrayOutputStream();
     SessionSnapshot.write(own, protocolState, out -> {});
@@ -98,8 +98,8 @@ final class StateWriting {
     if (captured == null) {
       return false;
     }
-    writesBeside.set(true);
-    beside.accept(() -> writeList(index, protocolState.toByteArray(), captured));
+    isWritingInBackground.set(true);
+    background.accept(() -> writeList(index, protocolState.toByteArray(), captured));
     return true;
   }
 
@@ -109,11 +109,11 @@ final class StateWriting {
           index, () -> guarded(() -> files.writeList(index, protocolState, captured.files())));
     } finally {
       UserCode.run(captured::close, e -> LOG.warn("CapturedFiles.close threw", e));
-      writesBeside.set(false);
+      isWritingInBackground.set(false);
     }
   }
 
-  /** Null if the state machine cannot write it; then no way leads back to it but a restart. */
+  /** Serializes the initial state. Returns null on failure, in which case only a restart can restore that state. */
   byte @Nullable [] inMemory(ProtocolState own) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try {
@@ -128,20 +128,20 @@ final class StateWriting {
     }
   }
 
-  /** By another thread: touches nothing that commands change. */
-  private NodeCommand writeBeside(long index, @Nullable Content ownThen, CapturedState captured) {
+  /** Runs on another thread, so it must not access state that commands change. */
+  private NodeCommand writeInBackground(long index, @Nullable Content capturedProtocolState, CapturedState captured) {
     try {
       return written(
           index,
           out ->
               guarded(
                   () -> {
-                    SessionSnapshot.write(ownThen, out, captured::writeTo);
+                    SessionSnapshot.write(capturedProtocolState, out, captured::writeTo);
                     return out;
                   }));
     } finally {
       UserCode.run(captured::close, e -> LOG.warn("CapturedState.close threw", e));
-      writesBeside.set(false);
+      isWritingInBackground.set(false);
     }
   }
 
@@ -154,7 +154,7 @@ final class StateWriting {
       SnapshotFile file = Objects.requireNonNull(writing.run());
       return new NodeCommand.SnapshotTaken(index, file.name(), file.length(), file.contentHash());
     } catch (IOException e) {
-      return new NodeCommand.SnapshotNotTaken(e); // what was there before is untouched
+      return new NodeCommand.SnapshotNotTaken(e); // the previous snapshot is intact
     } catch (VirtualMachineError fatal) {
       return new NodeCommand.StateMachineFailed(index, fatal);
     }
@@ -168,14 +168,13 @@ final class StateWriting {
         });
   }
 
-  /** What stands beside the state machine's state belongs to the same entry. */
+  /** Captures the protocol state now, so that it matches the captured state of the state machine. */
   private static @Nullable Content captured(ProtocolState own) throws IOException {
     return own.isNew() ? null : own.capture();
   }
 
   /**
-   * @throws IOException also in place of whatever the state machine throws, unless that is fatal:
-   *     its state is as it was
+   * @throws IOException if the step fails. Other non-fatal exceptions are wrapped, because they leave the state unchanged
    */
   static <T> @Nullable T guarded(Step<T> step) throws IOException {
     try {

@@ -5,12 +5,11 @@ import io.pekkoraft.api.StateMachine;
 /** The state machine of one of the library's own groups, which have their own policies. */
 public interface SystemMachine extends StateMachine {
 
-  /** Always returns the same policy. Any thread may ask. */
+  /** Returns the group's policy, which never changes. Thread-safe. */
   GroupPolicy policy();
 
   /**
-   * Returns the newest version that a leader may put in force now, if all members know it. Any
-   * thread may ask.
+   * Returns the newest version that a leader may activate now, provided that all members support it. Thread-safe.
    */
   default int allowedVersion() {
     return Integer.MAX_VALUE;

@@ -19,14 +19,14 @@ final class TimerTable {
   static final int MAX_TIMERS = 100_000;
   static final int MAX_NAME_BYTES = 255;
 
-  /** In place of log time, where an entry does not say it. */
+  /** The log time passed for an entry without a timestamp. */
   static final long UNKNOWN = -1;
 
-  /** As good as forever, and far from overflowing. */
+  /** Effectively unlimited, but low enough to avoid overflow. */
   private static final Duration LONGEST = Duration.ofDays(100 * 365);
 
   /**
-   * @param number those that are due at the same time are called as they were started
+   * @param number the start order, which breaks ties between timers that are due together
    */
   private record Timer(String name, long dueNanos, long number) {}
 
@@ -34,28 +34,25 @@ final class TimerTable {
   private final TreeSet<Timer> byDue =
       new TreeSet<>(Comparator.comparingLong(Timer::dueNanos).thenComparingLong(Timer::number));
 
-  /**
-   * For how long those will run that were started when nobody said how late it was: they begin when
-   * somebody does, lest they are early.
-   */
-  private final Map<String, Long> toBegin = new LinkedHashMap<>();
+  /** The durations of timers started by entries without a timestamp. They begin at the next timestamp, so that they cannot fire early. */
+  private final Map<String, Long> awaitingTimestamp = new LinkedHashMap<>();
 
   private long nextNumber;
 
   boolean isEmpty() {
-    return running.isEmpty() && toBegin.isEmpty();
+    return running.isEmpty() && awaitingTimestamp.isEmpty();
   }
 
-  /** When the next one is due, or the log has to say how late it is; {@code NEVER} if none is. */
+  /** Returns the next due time, 0 if a timer awaits a timestamp, or {@code NEVER} if there are no timers. */
   long dueNanos() {
-    if (!toBegin.isEmpty()) {
+    if (!awaitingTimestamp.isEmpty()) {
       return 0;
     }
     return byDue.isEmpty() ? SessionTable.NEVER : byDue.first().dueNanos();
   }
 
   /**
-   * @param nowNanos log time, if the present entry says it; else {@link #UNKNOWN}
+   * @param nowNanos the log time, or {@link #UNKNOWN} if the current entry has no timestamp
    */
   void start(String name, Duration after, long nowNanos) {
     int bytes = name.getBytes(StandardCharsets.UTF_8).length;
@@ -64,16 +61,16 @@ final class TimerTable {
           "the name of a timer has at most %d bytes, not %d".formatted(MAX_NAME_BYTES, bytes));
     }
     cancel(name);
-    if (running.size() + toBegin.size() >= MAX_TIMERS) {
+    if (running.size() + awaitingTimestamp.size() >= MAX_TIMERS) {
       throw new IllegalStateException("there are " + MAX_TIMERS + " timers already");
     }
-    // One nanosecond at least: else one that restarts itself would never let the command begin.
+    // Use at least one nanosecond, or a timer that restarts itself would loop forever.
     long nanos =
         after.isNegative() || after.isZero()
             ? 1
             : (after.compareTo(LONGEST) < 0 ? after : LONGEST).toNanos();
     if (nowNanos == UNKNOWN) {
-      toBegin.put(name, nanos);
+      awaitingTimestamp.put(name, nanos);
     } else {
       add(name, nowNanos + nanos);
     }
@@ -86,20 +83,20 @@ final class TimerTable {
   }
 
   void cancel(String name) {
-    toBegin.remove(name);
+    awaitingTimestamp.remove(name);
     Timer timer = running.remove(name);
     if (timer != null) {
       byDue.remove(timer);
     }
   }
 
-  /** An entry says how late it is. */
+  /** Starts the timers that were waiting for a timestamp. */
   void begin(long nowNanos) {
-    toBegin.forEach((name, nanos) -> add(name, nowNanos + nanos));
-    toBegin.clear();
+    awaitingTimestamp.forEach((name, nanos) -> add(name, nowNanos + nanos));
+    awaitingTimestamp.clear();
   }
 
-  /** Takes the one that is due next, and returns its name. */
+  /** Removes the timer that is due next, and returns its name. */
   String takeFirst() {
     String name = byDue.first().name();
     cancel(name);
@@ -114,8 +111,8 @@ final class TimerTable {
       out.writeUTF(timer.name());
       out.writeLong(timer.dueNanos());
     }
-    out.writeInt(toBegin.size());
-    for (Map.Entry<String, Long> timer : toBegin.entrySet()) {
+    out.writeInt(awaitingTimestamp.size());
+    for (Map.Entry<String, Long> timer : awaitingTimestamp.entrySet()) {
       out.writeUTF(timer.getKey());
       out.writeLong(timer.getValue());
     }
@@ -127,7 +124,7 @@ final class TimerTable {
       table.add(in.readUTF(), in.readLong());
     }
     for (int count = in.readInt(); count > 0; count--) {
-      table.toBegin.put(in.readUTF(), in.readLong());
+      table.awaitingTimestamp.put(in.readUTF(), in.readLong());
     }
     return table;
   }

@@ -35,7 +35,7 @@ public final class UnprovenStoreException extends IOException {
   }
 
   /**
-   * Returns the place in the log at which the store stands, or null if the log does not prove it.
+   * Returns the store's position as a descriptor if the committed log contains its last entry, otherwise null.
    *
    * @param from the index after which the member has to apply the log
    */
@@ -51,7 +51,7 @@ public final class UnprovenStoreException extends IOException {
   }
 
   /**
-   * Returns whether the proof may still be committed. An entry of the current term was written by
+   * Returns whether the store's last entry may still be committed. An entry of the current term was written by
    * this incarnation, so no later entry can be in the store.
    */
   public boolean mayBeProvenLater(NodeState state) {
@@ -59,7 +59,7 @@ public final class UnprovenStoreException extends IOException {
     return index > committed && state.log().termAt(committed) != state.term();
   }
 
-  /** Says why there is no proof. */
+  /** Explains why the store cannot be verified against the log. */
   public String reason(NodeState state) {
     long last = state.log().lastIndex();
     return getMessage()

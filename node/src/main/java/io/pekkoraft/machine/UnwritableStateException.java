@@ -3,8 +3,7 @@ package io.pekkoraft.machine;
 import java.io.IOException;
 
 /**
- * A snapshot has failed in the state machine's own code, and not on the disk. It probably fails on
- * all members, and until a command changes the state.
+ * Writing a snapshot failed in the state machine's code rather than on the disk. It will probably fail on all members until a command changes the state.
  */
 public final class UnwritableStateException extends IOException {
   private static final long serialVersionUID = 1;

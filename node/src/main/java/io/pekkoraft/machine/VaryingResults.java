@@ -8,12 +8,11 @@ package io.pekkoraft.machine;
  */
 public interface VaryingResults {
 
-  /** The same for equal results. An entry without a command has an empty result. */
+  /** Returns a digest that is equal for equal results. An entry without a command has an empty result. */
   long digestOf(byte[] result);
 
   /**
-   * A few bytes with the same digest, which a member keeps if it has no room for the result. They
-   * tell a client that asks again that its command was applied.
+   * Returns a short placeholder with the same digest, which is stored if the result does not fit. It tells a retrying client that its command was applied.
    */
   byte[] placeholderFor(byte[] result);
 }

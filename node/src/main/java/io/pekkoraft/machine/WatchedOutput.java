@@ -4,11 +4,11 @@ import io.pekkoraft.machine.SnapshotFileAccess.Content;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** Tells a failure of a snapshot's file from a failure of the code that writes into it. */
+/** Distinguishes I/O errors of a snapshot file from failures of the code that writes to it. */
 final class WatchedOutput extends OutputStream {
   private final OutputStream file;
 
-  /** It stays set if a call has not returned. */
+  /** Set during each call to the file, and stays set once a call has thrown. */
   private boolean isInFile;
 
   private WatchedOutput(OutputStream file) {
@@ -16,7 +16,7 @@ final class WatchedOutput extends OutputStream {
   }
 
   /**
-   * @throws UnwritableStateException if the writing fails although the file has not
+   * @throws UnwritableStateException if writing fails without an I/O error from the file
    */
   static void write(Content state, OutputStream file) throws IOException {
     WatchedOutput out = new WatchedOutput(file);

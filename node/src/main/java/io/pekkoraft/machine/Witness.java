@@ -16,10 +16,10 @@ import java.util.concurrent.CompletionStage;
 public class Witness implements MachineAdapter, SnapshotFileAccess {
   private static final byte[] NOTHING = {};
 
-  /** The file of a snapshot that has none. */
+  /** The placeholder for a snapshot without a file. */
   private static final SnapshotFile NO_FILE = new SnapshotFile("", 0, "");
 
-  /** Whatever is in force, it applies nothing. */
+  /** A witness supports every version, because it applies no commands. */
   @Override
   public int version() {
     return Integer.MAX_VALUE;

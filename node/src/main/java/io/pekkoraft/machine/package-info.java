@@ -1,5 +1,5 @@
 /**
- * What runs on the state machine's thread: applying commands, the replicated tables of sessions,
+ * The code that runs on the state machine's thread: applying commands, the replicated tables of sessions,
  * timers and effects, and writing snapshots. Start at {@link io.pekkoraft.machine.Applier}.
  */
 @InternalApi

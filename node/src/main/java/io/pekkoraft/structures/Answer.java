@@ -5,20 +5,18 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@link Structures} says to a {@link Command} or a {@link Query}.
+ * The reply of {@link Structures} to a {@link Command} or a {@link Query}.
  *
- * @param numbers of an update: for each change the new number, or 1 if the key was there before; of
- *     a lock: token, session, and how many wait; of entries and events: 1 if there are more, then
- *     the revision up to which this goes
- * @param items entries, of a failed condition too; events; who has a lock
- * @param reason for people, of what was refused
+ * @param numbers depends on the request. An update returns one number per change: the new value of a counter, or 1 if the key existed. A lock returns the token, the session and the number of waiters. A page of entries or events returns 1 if more follow, and then the last revision covered
+ * @param items the entries (also those of a failed condition), the events, or the holders of a lock
+ * @param reason the human-readable reason for a rejection
  */
 @InternalApi
 public record Answer(Status status, List<Long> numbers, List<Item> items, String reason) {
 
   public enum Status {
     DONE,
-    /** A condition does not hold: nothing is done. */
+    /** A condition failed, and nothing was changed. */
     NOT_MET,
     /** A permit is held. */
     HELD,
@@ -26,16 +24,16 @@ public record Answer(Status status, List<Long> numbers, List<Item> items, String
     QUEUED,
     /** Neither held nor in the queue. */
     FREE,
-    /** Events after that revision are no longer known. */
+    /** Events after the requested revision have been discarded. */
     FORGOTTEN,
-    /** Makes no sense, or there is no room for it: nothing is done. */
+    /** The request is invalid or exceeds a limit, and nothing was changed. */
     REFUSED
   }
 
   /**
    * A key at a revision, or the owner of a permit with its token.
    *
-   * @param value null if it is absent
+   * @param value null if the key is absent
    */
   @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
   public record Item(String key, byte @Nullable [] value, long revision) {}

@@ -16,15 +16,13 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wakes the watches and lock waiters of one {@link RaftStructures}, and reads for them. Beside a
- * member the state machine wakes them. Otherwise the leader is asked at intervals, since any other
- * member may be cut off.
+ * Wakes the watches and lock waiters of one {@link RaftStructures}, and runs their reads. If the process has a member, its state machine signals changes. Otherwise the feed polls the leader, because any other member may be partitioned from the group.
  */
 final class ChangeFeed {
-  /** How often a process without a member asks whether anything has changed, if it waits. */
+  /** The polling interval of a process without a member. */
   private static final Duration POLL = Duration.ofMillis(200);
 
-  private static final Duration LOOK = Duration.ofSeconds(5);
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
 
   private final RaftStructures structures;
   private final Changes changes;
@@ -34,11 +32,11 @@ final class ChangeFeed {
   /** The epoch of {@link Changes#index} after the last poll. */
   private volatile long polledEpoch;
 
-  /** The waiters, and the holders of keys. */
-  private final Set<Following> followings = ConcurrentHashMap.newKeySet();
+  /** The read loops of waiting requests and of registered keys. */
+  private final Set<Following> readLoops = ConcurrentHashMap.newKeySet();
 
   private volatile boolean hasPollFailed;
-  private volatile long lastPulseIndex;
+  private volatile long lastKeepAliveIndex;
 
   ChangeFeed(
       RaftStructures structures,
@@ -56,14 +54,14 @@ final class ChangeFeed {
     return origin;
   }
 
-  /** Lets it look at once, and whenever something with this prefix may have changed. */
+  /** Runs the loop's read now, and again whenever a key or lock with this prefix may have changed. */
   void follow(Following one, String prefix) {
-    followings.add(one);
-    one.begin(changes, prefix, () -> followings.remove(one));
+    readLoops.add(one);
+    one.begin(changes, prefix, () -> readLoops.remove(one));
     keepPolling();
   }
 
-  /** Makes the watches look again, so that they find their {@link RaftStructures} closed. */
+  /** Wakes all watches, so that they notice that their {@link RaftStructures} is closed. */
   void wakeWatches() {
     changes.wakeAll();
   }
@@ -75,9 +73,9 @@ final class ChangeFeed {
   }
 
   /**
-   * Reads a state that has the last known change, and the entry at {@code notBefore}.
+   * Reads a state that includes the last known change and the entry at {@code notBefore}.
    *
-   * @return if it is not {@code Answered}, after a pause; never, if the actor system has ended
+   * @return the outcome. A failure is delayed to pace retries, and is never delivered if the actor system has terminated
    */
   CompletionStage<TypedOutcome<Answer>> look(Query query, long notBefore) {
     ReadConsistency consistency =
@@ -85,7 +83,7 @@ final class ChangeFeed {
             ? ReadConsistency.notBefore(Math.max(notBefore, changes.index()))
             : ReadConsistency.lease(); // needs no index, which might be of an earlier epoch
     return structures
-        .ask(query, consistency, LOOK)
+        .ask(query, consistency, READ_TIMEOUT)
         .thenCompose(
             result -> {
               if (result instanceof TypedOutcome.Answered) {
@@ -102,19 +100,17 @@ final class ChangeFeed {
   }
 
   /**
-   * Called after each committed pulse of a session. A follower whose state machine has thrown, or
-   * blocks, still forwards commands. So the session would last although its waiters and the holders
-   * of its keys see no change any more. The member is asked only if there is a sign of that.
+   * Ends the session if the member has stopped applying entries. Called after each committed keep-alive. A follower with a failed or blocked state machine still forwards commands, so the session would otherwise survive while its waiters and key holders miss all changes. The member is probed only if it lags or a poll has failed.
    */
-  void endIfMemberStopped(SessionLease lease, long pulseIndex) {
+  void endIfMemberStopped(SessionLease lease, long keepAliveIndex) {
     long applied = changes.applied();
-    boolean isBehind = origin.isHere() ? applied < lastPulseIndex : hasPollFailed;
-    lastPulseIndex = pulseIndex;
-    if (!isBehind || followings.isEmpty()) {
+    boolean isBehind = origin.isHere() ? applied < lastKeepAliveIndex : hasPollFailed;
+    lastKeepAliveIndex = keepAliveIndex;
+    if (!isBehind || readLoops.isEmpty()) {
       return;
     }
     // An outage of the group that lasts this long ends the session anyway.
-    Duration patience = Collections.max(List.of(LOOK, structures.timeToLive()));
+    Duration patience = Collections.max(List.of(READ_TIMEOUT, structures.timeToLive()));
     var unused =
         structures
             .ask(new Query(Query.Kind.CHANGED, "", "", 0), ReadConsistency.lease(), patience)
@@ -148,7 +144,7 @@ final class ChangeFeed {
     structures.schedule(POLL, this::poll);
   }
 
-  /** One small read for all who wait in this process. */
+  /** Sends one small read on behalf of all waiters. */
   private void poll() {
     synchronized (this) {
       if (!changes.isAwaited()) {
@@ -158,7 +154,7 @@ final class ChangeFeed {
     }
     var unused =
         structures
-            .ask(new Query(Query.Kind.CHANGED, "", "", 0), ReadConsistency.lease(), LOOK)
+            .ask(new Query(Query.Kind.CHANGED, "", "", 0), ReadConsistency.lease(), READ_TIMEOUT)
             .thenAccept(
                 result -> {
                   hasPollFailed = isMemberFailure(result) || isTimeout(result);
@@ -169,7 +165,7 @@ final class ChangeFeed {
                 });
   }
 
-  /** In a new epoch the index of the last change may be lower, or the same. */
+  /** Also wakes the waiters in a new epoch, where the index of the last change may be lower or unchanged. */
   private void polled(long changed) {
     long epoch = origin.client().epoch();
     if (changed != changes.index() || epoch != polledEpoch) {

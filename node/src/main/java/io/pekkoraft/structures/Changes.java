@@ -17,12 +17,12 @@ import org.slf4j.LoggerFactory;
 public final class Changes {
   private static final Logger LOG = LoggerFactory.getLogger(Changes.class);
 
-  /** Around the name of a lock. */
+  /** The delimiter that distinguishes lock names from keys. */
   private static final String LOCK = "\0";
 
   private record Interest(String prefix, Runnable wake) {}
 
-  /** In the order in which they came, so that a simulation does the same each time. */
+  /** Sorted by registration order, to keep simulations deterministic. */
   private final Map<Long, Interest> interests = new ConcurrentSkipListMap<>();
 
   private final AtomicLong tickets = new AtomicLong();
@@ -34,9 +34,9 @@ public final class Changes {
   }
 
   /**
-   * @param prefix of keys, or a {@link #lock}
-   * @param wake called by the thread that makes the change: must be quick
-   * @return ends it
+   * @param prefix a key prefix, or the result of {@link #lock}
+   * @param wake runs on the thread that makes the change, and must return quickly
+   * @return an action that removes the registration
    */
   Runnable add(String prefix, Runnable wake) {
     long ticket = tickets.incrementAndGet();
@@ -44,7 +44,7 @@ public final class Changes {
     return () -> interests.remove(ticket);
   }
 
-  /** Completed with true at the next change; a waiter that gives up completes or cancels it. */
+  /** Returns a future that completes with true at the next change. To stop waiting, complete or cancel it. */
   public CompletableFuture<Boolean> next(String prefix) {
     CompletableFuture<Boolean> next = new CompletableFuture<>();
     Runnable remove = add(prefix, () -> next.complete(true));
@@ -56,12 +56,12 @@ public final class Changes {
     return !interests.isEmpty();
   }
 
-  /** Up to where the log has to be applied for a read to show the last change. */
+  /** Returns the log index of the last change. */
   long index() {
     return index;
   }
 
-  /** The last entry that the structures were given, whether or not it changed anything. */
+  /** Returns the index of the last entry applied to the structures, even if it changed nothing. */
   long applied() {
     return applied;
   }
@@ -91,7 +91,7 @@ public final class Changes {
     interests.values().forEach(Changes::wake);
   }
 
-  /** Whatever goes wrong there is not the state machine's. */
+  /** Catches a waiter's exception, which must not fail the state machine. */
   private static void wake(Interest interest) {
     try {
       interest.wake.run();

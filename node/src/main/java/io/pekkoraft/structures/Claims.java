@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * takes no memory.
  */
 final class Claims {
-  /** The objects of a claim in the heap, with those of a lock that has no other claim. */
+  /** The heap overhead of a claim, including that of its lock. */
   private static final long OBJECT_BYTES = 550;
 
   private static final Comparator<Claimant> ORDER =
@@ -27,7 +27,7 @@ final class Claims {
           .thenComparing(Claimant::owner);
 
   /**
-   * @param session 0 if a time to live ends it
+   * @param session the owning session, or 0 if the claim has a time to live instead
    */
   record Claimant(String name, long session, String owner) implements Comparable<Claimant> {
     @Override
@@ -37,9 +37,9 @@ final class Claims {
   }
 
   /**
-   * @param token 0 while it waits
-   * @param timeToLiveNanos once it is held
-   * @param endNanos in log time: of the holding, or of the waiting
+   * @param token the fencing token, or 0 while the claim is queued
+   * @param timeToLiveNanos the time to live, counted from the grant
+   * @param endNanos the log time at which the grant or the wait expires
    */
   record Claim(long token, long timeToLiveNanos, long endNanos, long proposedMicros) {}
 
@@ -51,7 +51,7 @@ final class Claims {
 
   final NavigableMap<String, Lock> locks = new TreeMap<>();
 
-  /** Greater than all that anybody has. */
+  /** The highest fencing token issued so far. */
   long lastToken;
 
   private final Ends<Claimant> ends = new Ends<>();
@@ -60,7 +60,7 @@ final class Claims {
   private long heapBytes;
 
   /**
-   * @param changed told each name where a permit was given or taken
+   * @param changed receives the name of a lock when a permit is granted or released
    */
   Claims(Consumer<String> changed) {
     this.changed = changed;
@@ -117,7 +117,7 @@ final class Claims {
     if (!isFree && asked.waitNanos() == 0) {
       return state(by, rules.holdersNamed());
     }
-    // Also of what is free: it waits for no time, and gets its turn at once.
+    // A request for a free lock also enters the queue, and is promoted immediately.
     Lock entered = lock == null ? new Lock() : lock;
     locks.put(by.name, entered);
     entered.permits = asked.permits();
@@ -143,7 +143,7 @@ final class Claims {
     return state(by, rules.holdersNamed());
   }
 
-  /** Releases one grant, and neither a later one nor a place in the queue. */
+  /** Releases only the grant with this token. A later grant or a queued request is not affected. */
   Answer release(long index, long nowNanos, Claimant by, long token) {
     Lock lock = locks.get(by.name);
     Claim held = lock == null ? null : lock.held.get(by);
@@ -152,7 +152,7 @@ final class Claims {
         : Answer.of(Status.FREE, 0L, by.session, 0L);
   }
 
-  /** Of what is held, or waits. */
+  /** Releases the claimant's permit, or removes the claimant from the queue. */
   Answer release(long index, long nowNanos, Claimant by) {
     Lock lock = locks.get(by.name);
     if (lock == null) {
@@ -183,7 +183,7 @@ final class Claims {
     }
   }
 
-  /** Returns what was there before. */
+  /** Sets or removes a claim, and returns the previous one. */
   @Nullable Claim set(Map<Claimant, Claim> in, Claimant by, @Nullable Claim next) {
     Claim before = next == null ? in.remove(by) : in.put(by, next);
     if (before != null) {
@@ -199,7 +199,7 @@ final class Claims {
     return before;
   }
 
-  /** How somebody stands with a lock, and who has it. */
+  /** Returns the claimant's status and the lock's holders. */
   Answer state(Claimant by, int mostHolders) {
     Lock lock = locks.get(by.name);
     if (lock == null) {

@@ -7,21 +7,21 @@ import org.apache.pekko.annotation.InternalApi;
 @InternalApi
 public sealed interface Command {
 
-  /** Changes keys, all of them in one step, if all conditions hold; each key once at most. */
+  /** Changes keys atomically if all conditions hold. Each key may be changed at most once. */
   record Update(List<Condition> conditions, List<Change> changes) implements Command {
-    /** Changes nothing; a session is heard of by it. */
+    /** An empty update, used as a session keep-alive. */
     static final Update NOTHING = new Update(List.of(), List.of());
   }
 
   /**
    * Takes a permit, or waits in the queue for one.
    *
-   * @param name of the lock
-   * @param owner who asks, and has at most one permit; apart from others of its session
-   * @param permits how many may have one at a time
-   * @param timeToLiveNanos when it is over unless renewed; 0: with the session
-   * @param waitNanos how long to stay in the queue; 0: not at all
-   * @param proposedMicros the time of day there, in microseconds since 1970
+   * @param name the name of the lock
+   * @param owner identifies the requester within its session; each owner holds at most one permit
+   * @param permits the maximum number of concurrent holders
+   * @param timeToLiveNanos how long the grant lasts unless renewed; 0 ties it to the session
+   * @param waitNanos how long to wait in the queue; 0 for no wait
+   * @param proposedMicros the proposer's wall-clock time, in microseconds since 1970
    */
   record Acquire(
       String name,
@@ -32,14 +32,14 @@ public sealed interface Command {
       long proposedMicros)
       implements Command {}
 
-  /** Goes on holding what has a time to live, for so long from now on. */
+  /** Renews a grant that has a time to live. The new time counts from now. */
   record Renew(String name, String owner, long timeToLiveNanos) implements Command {}
 
   /**
-   * Gives a permit back, or leaves the queue.
+   * Releases a permit, or leaves the queue.
    *
-   * @param ofSession whether it belongs to the session by which this comes
-   * @param token of the grant that is meant, from version 2 on; 0 for whatever the owner has
+   * @param ofSession whether the claim belongs to the session that sends this command
+   * @param token the token of the grant to release (since version 2); 0 for any claim of the owner
    */
   record Release(String name, String owner, boolean ofSession, long token) implements Command {
     public Release(String name, String owner, boolean ofSession) {
@@ -47,11 +47,11 @@ public sealed interface Command {
     }
   }
 
-  /** What has to be so for an {@link Update} to be done. */
+  /** A precondition of an {@link Update}. */
   @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
   record Condition(String key, Test test, long revision, byte[] value) {
     public enum Test {
-      /** Last changed there; 0: the key is absent. */
+      /** The key has the given revision. Revision 0 means that the key is absent. */
       REVISION,
       VALUE,
       PRESENT
@@ -61,10 +61,10 @@ public sealed interface Command {
   /**
    * A change of one key.
    *
-   * @param value of {@code PUT}
-   * @param delta of {@code ADD}
-   * @param timeToLiveNanos of {@code PUT} and {@code RENEW}; 0: for good
-   * @param ofSession of {@code PUT}: whether it ends with the session by which it comes
+   * @param value the new value, for {@code PUT}
+   * @param delta the amount to add, for {@code ADD}
+   * @param timeToLiveNanos the time to live, for {@code PUT} and {@code RENEW}; 0 for no expiry
+   * @param ofSession for {@code PUT}, whether the key is removed when the sender's session ends
    */
   @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
   record Change(
@@ -72,9 +72,9 @@ public sealed interface Command {
     public enum Kind {
       PUT,
       REMOVE,
-      /** Adds to a number, written in decimal digits; what is absent is 0. */
+      /** Adds to a number stored as decimal text. An absent key counts as 0. */
       ADD,
-      /** Lives on for so long from now on; nobody who watches is told. */
+      /** Sets a new time to live, without notifying watchers. */
       RENEW
     }
   }

@@ -8,11 +8,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Tracks what expires, after a time to live or with its session, in an order that is the same on
- * all members.
+ * Indexes keys or claims by expiry time and by session. The iteration order is the same on all members.
  */
 final class Ends<T extends Comparable<T>> {
-  /** Log time that never comes. */
+  /** A log time that is never reached. */
   static final long NEVER = Long.MAX_VALUE;
 
   /** The latest log time that can be written: 146 years. */
@@ -22,37 +21,37 @@ final class Ends<T extends Comparable<T>> {
   private final NavigableMap<Long, NavigableSet<T>> bySession = new TreeMap<>();
 
   /**
-   * @param session 0 if it belongs to none
-   * @param endNanos {@link #NEVER} if it has no time to live
+   * @param session 0 if the item belongs to no session
+   * @param endNanos {@link #NEVER} if the item has no time to live
    */
-  void add(T what, long session, long endNanos) {
+  void add(T item, long session, long endNanos) {
     if (endNanos != NEVER) {
-      byTime.computeIfAbsent(endNanos, any -> new TreeSet<>()).add(what);
+      byTime.computeIfAbsent(endNanos, any -> new TreeSet<>()).add(item);
     }
     if (session != 0) {
-      bySession.computeIfAbsent(session, any -> new TreeSet<>()).add(what);
+      bySession.computeIfAbsent(session, any -> new TreeSet<>()).add(item);
     }
   }
 
-  /** As it was added. */
-  void remove(T what, long session, long endNanos) {
-    remove(byTime, endNanos, what);
-    remove(bySession, session, what);
+  /** The arguments must equal those passed to {@link #add}. */
+  void remove(T item, long session, long endNanos) {
+    remove(byTime, endNanos, item);
+    remove(bySession, session, item);
   }
 
-  private static <T> void remove(NavigableMap<Long, NavigableSet<T>> from, long key, T what) {
+  private static <T> void remove(NavigableMap<Long, NavigableSet<T>> from, long key, T item) {
     NavigableSet<T> several = from.get(key);
-    if (several != null && several.remove(what) && several.isEmpty()) {
+    if (several != null && several.remove(item) && several.isEmpty()) {
       from.remove(key);
     }
   }
 
-  /** When the next thing ends. */
+  /** Returns the earliest expiry time, or {@link #NEVER}. */
   long next() {
     return byTime.isEmpty() ? NEVER : byTime.firstKey();
   }
 
-  /** What has ended by then, the earliest first. */
+  /** Returns the items that have expired by the given time, earliest first. */
   List<T> until(long nowNanos) {
     return byTime.headMap(nowNanos, true).values().stream().flatMap(NavigableSet::stream).toList();
   }
@@ -61,7 +60,7 @@ final class Ends<T extends Comparable<T>> {
     return List.copyOf(bySession.getOrDefault(session, new TreeSet<>()));
   }
 
-  /** The end of a time to live, where 0 means none. A snapshot can hold every end. */
+  /** Returns the expiry time, capped so that a snapshot can store it. A time to live of 0 means no expiry. */
   static long after(long nowNanos, long timeToLiveNanos) {
     return timeToLiveNanos == 0 ? NEVER : Math.min(nowNanos + timeToLiveNanos, LATEST);
   }

@@ -17,30 +17,29 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys in order, each with a value and the revision of its last change: the index of the log entry
- * that made it. Maps, counters and references are made of them. The last changes are remembered.
+ * The sorted key-value store behind maps, counters and references. Each key has a revision, which is the log index of its last change. A bounded history of changes is kept for watches.
  */
 final class Entries {
-  private static final long BYTES_BESIDE = 200;
+  private static final long OVERHEAD_BYTES = 200;
 
-  /** The objects of an entry in the heap, and those that schedule its end. */
+  /** The heap overhead of an entry. Entries that can expire add {@link #END_OBJECT_BYTES}. */
   private static final long OBJECT_BYTES = 140;
 
   private static final long END_OBJECT_BYTES = 100;
 
   /**
-   * @param session with which it ends; 0 if with none
-   * @param endNanos in log time
+   * @param session the session that owns the key, or 0
+   * @param endNanos the log time at which the key expires
    */
   @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
   record Entry(byte[] value, long revision, long session, long endNanos) {}
 
   final CapturableMap<String, Entry> entries = new CapturableMap<>(Entries::heapBytes);
 
-  /** By revision, those of one in the order in which they happened. */
+  /** The history of changes, by revision. The changes of one revision are in their original order. */
   final NavigableMap<Long, List<Item>> events = new TreeMap<>();
 
-  /** Events up to this revision are not known any more, or not all. */
+  /** The history is incomplete up to this revision. */
   long forgotten;
 
   private final ForgottenChanges forgottenOfMaps = new ForgottenChanges();
@@ -52,7 +51,7 @@ final class Entries {
   private long eventBytes;
 
   /**
-   * @param changed told each key that has changed
+   * @param changed receives each changed key
    */
   Entries(Consumer<String> changed) {
     this.changed = changed;
@@ -74,7 +73,7 @@ final class Entries {
     ends.of(session).forEach(key -> remove(index, key));
   }
 
-  /** Does all of it or nothing. */
+  /** Applies an update atomically. */
   Answer update(Rules rules, long index, long nowNanos, long session, Command.Update asked) {
     if (!asked.conditions().stream().allMatch(this::holds)) {
       return notMet(
@@ -113,7 +112,7 @@ final class Entries {
     return new Answer(Status.DONE, numbers, List.of(), "");
   }
 
-  /** A short command can name a large value a thousand times. */
+  /** Limits the size of the returned values, because a short command can refer to a large value a thousand times. */
   private Answer notMet(List<Condition> conditions, boolean withValues) {
     List<Item> present = new ArrayList<>();
     long valueBytes = 0;
@@ -183,7 +182,7 @@ final class Entries {
     }
   }
 
-  /** Returns what was there before. */
+  /** Sets or removes an entry, and returns the previous one. */
   @Nullable Entry set(String key, @Nullable Entry next) {
     Entry before = next == null ? entries.remove(key) : entries.put(key, next);
     if (before != null) {
@@ -197,7 +196,7 @@ final class Entries {
   }
 
   private static long bytes(String key, @Nullable Entry entry) {
-    return entry == null ? 0 : BYTES_BESIDE + key.length() + entry.value.length;
+    return entry == null ? 0 : OVERHEAD_BYTES + key.length() + entry.value.length;
   }
 
   private static long heapBytes(String key, Entry entry) {
@@ -211,7 +210,7 @@ final class Entries {
         + HeapSize.ofBytes(value.length);
   }
 
-  /** By how much the change would grow the heap now. May be called by any thread. */
+  /** Returns the additional heap that the change would use. Thread-safe. */
   long growth(Change change) {
     Entry before = entries.get(change.key());
     long beforeBytes = before == null ? 0 : heapBytes(change.key(), before);
@@ -226,21 +225,21 @@ final class Entries {
     };
   }
 
-  /** The stored array if it has the same content, so that a restored state does not double it. */
+  /** Returns the stored array if its content is equal, so that a restore does not keep two copies in the heap. */
   byte[] shared(String key, byte[] value) {
     Entry present = entries.get(key);
     return present != null && Arrays.equals(present.value, value) ? present.value : value;
   }
 
-  // --- what has happened
+  // --- history of changes
 
-  /** For a snapshot, which does not say to which maps the dropped events belonged. */
+  /** Marks the history of all maps as incomplete. Snapshots do not record which maps lost events. */
   void forgetUpTo(long revision) {
     forgotten = revision;
     forgottenOfMaps.allUpTo(revision);
   }
 
-  /** Of a revision that is none of an earlier one. */
+  /** Adds an event to the history. Revisions must not decrease between calls. */
   void remember(long revision, Item event) {
     events.computeIfAbsent(revision, any -> new ArrayList<>()).add(event);
     eventCount++;
@@ -260,17 +259,17 @@ final class Entries {
 
   private static long bytes(Item item) {
     byte[] value = item.value();
-    return BYTES_BESIDE + item.key().length() + (value == null ? 0 : value.length);
+    return OVERHEAD_BYTES + item.key().length() + (value == null ? 0 : value.length);
   }
 
-  // --- questions
+  // --- queries
 
   private Item item(String key) {
     Entry entry = entries.get(key);
     return new Item(key, entry == null ? null : entry.value, entry == null ? 0 : entry.revision);
   }
 
-  /** The number of the answer is the session with which the key ends, or 0. */
+  /** Returns one entry. The answer's only number is the session that owns the key, or 0. */
   Answer entry(String key) {
     Entry entry = entries.get(key);
     long session = entry == null ? 0 : entry.session;
@@ -278,7 +277,7 @@ final class Entries {
   }
 
   /**
-   * @param after the key after which to begin; empty: at the beginning
+   * @param after the key after which the page begins; empty for the first page
    */
   Answer entries(String prefix, String after, long index, int pageBytes) {
     List<Item> items = new ArrayList<>();
@@ -300,7 +299,7 @@ final class Entries {
     return new Answer(Status.DONE, List.of(more ? 1L : 0L, index), items, "");
   }
 
-  /** All events of a revision, or none of them. */
+  /** Returns a page of events. The events of one revision are never split across pages. */
   Answer events(String prefix, long after, long index, int pageBytes) {
     if (after < forgotten && !forgottenOfMaps.isNoneAfter(prefix, after)) {
       return Answer.of(Status.FORGOTTEN, 0L, forgotten);
@@ -319,7 +318,7 @@ final class Entries {
     return new Answer(Status.DONE, List.of(0L, Math.max(after, index)), items, "");
   }
 
-  /** An answer holds one item at least. */
+  /** A page always accepts its first item, however large. */
   private static boolean isFull(List<Item> items, long size, int pageBytes) {
     return !items.isEmpty() && (items.size() >= StructuresLimits.MAX_ITEMS || size > pageBytes);
   }

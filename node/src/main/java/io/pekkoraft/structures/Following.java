@@ -6,29 +6,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the state again whenever it may have changed. Only one read runs at a time, however often
- * it is woken meanwhile.
+ * Repeats a read whenever the state may have changed. Only one read runs at a time, and wake-ups during a read cause one further read.
  */
 final class Following {
   private static final Logger LOG = LoggerFactory.getLogger(Following.class);
 
-  private final Supplier<CompletionStage<Boolean>> look;
+  private final Supplier<CompletionStage<Boolean>> read;
   private Runnable end = () -> {};
-  private boolean isLooking;
+  private boolean isReading;
   private boolean isWoken;
   private boolean isOver;
 
   /**
-   * @param look completed with whether to look again at once; never with an exception
+   * @param read starts a read. Its stage must not fail, and yields true to request an immediate retry
    */
-  Following(Supplier<CompletionStage<Boolean>> look) {
-    this.look = look;
+  Following(Supplier<CompletionStage<Boolean>> read) {
+    this.read = read;
   }
 
   /**
-   * What was found before may have changed meanwhile: so it looks at once.
+   * Subscribes to changes, and reads immediately in case the state changed before the subscription.
    *
-   * @param ended is run when it has ended, perhaps more than once
+   * @param ended runs when the loop ends, possibly more than once
    */
   void begin(Changes changes, String prefix, Runnable ended) {
     Runnable stopWaking = changes.add(prefix, this::wake);
@@ -50,14 +49,14 @@ final class Following {
   void wake() {
     synchronized (this) {
       isWoken = true;
-      if (isLooking || isOver) {
+      if (isReading || isOver) {
         return;
       }
-      isLooking = true;
+      isReading = true;
       isWoken = false;
     }
     var unused =
-        look.get()
+        read.get()
             .whenComplete(
                 (again, failure) -> {
                   if (failure != null) {
@@ -69,7 +68,7 @@ final class Following {
                 again -> {
                   boolean isNeeded;
                   synchronized (this) {
-                    isLooking = false;
+                    isReading = false;
                     isNeeded = again || isWoken;
                   }
                   if (isNeeded) {

@@ -20,7 +20,7 @@ public final class HeapSize {
     return length <= LARGE_BYTES ? length : 2 * Long.highestOneBit(length + ARRAY_HEADER_BYTES - 1);
   }
 
-  /** A string takes two bytes for each character if one of them is beyond Latin-1. */
+  /** A string takes two bytes per character if any character is outside Latin-1. */
   public static long ofText(String text) {
     for (int i = 0; i < text.length(); i++) {
       if (text.charAt(i) > 0xFF) {

@@ -17,7 +17,7 @@ import org.apache.pekko.Done;
 final class HoldingRequest {
   private final RaftStructures structures;
 
-  /** Only the library's code depends on this one. */
+  /** The internal result, which never runs the application's callbacks directly. */
   private final CompletableFuture<TypedOutcome<RaftHolding>> outcome = new CompletableFuture<>();
 
   /** The caller may do all its work in a callback of its stage, so a shutdown waits for this. */
@@ -28,14 +28,14 @@ final class HoldingRequest {
   }
 
   /**
-   * @param atDeadline says how the request has ended if the timeout is over first
-   * @return the stage for the caller: not a copy, which would hide a cancellation
+   * @param atDeadline supplies the outcome if the request times out
+   * @return the caller's stage. It must not be copied, because a copy would not pass a cancellation on
    */
   CompletionStage<TypedOutcome<RaftHolding>> begin(Duration timeout, Supplier<Outcome> atDeadline) {
     return begin(timeout, atDeadline, result -> result);
   }
 
-  /** The same for a caller that gets the outcome in another form. */
+  /** Like {@link #begin(Duration, Supplier)}, but converts the outcome for the caller. */
   <T> CompletionStage<T> begin(
       Duration timeout,
       Supplier<Outcome> atDeadline,
@@ -57,9 +57,9 @@ final class HoldingRequest {
   }
 
   /**
-   * Hands a holding over, once it is certain that its session is still alive.
+   * Passes a holding to the caller, after confirming that its session is still alive.
    *
-   * @param otherwise how the request ends if that cannot be made certain
+   * @param otherwise the outcome if the session cannot be confirmed
    */
   void grant(long index, RaftHolding holding, Outcome otherwise) {
     holding.useUntil(callerHasReturned);
@@ -78,7 +78,7 @@ final class HoldingRequest {
                 });
   }
 
-  /** Proposes a command that may give the holding, unless the request has ended. */
+  /** Proposes the command that acquires the lock or key, unless the request has ended. */
   CompletionStage<RaftStructures.Said> propose(Command command, Duration timeout) {
     return structures.propose(command, timeout, this::isOver);
   }
@@ -95,7 +95,7 @@ final class HoldingRequest {
     return outcome.isDone();
   }
 
-  /** Runs a task when the request has ended, however it has. */
+  /** Runs a task when the request ends, with any outcome. */
   void whenOver(Runnable task) {
     var unused = outcome.thenRun(task);
   }

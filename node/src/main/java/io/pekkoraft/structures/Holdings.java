@@ -58,7 +58,7 @@ final class Holdings {
     return closed != null;
   }
 
-  /** Ends the present requests, and all later ones. */
+  /** Rejects all pending and future requests. */
   void close(Outcome why) {
     synchronized (this) {
       closed = why;
@@ -74,7 +74,7 @@ final class Holdings {
     all.forEach(request -> request.refuse(why));
   }
 
-  /** {@linkplain RaftHolding#revoke Revokes} each by itself, so that none waits for another. */
+  /** {@linkplain RaftHolding#revoke Revokes} all holdings concurrently. */
   CompletableFuture<?> revokeAll(CompletableFuture<?> patience, CompletableFuture<?> grace) {
     List<RaftHolding> all;
     synchronized (this) {

@@ -23,8 +23,7 @@ import java.util.function.Function;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Bytes of commands, queries and answers; {@code docs/format.md} has the fields. Commands are in
- * the logs of members: what is written once stays readable.
+ * Encodes commands, queries and answers, as described in {@code docs/format.md}. Commands are stored in logs, so every released format must stay readable.
  */
 @InternalApi
 public final class Layout {
@@ -39,7 +38,7 @@ public final class Layout {
   private static final byte QUERY = 16;
   private static final byte ANSWER = 17;
 
-  /** Beyond the year 2100; a number that JSON can have. */
+  /** A limit that lies beyond the year 2100, and is still exact as a JSON number. */
   private static final long MICROS_LIMIT = 1L << 52;
 
   private static final byte[] NO_BYTES = {};
@@ -80,14 +79,14 @@ public final class Layout {
   }
 
   /**
-   * @throws io.pekkoraft.layout.UnsupportedVersionException if it is one of another version
-   * @throws MalformedBytesException if it is none
+   * @throws io.pekkoraft.layout.UnsupportedVersionException if the command has an unknown format version
+   * @throws MalformedBytesException if the bytes are not a command
    */
   public static Command command(byte[] bytes) {
     return command(bytes, new Rules(Rules.NEWEST));
   }
 
-  /** Refuses a command of later rules in the words of the builds that did not know it. */
+  /** Rejects a command that needs newer rules with the same message as older releases do. */
   static Command command(byte[] bytes, Rules rules) {
     return read("command", bytes, input -> readCommand(input, rules));
   }
@@ -264,7 +263,7 @@ public final class Layout {
     return new Item(key, isPresent ? value : null, Fields.readCounter(input, "revision"));
   }
 
-  // --- what they are made of
+  // --- fields
 
   static void writeName(Output output, String name) {
     Fields.writeText(
@@ -288,7 +287,7 @@ public final class Layout {
 
   private static String readText(Input input) {
     String text = Fields.readText(input, "text", StructuresLimits.MAX_NAME_BYTES);
-    if (text.indexOf('\uFFFD') >= 0) { // it would take more bytes when it is written again
+    if (text.indexOf('\uFFFD') >= 0) { // a replacement character would grow on re-encoding
       throw new MalformedBytesException("a text is not UTF-8");
     }
     return text;
@@ -325,7 +324,7 @@ public final class Layout {
     return List.copyOf(values);
   }
 
-  @SuppressWarnings("EnumOrdinal") // constants stay in their order: it is a part of the format
+  @SuppressWarnings("EnumOrdinal") // the order of the constants is part of the format
   private static void write(Output output, Enum<?> constant) {
     output.writeByte(constant.ordinal());
   }

@@ -38,7 +38,7 @@ public final class LeaderLatch implements AutoCloseable {
   private static final Duration WAIT = Duration.ofMinutes(10);
 
   /**
-   * Is told when this process gains or loses the leadership. Its methods are called one at a time,
+   * Is notified when this process gains or loses the leadership. Its methods are called one at a time,
    * on any thread, and may block. The latch does not join the queue again before {@link #lost} has
    * returned. If {@link #elected} throws, the latch calls {@link #lost}, gives the leadership up,
    * and joins the queue again after a pause.
@@ -71,10 +71,10 @@ public final class LeaderLatch implements AutoCloseable {
     this.structures = structures;
     this.lock = lock;
     this.listener = listener;
-    stand();
+    joinQueue();
   }
 
-  private synchronized void stand() {
+  private synchronized void joinQueue() {
     if (isClosed || structures.holdings().isClosed()) {
       return;
     }
@@ -88,7 +88,7 @@ public final class LeaderLatch implements AutoCloseable {
                 elected(done.answer());
                 listenerHasReturned.complete(Done.done());
               } else if (!Refusal.CLOSED.isCauseOf(((TypedOutcome.Unanswered<?>) result).why())) {
-                structures.schedule(PAUSE, this::stand);
+                structures.schedule(PAUSE, this::joinQueue);
               }
             },
             structures.callbacks());
@@ -98,32 +98,32 @@ public final class LeaderLatch implements AutoCloseable {
     synchronized (this) {
       if (isClosed || !won.isHeld()) {
         won.abandon();
-        stand();
+        joinQueue();
         return;
       }
       leadership = won;
     }
     if (tell("elected", () -> listener.elected(won))) {
-      won.whenReleased(() -> structures.schedule(PAUSE, this::stand));
+      won.whenReleased(() -> structures.schedule(PAUSE, this::joinQueue));
       var unused =
           won.lost()
               .thenRun(
                   () -> {
                     tell("lost", listener::lost);
-                    stand();
+                    joinQueue();
                   });
     } else {
       resign(won);
     }
   }
 
-  /** The listener may have begun some work, so it is told before another process can lead. */
+  /** Notifies the listener before releasing the lock, because it may have started work. */
   private void resign(RaftHolding won) {
     won.lose();
     structures.schedule(structures.timeToLive(), won::abandon); // in case the listener blocks
     tell("lost", listener::lost);
     won.abandon();
-    structures.schedule(PAUSE, this::stand);
+    structures.schedule(PAUSE, this::joinQueue);
   }
 
   /** Returns false if the listener threw. */

@@ -13,7 +13,7 @@ import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
-/** One call of {@link RaftLock#withLock}: it acquires the lock, runs the work, and releases. */
+/** Runs one call of {@link RaftLock#withLock}: acquires the lock, runs the work, and releases the lock. If the lock is lost meanwhile, the outcome is {@code Indeterminate}, because the work may have overlapped with another holder. The work is not interrupted, since only a fencing token can stop a write that is already in flight. */
 final class LockedWork<T> {
   private final RaftStructures structures;
   private final RaftLock lock;
@@ -61,7 +61,7 @@ final class LockedWork<T> {
     UserCode.runInStage(() -> start(granted), thrown -> ended(granted, null, thrown));
   }
 
-  /** The outcome speaks of the work, which has not run even if the request for the lock has. */
+  /** Makes an indeterminate outcome definite: the work has not run, even if the lock was granted. */
   private Outcome notStarted(Outcome why) {
     if (!(why instanceof Outcome.Indeterminate unknown)) {
       return why;
@@ -81,7 +81,7 @@ final class LockedWork<T> {
   @SuppressWarnings("NullAway") // the value of a CompletionStage<Void> is null, and is passed on
   private void ended(
       TypedOutcome.Answered<RaftHolding> granted, @Nullable T value, @Nullable Throwable failure) {
-    // A holding never comes back, so one that is held now was held all the time.
+    // A lost holding is never regained, so if it is held now, it was held throughout.
     TypedOutcome<T> outcome =
         granted.answer().isHeld()
             ? new TypedOutcome.Answered<>(granted.index(), value)
@@ -93,7 +93,7 @@ final class LockedWork<T> {
         failure == null
             ? () -> result.complete(outcome)
             : () -> result.completeExceptionally(failure);
-    // A longer wait would only hold the result back: the release goes on in the background.
+    // A longer wait would only delay the result, since the release continues in the background.
     Duration wait = Collections.min(List.of(timeout, structures.timeToLive()));
     var unused = granted.answer().release(wait).thenRunAsync(tell, structures.callbacks());
     workEnded.complete(Done.done());

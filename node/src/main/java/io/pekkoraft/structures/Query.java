@@ -3,24 +3,22 @@ package io.pekkoraft.structures;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * A question to {@link Structures}.
+ * A read-only request to {@link Structures}.
  *
- * @param text a key, a prefix of keys, or the name of a lock
- * @param after of {@code ENTRIES}: the key after which to begin; of {@code LOCK}: the owner that is
- *     asked about
- * @param number of {@code EVENTS}: the revision after which to begin; of {@code LOCK}: the session
- *     of the owner
+ * @param text a key, a key prefix, or the name of a lock
+ * @param after for {@code ENTRIES}, the key after which to begin; for {@code LOCK}, the owner whose status is requested
+ * @param number for {@code EVENTS}, the revision after which to begin; for {@code LOCK}, the owner's session
  */
 @InternalApi
 public record Query(Kind kind, String text, String after, long number) {
   public enum Kind {
     /** One key. */
     ENTRY,
-    /** All keys that begin so, in order; as many as fit in an answer. */
+    /** A sorted page of the keys with a prefix. */
     ENTRIES,
-    /** What has happened to keys that begin so. */
+    /** The changes to the keys with a prefix. */
     EVENTS,
-    /** Who has a lock, and how somebody stands there. */
+    /** The holders of a lock, and the status of one owner. */
     LOCK,
     /** The last entry of the log that changed anything. */
     CHANGED

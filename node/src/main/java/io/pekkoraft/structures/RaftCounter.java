@@ -32,8 +32,7 @@ public final class RaftCounter {
   }
 
   /**
-   * Returns the same counter with another timeout for the calls that are given none. This object is
-   * not changed.
+   * Returns a view of this counter with a different default timeout. This object is not changed.
    */
   public RaftCounter withTimeout(Duration timeout) {
     return new RaftCounter(structures, map.withTimeout(timeout), name);

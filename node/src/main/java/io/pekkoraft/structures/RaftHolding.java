@@ -41,7 +41,7 @@ public final class RaftHolding {
   /** The end of the work of {@link RaftLock#withLock}; complete if there is none. */
   private volatile CompletableFuture<?> work = CompletableFuture.completedFuture(Done.done());
 
-  /** Complete when the application's code that relies on the grant, or hears of its loss, ends. */
+  /** Completes when all application code that uses the grant or handles its loss has returned. */
   private CompletableFuture<?> use = work;
 
   RaftHolding(RaftStructures structures, SessionLease lease, Command release, long token) {
@@ -51,7 +51,7 @@ public final class RaftHolding {
     this.token = token;
   }
 
-  /** With false if it is lost already. */
+  /** Attaches this holding to its session. The stage yields false if the grant is already lost. */
   CompletionStage<Boolean> begin() {
     return lease
         .keep(this, this::lose, structures.timeToLive())
@@ -68,26 +68,25 @@ public final class RaftHolding {
     }
   }
 
-  /** Releases it for a caller that has not received it, or cannot use it. */
+  /** Releases the grant on behalf of a caller that has not received it or cannot use it. */
   void abandon() {
     var unused = release(structures.timeToLive());
   }
 
   /**
-   * A shutdown does not free it before this end. Check {@link #isHeld} after this call: either that
-   * is false, or the shutdown waits.
+   * Keeps a shutdown from releasing the grant until {@code end} completes. The caller must check {@link #isHeld} afterwards, because the shutdown may already have revoked the grant.
    */
   synchronized void useUntil(CompletableFuture<?> end) {
     use = use.isDone() ? end : CompletableFuture.allOf(use, end);
   }
 
-  /** The same, and a shutdown also waits for some time before it declares the grant lost. */
+  /** Like {@link #useUntil}, but a shutdown also gives the work time to finish before it declares the grant lost. */
   void workUntil(CompletableFuture<?> end) {
     work = end;
     useUntil(end);
   }
 
-  /** Completed when it is released, or else is lost and no longer in use. */
+  /** Returns a future that completes when the grant is released, or is lost and no longer in use. */
   CompletableFuture<Object> vacated() {
     return CompletableFuture.anyOf(givenBack, lost.thenCompose(done -> endOfUse()));
   }
@@ -97,11 +96,11 @@ public final class RaftHolding {
   }
 
   /**
-   * Takes it from its holder, and releases it when the holder has stopped.
+   * Declares the grant lost, and releases it once the holder has stopped.
    *
-   * @param patience completed when work has had enough time to end by itself
-   * @param grace completed when work that the library cannot see has had its time to stop
-   * @return completed when the holder has stopped
+   * @param patience completes when the time for work under {@code withLock} to finish is over
+   * @param grace completes when the time for the holder to release the grant itself is over
+   * @return a future that completes when the holder has stopped
    */
   CompletableFuture<?> revoke(CompletableFuture<?> patience, CompletableFuture<?> grace) {
     return CompletableFuture.anyOf(work, patience)
@@ -114,12 +113,12 @@ public final class RaftHolding {
         .thenRun(this::abandon);
   }
 
-  /** Runs a task of the library when it is released or lost. */
+  /** Runs an internal task when the grant is released or lost. */
   void whenOver(Runnable task) {
     var unused = over.thenRun(task);
   }
 
-  /** Runs a task of the library if it is released before it is lost. */
+  /** Runs an internal task if the grant is released before it is lost. */
   void whenReleased(Runnable task) {
     var unused = givenBack.thenRun(task);
   }
@@ -187,7 +186,7 @@ public final class RaftHolding {
             .propose(Layout.command(release), timeout)
             .thenApply(
                 outcome -> {
-                  if (Refusal.SESSION_ENDED.isCauseOf(outcome)) { // and so has this grant
+                  if (Refusal.SESSION_ENDED.isCauseOf(outcome)) { // the grant ended with it
                     return new TypedOutcome.Answered<>(0, Done.done());
                   }
                   if (!(outcome instanceof Outcome.Committed)) {

@@ -57,8 +57,7 @@ public final class RaftLock {
   }
 
   /**
-   * Returns the same lock with another timeout for the calls that are given none. This object is
-   * not changed.
+   * Returns a view of this lock with a different default timeout. This object is not changed.
    */
   public RaftLock withTimeout(Duration timeout) {
     return new RaftLock(structures, name, permits, timeout);
@@ -131,7 +130,7 @@ public final class RaftLock {
    */
   public CompletionStage<TypedOutcome<Optional<RaftHolding>>> tryAcquireWithin(Duration wait) {
     long nanos = RaftStructures.nanos(wait) + RaftStructures.nanos(defaultTimeout);
-    return new Acquisition(Duration.ofNanos(nanos), wait).beginTellingBusy();
+    return new Acquisition(Duration.ofNanos(nanos), wait).beginOptional();
   }
 
   /**
@@ -164,7 +163,7 @@ public final class RaftLock {
   }
 
   private final class Acquisition {
-    /** No other request has it, so a release cannot hit another grant or place in the queue. */
+    /** Unique to this request, so that a release cannot affect another grant or queued request. */
     private final String owner = structures.newOwner();
 
     private final Command.Release release = new Command.Release(name, owner, true);
@@ -172,11 +171,11 @@ public final class RaftLock {
     private final Duration queued;
     private final HoldingRequest request = new HoldingRequest(structures);
 
-    /** The index at which the group said that others hold the lock; 0 unless it has. */
+    /** The index at which the group reported the lock as busy, or 0. */
     private volatile long busyIndex;
 
     /**
-     * @param queued how long to wait while others have it
+     * @param queued how long to wait while others hold the lock
      */
     Acquisition(Duration timeout, Duration queued) {
       this.timeout = timeout;
@@ -190,7 +189,7 @@ public final class RaftLock {
       return stage;
     }
 
-    CompletionStage<TypedOutcome<Optional<RaftHolding>>> beginTellingBusy() {
+    CompletionStage<TypedOutcome<Optional<RaftHolding>>> beginOptional() {
       CompletionStage<TypedOutcome<Optional<RaftHolding>>> stage =
           request.begin(timeout, () -> new Outcome.TimedOut(timeout), this::emptyIfBusy);
       ask();
@@ -215,26 +214,26 @@ public final class RaftLock {
                       RaftStructures.nanos(queued),
                       structures.timeOfDayMicros()),
                   timeout)
-              .thenAccept(this::asked);
+              .thenAccept(this::onAcquireResult);
     }
 
-    private void asked(RaftStructures.Said said) {
-      TypedOutcome<Answer> answered = structures.result(said.outcome());
+    private void onAcquireResult(RaftStructures.Said proposal) {
+      TypedOutcome<Answer> answered = structures.result(proposal.outcome());
       if (!(answered instanceof TypedOutcome.Answered<Answer> done)) {
         request.refuse(((TypedOutcome.Unanswered<Answer>) answered).why());
-        // Any other refusal has left nothing to release, and releases pile up during an outage.
-        if (said.outcome() instanceof Outcome.Indeterminate) {
-          giveBackIfRefused(said.lease());
-          // It may be granted only after that release.
-          structures.schedule(structures.timeToLive(), () -> giveBackIfRefused(said.lease()));
+        // Release only if the lock may have been granted, because releases pile up during an outage.
+        if (proposal.outcome() instanceof Outcome.Indeterminate) {
+          giveBackIfRefused(proposal.lease());
+          // Release again later, because the first release may overtake the acquisition.
+          structures.schedule(structures.timeToLive(), () -> giveBackIfRefused(proposal.lease()));
         }
       } else if (done.answer().status() == Status.HELD) {
-        held(said.lease(), done);
+        held(proposal.lease(), done);
       } else if (done.answer().status() == Status.FREE) {
         busyIndex = done.index();
         request.reject("others have it"); // callers of the deprecated tryAcquire compare this text
       } else {
-        await(said.lease(), done);
+        await(proposal.lease(), done);
       }
     }
 
@@ -272,7 +271,7 @@ public final class RaftLock {
                   return true;
                 }
                 if (request.isOver()) {
-                  return false; // a second holding of one grant would be given back
+                  return false; // a duplicate holding would be abandoned, releasing the grant
                 }
                 if (done.answer().status() == Status.HELD) {
                   held(lease, done);
@@ -283,7 +282,7 @@ public final class RaftLock {
               });
     }
 
-    /** The group drops a waiter when its wait is over, and also when its session is. */
+    /** The group removes a waiter either because its wait timed out or because its session ended. */
     private void leftQueue(SessionLease lease, long index) {
       if (lease.isProven() && lease.epoch() == structures.epoch()) {
         busyIndex = index;

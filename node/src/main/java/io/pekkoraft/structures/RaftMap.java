@@ -64,8 +64,7 @@ public final class RaftMap<V> {
   }
 
   /**
-   * Returns the same map with another timeout for the calls that are given none. This object is not
-   * changed.
+   * Returns a view of this map with a different default timeout. This object is not changed.
    */
   public RaftMap<V> withTimeout(Duration timeout) {
     return new RaftMap<>(structures, name, values, timeout);
@@ -224,7 +223,7 @@ public final class RaftMap<V> {
     }
     RaftEntry<V> before = found.answer();
     V value = change.apply(before.value());
-    // Not ifUnchanged, which takes a stored value that the codec reads as null for an absent key.
+    // Avoid ifUnchanged, which treats a stored value that decodes to null as an absent key.
     Step<V> step = step().condition(before.key(), Condition.Test.REVISION, before.revision(), null);
     return (value == null ? step.remove(before.key()) : step.put(before.key(), value))
         .ask(structures.until(deadlineNanos))
@@ -264,7 +263,7 @@ public final class RaftMap<V> {
         : new Registration(structures, keyOf(key), written.answer(), timeout).begin();
   }
 
-  /** The bytes of a value, or why the request that needs them is rejected. */
+  /** Encodes a value, or returns a rejection if the codec fails. */
   private TypedOutcome<byte[]> write(V value) {
     return UserCode.<TypedOutcome<byte[]>>call(
         () -> new TypedOutcome.Answered<>(0, Objects.requireNonNull(values.toBytes(value))),
@@ -358,7 +357,7 @@ public final class RaftMap<V> {
      * arrive in one call.
      *
      * @param changes the changed entries. A removed key has the value null
-     * @param revision the revision up to which these changes go. To resume later, store this number
+     * @param revision the last revision that these changes cover. To resume later, store this number
      *     once all changes are handled, and not the revision of a single entry
      * @return a stage that completes when the changes are handled. No method is called until then.
      *     If the stage fails, the watch ends
@@ -394,7 +393,7 @@ public final class RaftMap<V> {
    * Delivers every change of the keys with a prefix to a callback, or ends with an error. Most
    * programs are simpler with the stream {@link #watch(String)}, which lists the entries first.
    *
-   * <p>The revision is taken to be of the epoch that this process knows now. For a revision that
+   * <p>The revision is assumed to belong to the current epoch. For a revision that
    * was stored or comes from another process, use {@link #watch(String, long, long, Watcher)}.
    *
    * @param keyPrefix empty for all
@@ -462,10 +461,10 @@ public final class RaftMap<V> {
     return new Change(kind, keyOf(key), value, 0, nanos(timeToLive), false);
   }
 
-  /** Of a time to live that has too many, as many as a command can have: 146 years. */
+  /** Converts a time to live, capped at the 146 years that a command can encode. */
   private static long nanos(Duration timeToLive) {
     if (timeToLive.isNegative()) {
-      return -1; // which is refused, however long it was
+      return -1; // rejected later; toNanos could overflow
     }
     return timeToLive.compareTo(LONGEST) < 0 ? timeToLive.toNanos() : LONGEST.toNanos();
   }

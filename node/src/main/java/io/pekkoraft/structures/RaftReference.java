@@ -31,8 +31,7 @@ public final class RaftReference<V> {
   }
 
   /**
-   * Returns the same reference with another timeout for the calls that are given none. This object
-   * is not changed.
+   * Returns a view of this reference with a different default timeout. This object is not changed.
    */
   public RaftReference<V> withTimeout(Duration timeout) {
     return new RaftReference<>(map.withTimeout(timeout), name);

@@ -88,7 +88,7 @@ public final class RaftStructures implements AutoCloseable {
       throw new IllegalArgumentException(
           "the time to live of a session must be positive, but is " + timeToLive);
     }
-    SessionLease.driftBound(system); // so that a wrong setting is not left to the first request
+    SessionLease.driftBound(system); // fail early on an invalid setting
     this.system = system;
     this.time = TimeAndChance.of(system);
     this.client = client;
@@ -202,7 +202,7 @@ public final class RaftStructures implements AutoCloseable {
   }
 
   /**
-   * Like {@link #close}, for a caller that waits for the end.
+   * Like {@link #close}, but returns a stage for the result.
    *
    * @return completes with true when the group has freed the locks and registered keys, and with
    *     false if the group cannot be reached for the time to live. They expire then
@@ -227,13 +227,12 @@ public final class RaftStructures implements AutoCloseable {
   }
 
   /**
-   * Frees what this instance holds, and takes nothing more. Maps and counters go on working, in a
-   * new session.
+   * Releases all locks and registered keys, and rejects requests for new ones. Maps and counters keep working, in a new session.
    *
-   * @param patience completed when work under a lock has had enough time to end by itself
-   * @param grace completed when holders have had their time to release by themselves
+   * @param patience completes when the time for work under {@code withLock} to finish is over
+   * @param grace completes when the time for holders to release their grants themselves is over
    * @param confirmation how long to wait for the group once all holders have stopped
-   * @return with whether all is freed; incomplete as long as a holder has not stopped
+   * @return whether everything was released; completes only after all holders have stopped
    */
   CompletableFuture<Boolean> shutDown(
       CompletableFuture<?> patience, CompletableFuture<?> grace, Duration confirmation) {
@@ -241,7 +240,7 @@ public final class RaftStructures implements AutoCloseable {
     if (!holdings.wasUsed()) {
       return CompletableFuture.completedFuture(true);
     }
-    // The end of the session also frees what was granted to a request that is not answered yet.
+    // Ending the session also releases grants whose replies have not arrived yet.
     return holdings
         .revokeAll(patience, grace)
         .thenCompose(
@@ -250,9 +249,9 @@ public final class RaftStructures implements AutoCloseable {
                     system, endSession().toCompletableFuture().copy(), confirmation, () -> false));
   }
 
-  // --- what the structures are made with
+  // --- internal support for the structures
 
-  /** How a command ended, and to which session it belongs. */
+  /** The outcome of a command, and the session that sent it. */
   record Said(SessionLease lease, Outcome outcome) {}
 
   private synchronized SessionLease lease() {
@@ -277,7 +276,7 @@ public final class RaftStructures implements AutoCloseable {
     return holdings;
   }
 
-  /** Runs the application's code, which may block. */
+  /** Returns the executor for the application's code, which may block. */
   Executor callbacks() {
     return callbacks;
   }
@@ -302,7 +301,7 @@ public final class RaftStructures implements AutoCloseable {
     return time.monotonicNanos() + nanos(timeout);
   }
 
-  /** Some wait for ever, which has too many nanoseconds. */
+  /** Converts a timeout, capped so that a very long one does not overflow. */
   static long nanos(Duration timeout) {
     return timeout.isNegative()
         ? 0
@@ -317,14 +316,13 @@ public final class RaftStructures implements AutoCloseable {
     return owner + "#" + owners.incrementAndGet();
   }
 
-  /** By the present session; if that is over, which is found out so, by a new one. */
+  /** Proposes a command in the current session, and retries in a new one if that session has ended. */
   CompletionStage<Said> propose(Command command, Duration timeout) {
     return propose(command, timeout, () -> false);
   }
 
   /**
-   * @param isUnwanted is asked after a session was chosen. A shutdown ends its requests before
-   *     their session, so none of them gets into a later session
+   * @param isUnwanted cancels the command, and is checked after a session is chosen. A shutdown ends its requests before their session, so none of them is retried in a later session
    */
   CompletionStage<Said> propose(Command command, Duration timeout, BooleanSupplier isUnwanted) {
     SessionLease present = lease();
@@ -355,13 +353,13 @@ public final class RaftStructures implements AutoCloseable {
             });
   }
 
-  /** Waits for a leader, but not for a client that is closed or a member that was stopped. */
+  /** Retries until there is a leader, unless the client is closed or the member was stopped. */
   private <R> CompletionStage<R> retry(
       ResultType<R> type, Duration timeout, Function<Duration, CompletionStage<R>> attempt) {
     AtomicInteger stops = new AtomicInteger();
     UnaryOperator<Outcome> noted =
         failure -> {
-          // A member that rejoins also stops, but gives another reason to the next attempt.
+          // Tolerate one such failure, because a member also stops briefly when it rejoins.
           boolean isStopped =
               client instanceof RaftGroup
                   && Refusal.MEMBER_STOPPED.isCauseOf(failure)
@@ -378,18 +376,18 @@ public final class RaftStructures implements AutoCloseable {
         left -> attempt.apply(left).thenApply(result -> type.mapFailure(result, noted)));
   }
 
-  /** Completed with false, and earlier, if the actor system ends. */
+  /** Completes with true after the duration, or early with false if the actor system terminates. */
   CompletionStage<Boolean> pause(Duration duration) {
     long fromNanos = time.monotonicNanos();
     CompletableFuture<Boolean> passed = new CompletableFuture<>();
     complete(passed, duration, () -> true);
-    // The attempt after it may be refused at once, and so complete the caller's stage.
+    // Use the callback executor: the next attempt may fail at once and run the caller's callbacks.
     return passed.thenApplyAsync(
         over -> time.monotonicNanos() - fromNanos >= duration.toNanos() / 2, callbacks);
   }
 
   CompletionStage<TypedOutcome<Answer>> ask(Command command, Duration timeout) {
-    return propose(command, timeout).thenApply(said -> result(said.outcome()));
+    return propose(command, timeout).thenApply(proposal -> result(proposal.outcome()));
   }
 
   TypedOutcome<Answer> result(Outcome outcome) {
@@ -398,7 +396,7 @@ public final class RaftStructures implements AutoCloseable {
         : new TypedOutcome.Unanswered<>(outcome);
   }
 
-  /** The same with another answer; {@code Rejected} if that cannot be made of it. */
+  /** Converts the answer of an outcome. Returns {@code Rejected} if the conversion throws. */
   static <T, U> TypedOutcome<U> map(
       TypedOutcome<T> outcome, Function<? super T, ? extends U> change) {
     return UserCode.<TypedOutcome<U>>call(
@@ -471,7 +469,7 @@ public final class RaftStructures implements AutoCloseable {
     try {
       system.scheduler().scheduleOnce(after, task, system.executionContext());
     } catch (IllegalStateException schedulerIsShutDown) {
-      // and with it all who wait
+      // The actor system is terminating, so the task is no longer needed.
     }
   }
 }

@@ -12,8 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * One call of {@link RaftMap#register}. It waits until no other session holds the key, puts it, and
- * then follows it, so that the holder learns when somebody changes or removes it.
+ * Runs one call of {@link RaftMap#register}. It waits until no other session holds the key, because taking the key over would leave two holders for a while. It then puts the key and watches it, so that the holder learns of a change or removal.
  */
 final class Registration {
   private static final byte[] NO_BYTES = {};
@@ -25,7 +24,7 @@ final class Registration {
   private final Duration timeout;
   private final long deadlineNanos;
 
-  /** Where the key was last found to be taken, and this process's session at that time. */
+  /** The index at which the key was last found taken. The next two fields identify this process's session at that time. */
   private volatile long takenIndex;
 
   private volatile long session;
@@ -58,10 +57,9 @@ final class Registration {
   }
 
   /**
-   * Puts the key if it has this revision. The answer is awaited beyond the caller's deadline: a key
-   * that is put too late can only be removed again by its revision.
+   * Puts the key if it has the given revision. Waits for the answer beyond the caller's deadline, because removing a key that was put too late requires its new revision.
    *
-   * @return with true if it has another revision
+   * @return a stage that yields true if the key had a different revision
    */
   private CompletionStage<Boolean> put(long revision) {
     Duration left = structures.until(deadlineNanos);
@@ -78,27 +76,27 @@ final class Registration {
         .thenApply(this::answered);
   }
 
-  private boolean answered(RaftStructures.Said said) {
-    TypedOutcome<Answer> result = structures.result(said.outcome());
+  private boolean answered(RaftStructures.Said proposal) {
+    TypedOutcome<Answer> result = structures.result(proposal.outcome());
     if (!(result instanceof TypedOutcome.Answered<Answer> done)) {
       request.refuse(((TypedOutcome.Unanswered<Answer>) result).why());
-      if (said.outcome() instanceof Outcome.Indeterminate) {
-        said.lease().end(); // without its revision, the key can only be removed with its session
+      if (proposal.outcome() instanceof Outcome.Indeterminate) {
+        proposal.lease().end(); // without its revision, the key can only be removed with its session
       }
       return false;
     }
     if (done.answer().status() == Status.NOT_MET) {
       takenIndex = done.index();
-      session = said.lease().sessionId();
-      sessionEpoch = said.lease().epoch();
+      session = proposal.lease().sessionId();
+      sessionEpoch = proposal.lease().epoch();
       atDeadline = new Outcome.TimedOut(timeout);
       return true;
     }
-    hold(said.lease(), done.index());
+    hold(proposal.lease(), done.index());
     return false;
   }
 
-  /** Completed with whether to look again at once. */
+  /** The returned stage yields true if the key must be read again immediately. */
   private CompletionStage<Boolean> putIfFree() {
     return look(takenIndex)
         .thenCompose(
@@ -118,7 +116,7 @@ final class Registration {
             });
   }
 
-  /** A later epoch may have given the id of this process's session to another one. */
+  /** Also compares the epoch, because a later epoch may reuse a session id. */
   private boolean isOwnSession(long holder) {
     return holder == session && structures.epoch() == sessionEpoch;
   }
@@ -136,7 +134,7 @@ final class Registration {
     structures.follow(guard, key);
   }
 
-  /** Completed with whether to look again at once. */
+  /** The returned stage yields true if the key must be read again immediately. */
   private CompletionStage<Boolean> loseIfChanged(RaftHolding holding) {
     return look(holding.token())
         .thenApply(

@@ -1,18 +1,18 @@
 package io.pekkoraft.structures;
 
 /**
- * What differs between the versions of {@link Structures}. A version never changes once it is
+ * The behaviour that differs between the versions of {@link Structures}. A version never changes once it is
  * released, because logs are replayed by the version that was in force when they were written.
  */
 record Rules(int version) {
   static final int NEWEST = 2;
 
-  /** Whether the answer to a failed step has the values of its keys beside their revisions. */
+  /** Returns whether the answer to a failed step includes the values of its keys, in addition to their revisions. */
   boolean answersWithValues(int conditions, long session) {
-    return version < 2 || (conditions == 1 && session != 0); // as RaftMap.update needs it
+    return version < 2 || (conditions == 1 && session != 0); // RaftMap.update needs the value
   }
 
-  /** How many holders the answer to a command names. */
+  /** Returns the maximum number of holders listed in the answer to a command. */
   int holdersNamed() {
     return version < 2 ? StructuresLimits.MAX_ITEMS : StructuresLimits.MAX_HOLDERS_NAMED;
   }
@@ -23,8 +23,7 @@ record Rules(int version) {
   }
 
   /**
-   * The time that counts when an owner asks again. Requests can overtake each other, and the owner
-   * relies on the longest one, so from version 2 on none shortens another.
+   * Returns the time that applies after an owner repeats a request. Requests can be reordered, and the owner relies on the longest one, so since version 2 a request never shortens the time.
    */
   long renewed(long beforeNanos, long askedNanos) {
     return version < 2 ? askedNanos : Math.max(beforeNanos, askedNanos);

@@ -18,16 +18,13 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 
 /**
- * A session, and the locks and keys that it holds. Each committed command proves that the group
- * keeps the session for its time to live, counted on this process's clock from when the command was
- * sent. Until that lease ends, the group gives none of them to another session; when it ends, their
- * owners are told.
+ * The client's lease on a session, which protects the session's locks and keys. Each committed command renews the lease for the session's time to live, measured on the local clock from when the command was sent. The group does not reassign the locks and keys while the lease is valid. Their holders are notified when it expires.
  */
 final class SessionLease {
-  /** Commands that prove it, in its time to live, while there is anything to lose. */
-  private static final int PULSES = 4;
+  /** The number of keep-alives per time to live, while the session has holders or waiters. */
+  private static final int KEEP_ALIVES = 4;
 
-  /** The part of the certain time that is relied on; the rest is for telling the holders. */
+  /** The fraction of the guaranteed time that the lease uses. The rest is a margin for notifying holders. */
   private static final double RELIED_ON = 0.975;
 
   private static final byte[] NOTHING = Layout.command(Command.Update.NOTHING);
@@ -36,30 +33,30 @@ final class SessionLease {
   private final TimeAndChance time;
   private final Duration timeToLive;
   private final RaftSession session;
-  private final ObjLongConsumer<SessionLease> onPulse;
+  private final ObjLongConsumer<SessionLease> onKeepAlive;
 
-  /** For how long a committed command proves the session, by the clock of this process. */
+  /** The duration of the lease after each committed command, on the local clock. */
   private final long proofNanos;
 
   private final long pauseNanos;
 
-  /** What is told when all is lost, by what belongs to the session. Runs none of a user's code. */
-  private final Map<Object, Runnable> belongings = new LinkedHashMap<>();
+  /** The loss callback of each holder and waiter. These callbacks run no application code. */
+  private final Map<Object, Runnable> dependents = new LinkedHashMap<>();
 
   private long provenUntilNanos;
-  private long pulsedNanos;
+  private long lastKeepAliveNanos;
   private boolean isWatched;
   private volatile boolean isOver;
 
   /**
-   * @param onPulse is given the index of each pulse that was committed
+   * @param onKeepAlive receives the index of each committed keep-alive
    */
   SessionLease(
       ActorSystem<?> system,
       RaftSession session,
       Duration timeToLive,
-      ObjLongConsumer<SessionLease> onPulse) {
-    this.onPulse = onPulse;
+      ObjLongConsumer<SessionLease> onKeepAlive) {
+    this.onKeepAlive = onKeepAlive;
     this.system = system;
     this.time = TimeAndChance.of(system);
     this.session = session;
@@ -67,11 +64,11 @@ final class SessionLease {
     this.provenUntilNanos = time.monotonicNanos();
     long certainNanos = ClockDrift.atLeastNanos(timeToLive.toNanos(), driftBound(system));
     this.proofNanos = (long) (certainNanos * RELIED_ON);
-    this.pauseNanos = Math.min(timeToLive.toNanos() / PULSES, proofNanos / (PULSES - 1));
+    this.pauseNanos = Math.min(timeToLive.toNanos() / KEEP_ALIVES, proofNanos / (KEEP_ALIVES - 1));
   }
 
   /**
-   * By how much the leader's clock and that of this process may each be off.
+   * Returns the maximum relative drift of the leader's clock and of the local clock.
    *
    * @throws IllegalArgumentException if the setting is out of range
    */
@@ -84,7 +81,7 @@ final class SessionLease {
     return bound;
   }
 
-  /** 0 until a command has been answered. */
+  /** Returns the session id, or 0 until a command has been answered. */
   long sessionId() {
     return session.id();
   }
@@ -111,10 +108,9 @@ final class SessionLease {
   }
 
   /**
-   * Gives something back, however often it takes to be heard: else nobody could have it as long as
-   * this process lives.
+   * Retries a release until it is committed or the session ends. Otherwise the lock or key would stay taken for as long as this process lives.
    *
-   * @param release does nothing the second time
+   * @param release an idempotent command
    */
   void giveBack(Command release) {
     var unused =
@@ -122,17 +118,17 @@ final class SessionLease {
             .thenAccept(
                 outcome -> {
                   if (!(outcome instanceof Outcome.Committed) && !isOver) {
-                    schedule(timeToLive.dividedBy(PULSES), () -> giveBack(release));
+                    schedule(timeToLive.dividedBy(KEEP_ALIVES), () -> giveBack(release));
                   }
                 });
   }
 
   /**
-   * A holder that has seen {@code isHeld() == false} has stopped: so a gap in the proof is a loss.
+   * Renews the lease. If it has lapsed while in use, ends the session instead, because a holder may have seen {@code isHeld() == false} and stopped.
    */
   private void prove(long sentNanos) {
     synchronized (this) {
-      if (belongings.isEmpty() || isProven()) {
+      if (dependents.isEmpty() || isProven()) {
         if (sentNanos + proofNanos - provenUntilNanos > 0) {
           provenUntilNanos = sentNanos + proofNanos;
         }
@@ -146,72 +142,71 @@ final class SessionLease {
     return isOver;
   }
 
-  /** Whether the group certainly keeps it, at this instant. */
+  /** Returns whether the lease is valid, which guarantees that the group still has the session. */
   synchronized boolean isProven() {
     return !isOver && provenUntilNanos - time.monotonicNanos() > 0;
   }
 
   /**
-   * Adds what belongs to the session.
+   * Registers a holder or waiter.
    *
-   * @param lost called at most once, by any thread, when the session is over
-   * @return false if it is over already: then {@code lost} is not called
+   * @param lost called at most once, on any thread, when the session ends
+   * @return false if the lease is not valid, in which case {@code lost} is never called
    */
-  synchronized boolean add(Object belonging, Runnable lost) {
+  synchronized boolean add(Object dependent, Runnable lost) {
     if (!isProven()) {
       return false;
     }
-    belongings.put(belonging, lost);
+    dependents.put(dependent, lost);
     if (!isWatched) {
       isWatched = true;
-      pulsedNanos = provenUntilNanos - proofNanos; // the proof may be old already
-      watchWithin(pulsedNanos + pauseNanos - time.monotonicNanos());
+      lastKeepAliveNanos = provenUntilNanos - proofNanos; // the last renewal may be old
+      watchWithin(lastKeepAliveNanos + pauseNanos - time.monotonicNanos());
     }
     return true;
   }
 
   /**
-   * As {@link #add}; but if the answer that gave it came too late to prove the session, that is
-   * proven again first.
+   * Like {@link #add}, but first renews the lease if it expired before the grant arrived.
    */
-  CompletionStage<Boolean> keep(Object belonging, Runnable lost, Duration timeout) {
-    if (add(belonging, lost) || isOver) {
+  CompletionStage<Boolean> keep(Object dependent, Runnable lost, Duration timeout) {
+    if (add(dependent, lost) || isOver) {
       return CompletableFuture.completedFuture(!isOver);
     }
-    return propose(NOTHING, timeout).thenApply(outcome -> add(belonging, lost));
+    return propose(NOTHING, timeout).thenApply(outcome -> add(dependent, lost));
   }
 
-  synchronized void remove(Object belonging) {
-    belongings.remove(belonging);
+  synchronized void remove(Object dependent) {
+    dependents.remove(dependent);
   }
 
-  /** Runs as long as there is anything to lose: proves the session again, and finds its end. */
+  /** Sends keep-alives and detects the expiry of the lease. Runs periodically while there are holders or waiters. */
   private void watch() {
     long leftNanos;
     boolean isDue;
     synchronized (this) {
-      if (isOver || belongings.isEmpty()) {
+      if (isOver || dependents.isEmpty()) {
         isWatched = false;
         return;
       }
       long now = time.monotonicNanos();
       leftNanos = provenUntilNanos - now;
-      isDue = now - pulsedNanos >= pauseNanos;
-      pulsedNanos = isDue ? now : pulsedNanos;
+      isDue = now - lastKeepAliveNanos >= pauseNanos;
+      lastKeepAliveNanos = isDue ? now : lastKeepAliveNanos;
     }
     if (leftNanos <= 0) {
       end();
       return;
     }
     if (isDue) {
-      var unused = propose(NOTHING, Duration.ofNanos(pauseNanos)).thenAccept(this::pulsed);
+      var unused = propose(NOTHING, Duration.ofNanos(pauseNanos)).thenAccept(this::keepAliveAnswered);
     }
     watchWithin(leftNanos);
   }
 
-  private void pulsed(Outcome outcome) {
+  private void keepAliveAnswered(Outcome outcome) {
     if (outcome instanceof Outcome.Committed committed) {
-      onPulse.accept(this, committed.index());
+      onKeepAlive.accept(this, committed.index());
     }
   }
 
@@ -232,19 +227,19 @@ final class SessionLease {
     }
   }
 
-  /** Tells all that belongs to it; the group frees it as soon as it hears of that. */
+  /** Notifies all holders and waiters, and closes the session so that the group releases its grants. */
   void end() {
     List<Runnable> lost;
     synchronized (this) {
       isOver = true;
-      lost = List.copyOf(belongings.values());
-      belongings.clear();
+      lost = List.copyOf(dependents.values());
+      dependents.clear();
     }
     lost.forEach(Runnable::run);
     session.close();
   }
 
-  /** The same, with the result of {@link RaftSession#closeAsync}. */
+  /** Like {@link #end}, but returns the result of {@link RaftSession#closeAsync}. */
   CompletionStage<Boolean> endAsync() {
     end();
     return session.closeAsync();

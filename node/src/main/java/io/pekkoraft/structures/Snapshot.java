@@ -23,8 +23,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The whole state as records, each a frame with its length before it; {@code docs/format.md} has
- * the fields. The last record says that it is the last: whatever follows belongs to somebody else.
+ * Encodes the state as length-prefixed records, as described in {@code docs/format.md}. An end marker lets an enclosing state machine append its own data.
  *
  * @param changed the last entry of the log that changed anything
  */
@@ -42,7 +41,7 @@ record Snapshot(Entries entries, Claims claims, long changed) {
     }
   }
 
-  /** Copies no key or value: that could take more heap than is left. */
+  /** Captures the state without copying keys or values, which could exhaust the heap. */
   CapturedState capture() throws IOException {
     ByteArrayOutputStream first = new ByteArrayOutputStream();
     writeBegin(new DataOutputStream(first));
@@ -148,11 +147,11 @@ record Snapshot(Entries entries, Claims claims, long changed) {
   }
 
   /**
-   * Reads what {@link #write} wrote, and no byte more.
+   * Reads exactly the bytes that {@link #write} wrote.
    *
-   * @param entries empty, as {@code claims}
-   * @param replaced the entries that stay in the heap until this returns
-   * @throws IOException if it is something else
+   * @param entries receives the keys; must be empty, as must {@code claims}
+   * @param replaced the current entries, whose equal values are reused to save heap
+   * @throws IOException if the snapshot is malformed
    */
   static Snapshot read(InputStream stream, Entries entries, Claims claims, Entries replaced)
       throws IOException {

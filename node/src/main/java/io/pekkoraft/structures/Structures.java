@@ -62,7 +62,7 @@ public final class Structures implements StateMachine {
     return command.length > 0 && command[0] == Layout.MAGIC;
   }
 
-  /** Wakes the watches and lock waiters of this process. */
+  /** Returns the registry of this process's watches and lock waiters. */
   @InternalApi
   public Changes changes() {
     return changes;
@@ -78,14 +78,14 @@ public final class Structures implements StateMachine {
     return bytes;
   }
 
-  /** May be asked by any thread. */
+  /** Returns the current memory usage. Thread-safe. */
   @InternalApi
   public StructuresUsage usage() {
     CapturableMap<?, ?> map = entries.entries;
     return new StructuresUsage(map.weight() + claimBytes, map.keptWeight(), bytes, claimCount);
   }
 
-  /** By how many bytes the update would grow the heap now. May be asked by any thread. */
+  /** Returns how many additional bytes of heap the update would use. Thread-safe. */
   @InternalApi
   public long growth(Update update) {
     return update.changes().stream().mapToLong(entries::growth).sum();
@@ -100,7 +100,7 @@ public final class Structures implements StateMachine {
         .toList();
   }
 
-  /** Whether a release that names its token is understood. May be asked by any thread. */
+  /** Returns whether the active version supports releases by token. Thread-safe. */
   @InternalApi
   public boolean releasesByToken() {
     return rules.releasesByToken();
@@ -146,7 +146,7 @@ public final class Structures implements StateMachine {
     try {
       command = Layout.command(bytes, rules);
     } catch (UnsupportedVersionException newer) {
-      throw newer; // a member that guessed at what it means would come to another state
+      throw newer; // guessing the command's meaning would make this member diverge
     } catch (MalformedBytesException malformed) {
       return Layout.answer(Answer.refused(String.valueOf(malformed.getMessage())));
     }
@@ -177,7 +177,7 @@ public final class Structures implements StateMachine {
   public void timer(CommandContext context, String name) {
     if (name.equals(TIMER)) {
       step(context, () -> Answer.of(Answer.Status.DONE));
-      startTimer(context); // the one that was started is gone
+      startTimer(context); // a timer fires only once
     }
   }
 
@@ -192,7 +192,7 @@ public final class Structures implements StateMachine {
         });
   }
 
-  /** First what is over by now ends: its timer may come later. */
+  /** Applies a change. Overdue keys and claims are expired first, because the timer may fire late. */
   private Answer step(CommandContext context, Supplier<Answer> change) {
     long dueBefore = nextEnd();
     entries.expire(context.index(), context.time().toNanos());
@@ -236,9 +236,9 @@ public final class Structures implements StateMachine {
   }
 
   /**
-   * The answer to a query before it is encoded. It shares its values with the state.
+   * Returns the answer to a query without encoding it. The answer shares its values with the state.
    *
-   * @param pageBytes the size at which a list of entries or events ends
+   * @param pageBytes the size limit for a page of entries or events
    */
   @InternalApi
   public Answer answer(byte[] encoded, int pageBytes) {

@@ -7,44 +7,43 @@ import java.nio.charset.StandardCharsets;
  * refuse different commands, and their states would diverge.
  */
 final class StructuresLimits {
-  /** UTF-8 bytes of a key with the name of its map, of a lock's name, and of an owner. */
+  /** The maximum UTF-8 length of a key (including its map's name), a lock name, or an owner. */
   static final int MAX_NAME_BYTES = 1024;
 
   static final int MAX_VALUE_BYTES = 1 << 20;
 
-  /** Conditions of a command, and changes. */
+  /** The maximum number of conditions, and of changes, in one command. */
   static final int MAX_PARTS = 1000;
 
-  /** All keys with their values, and some 200 bytes for each. */
+  /** The maximum size of all keys and values, including an overhead of 200 bytes per entry. */
   static final long MAX_BYTES = 256L << 20;
 
-  /** Changes that are remembered for those who watch, and their bytes. */
+  /** The maximum number of changes in the history for watches. */
   static final int MAX_EVENTS = 10_000;
 
   static final long MAX_EVENT_BYTES = 16L << 20;
 
-  /** Who holds permits or waits for them. */
+  /** The maximum total number of lock holders and waiters. */
   static final int MAX_CLAIMS = 100_000;
 
-  /** Entries or events of an answer, and about how many bytes. */
+  /** The maximum number of entries or events in one answer. */
   static final int MAX_ITEMS = 1000;
 
   static final int MAX_ANSWER_BYTES = 4 << 20;
 
   /**
-   * Values in the answer to a failed step. Only version 1 gets this far. Its first release had no
-   * limit, and members compare their answers, so the limit is as high as a small heap allows.
+   * The maximum size of the values in the answer to a failed step. Only version 1 can reach it. That version was released without a limit, but an unbounded answer could stop all members, again at each replay. Members compare their answers, so the limit is as high as a small heap allows.
    */
   static final int MAX_UNMET_VALUE_BYTES = 16 << 20;
 
-  /** Holders that the answer to a command names, from version 2 on. Sessions keep such answers. */
+  /** The maximum number of holders in the answer to a command, since version 2. It is low because sessions store these answers. */
   static final int MAX_HOLDERS_NAMED = 10;
 
   private StructuresLimits() {}
 
   /**
    * @return the name
-   * @throws IllegalArgumentException if it is empty, too long, or has half of a character
+   * @throws IllegalArgumentException if the name is empty, too long, or has an unpaired surrogate
    */
   static String checkName(String what, String name) {
     byte[] utf8 = name.getBytes(StandardCharsets.UTF_8);
@@ -55,7 +54,7 @@ final class StructuresLimits {
     return checkCharacters(what, name);
   }
 
-  /** Half of a character would be written as a question mark, which is another text. */
+  /** Rejects unpaired surrogates, which UTF-8 encoding would silently turn into question marks. */
   static String checkCharacters(String what, String text) {
     if (!text.equals(new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8))) {
       throw new IllegalArgumentException(what + " has half of a character");

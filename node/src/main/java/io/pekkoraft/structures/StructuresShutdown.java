@@ -16,25 +16,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one task of Pekko's coordinated shutdown that frees the locks, permits, latches and
+ * The task in Pekko's coordinated shutdown that frees the locks, permits, latches and
  * registered keys of a process. Thread-safe.
  *
- * <p>Its phase is the last one before the members stop. By then HTTP requests are done, and
- * entities and singletons have stopped, so all of them keep their locks to their end. A holding is
- * released only after its holder was told and has stopped. One whose holder does not stop in time
- * is left to expire, as after a crash.
+ * <p>It runs in the last phase before the members stop. HTTP requests, entities and singletons have finished by then, so they keep their locks for as long as they run. A holding is released only after its holder has been notified and has stopped. If the holder does not stop in time, the holding is left to expire, because a release would let the next holder run concurrently.
  */
 final class StructuresShutdown implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(StructuresShutdown.class);
   private static final String PHASE = CoordinatedShutdown.PhaseClusterShutdown();
 
-  /** In tenths of the phase's timeout: how long work under a lock may go on undisturbed. */
+  /** The time for work under a lock to finish, in tenths of the phase's timeout. */
   private static final int WORK = 5;
 
-  /** In tenths: how long a holder that was told may take to release by itself. */
+  /** The time for a notified holder to release its grant, in the same unit. */
   private static final int GRACE = 1;
 
-  /** In tenths: how long the group may take to confirm. */
+  /** The time for the group to confirm the release, in the same unit. */
   private static final int CONFIRMATION = 4;
 
   private static final ExtensionId<StructuresShutdown> ID =
@@ -49,7 +46,7 @@ final class StructuresShutdown implements Extension {
 
   private final ActorSystem<?> system;
 
-  /** A closed instance stays until the end of its session is confirmed or given up. */
+  /** A closed instance stays here until closing its session has succeeded or timed out. */
   private final Set<RaftStructures> instances = new LinkedHashSet<>();
 
   private StructuresShutdown(ActorSystem<?> system) {

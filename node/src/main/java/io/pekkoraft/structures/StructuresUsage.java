@@ -3,7 +3,7 @@ package io.pekkoraft.structures;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * How much room {@link Structures} use on this member.
+ * The memory usage of {@link Structures} on this member.
  *
  * @param heapBytes the estimated heap of keys, values and locks
  * @param keptBytes the heap of old values that a snapshot in progress still needs

@@ -27,9 +27,7 @@ import org.jspecify.annotations.Nullable;
  * The position of one running stream of {@link MapUpdate}s. It reads only when the stream asks, one
  * read at a time, so a slow consumer costs no memory.
  *
- * <p>The group keeps no old states, so each page of the entries is read at a revision of its own.
- * After the last page the cursor delivers the changes since the first one, except those that a page
- * already had. The consumer's copy is exact from the revision of the last page on.
+ * <p>The group keeps no old states, so each page of entries may be read at a different revision. After the last page, the cursor delivers the changes made since the first page, except those that a page already included. The consumer's copy is exact from the revision of the last page on.
  */
 final class UpdateCursor<V> {
   private enum Phase {
@@ -45,7 +43,7 @@ final class UpdateCursor<V> {
   private final String watched;
   private final Function<Item, RaftEntry<V>> decode;
 
-  /** Until then the stream waits for a group that has not answered yet, as any request does. */
+  /** The deadline for the group's first answer. Until then, an unavailable group does not fail the stream. */
   private final long firstAnswerDueNanos;
 
   /** The revision of each page but the last, by the page's last key. */
@@ -87,14 +85,14 @@ final class UpdateCursor<V> {
             epoch);
   }
 
-  /** As {@link RaftMap#watch(String)}. */
+  /** Implements {@link RaftMap#watch(String)}. */
   static <V> Source<MapUpdate<V>, NotUsed> entriesAndChanges(
       RaftStructures structures, String watched, Function<Item, RaftEntry<V>> decode) {
     var unused = Layout.query(new Query(Query.Kind.ENTRIES, watched, "", 0));
     return source(() -> new UpdateCursor<>(structures, watched, decode, Phase.LISTING, 0, 0));
   }
 
-  /** As {@link RaftMap#changes}. */
+  /** Implements {@link RaftMap#changes}. */
   static <V> Source<MapUpdate<V>, NotUsed> changes(
       RaftStructures structures,
       String watched,
@@ -166,7 +164,7 @@ final class UpdateCursor<V> {
           readLatest(
               new Query(Query.Kind.ENTRIES, watched, pages.isEmpty() ? "" : pages.lastKey(), 0),
               this::onPage);
-      // The reader would wait for a change of these keys, and so delay the complete copy.
+      // Avoid reader.next, which would wait for a change and so delay the complete copy.
       case CATCHING_UP ->
           readLatest(new Query(Query.Kind.EVENTS, watched, "", after), this::onMissedChanges);
       case FOLLOWING -> reader.next(after).thenApplyAsync(this::onResult, origin.executor());

@@ -17,8 +17,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * One watch of a map: decodes what its {@link WatchReader} finds, and calls the watcher. It does
- * one thing at a time, on an executor whose threads may block.
+ * One watch of a map. It decodes the changes from its {@link WatchReader} and calls the watcher sequentially, on an executor whose threads may block.
  */
 final class Watch<V> {
   private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
@@ -39,8 +38,7 @@ final class Watch<V> {
   private volatile boolean isCancelled;
 
   /**
-   * @throws IllegalArgumentException if no key can have that prefix, or {@code after} is no
-   *     revision
+   * @throws IllegalArgumentException if the prefix or the revision is invalid
    */
   Watch(
       RaftStructures structures,
@@ -67,7 +65,7 @@ final class Watch<V> {
   }
 
   private void read() {
-    if (goesOn()) {
+    if (checkActive()) {
       var unused =
           reader
               .next(after)
@@ -83,7 +81,7 @@ final class Watch<V> {
     }
   }
 
-  private boolean goesOn() {
+  private boolean checkActive() {
     if (structures.isClosed()) {
       fail(Reason.CLOSED, "the RaftStructures was closed", null);
       return false;
@@ -92,7 +90,7 @@ final class Watch<V> {
   }
 
   private void onResult(WatchReader.Result result) {
-    if (!goesOn()) {
+    if (!checkActive()) {
       return;
     }
     if (result instanceof WatchReader.Batch batch) {
@@ -137,7 +135,7 @@ final class Watch<V> {
       then.run();
       return;
     }
-    // The stage fails whatever the watcher throws, even a lack of memory, and if it returns null.
+    // thenCompose turns a null result and any throwable, even OutOfMemoryError, into a failed stage.
     CompletionStage<?> handled =
         CompletableFuture.completedFuture(List.copyOf(changes))
             .thenCompose(copy -> watcher.changed(copy, revision));

@@ -13,11 +13,11 @@ import org.jspecify.annotations.Nullable;
 @DoNotInherit
 public final class WatchFailure {
 
-  /** What ended the watch. */
+  /** The reason why the watch ended. */
   public enum Reason {
     /**
      * No up-to-date member has answered for several election timeouts: there is no leader, or this
-     * process is cut off from it or overloaded. This may pass.
+     * process is cut off from it or overloaded. This may be temporary.
      */
     UNAVAILABLE,
     /**
@@ -61,7 +61,7 @@ public final class WatchFailure {
     return reason;
   }
 
-  /** Returns the details, for people to read. */
+  /** Returns a human-readable description. */
   public String message() {
     return message;
   }
@@ -77,8 +77,7 @@ public final class WatchFailure {
   }
 
   /**
-   * The watcher has handled all changes up to this revision. A watch that starts after it, in any
-   * process, misses nothing. It repeats the changes of a call of the watcher that failed.
+   * Returns the revision up to which the watcher has handled all changes. A watch that starts after it, in any process, misses nothing. Changes that the watcher failed to handle are delivered again.
    */
   public long revision() {
     return revision;

@@ -21,45 +21,43 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Reads the changes of one watch, for Java and for HTTP. It also reads at intervals while nothing
- * changes. That keeps the watch's revision recent, and shows whether the member is still up to date
- * and the epoch still the same. One call of {@link #next} at a time, from any thread.
+ * Reads the changes of one watch, for the Java and HTTP APIs. It also polls while nothing changes, to keep the watch's revision recent and to detect a stale member or a new epoch. Any thread may call {@link #next}, but calls must not overlap.
  */
 @InternalApi
 public final class WatchReader {
-  /** In election timeouts: how long an idle watch waits until it reads again. */
+  /** The polling interval of an idle watch, in election timeouts. */
   private static final int INTERVAL = 2;
 
-  /** In election timeouts: how old the state of a member may be. */
+  /** The maximum age of the member's state, in election timeouts. */
   private static final int STALENESS = 2;
 
-  /** In election timeouts: how long reads may be refused until the watch ends. */
+  /** The watch ends after reads have failed for this many election timeouts. */
   private static final int PATIENCE = 4;
 
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
 
-  /** Before a read that was refused is repeated. */
+  /** The delay before a rejected read is retried. */
   static final Duration PAUSE = Duration.ofMillis(200);
 
-  /** What {@link #next} has found. */
+  /** The result of {@link #next}. */
   public sealed interface Result {}
 
   /**
-   * @param items whole steps in their order; none if nothing has changed for a while
-   * @param revision up to which they go
+   * @param items the changes of complete steps, in order; empty if nothing has changed for a while
+   * @param revision the last revision that the batch covers
    */
   public record Batch(List<Item> items, long revision) implements Result {}
 
-  /** The changes after that revision are no longer known, or the revision is of another epoch. */
+  /** The requested changes have been discarded, or the revision belongs to another epoch. */
   public record Forgotten() implements Result {}
 
-  /** Nothing can be read here. No change is lost by that. */
+  /** Reading failed at this member. No change is lost. */
   public record Failed(Reason reason, String message) implements Result {}
 
   /**
-   * Where changes are read.
+   * The source of the changes.
    *
-   * @param isHere whether {@code changes} is told by the state machine that answers {@code client}
+   * @param isHere whether the local state machine both answers {@code client} and signals {@code changes}
    * @param changes given a prefix, completes with true when a key with that prefix may have changed
    * @param executor completes the results
    */
@@ -88,7 +86,7 @@ public final class WatchReader {
 
   /**
    * @param watched the prefix of the keys, with the name of their map
-   * @param epoch of the revisions; 0: the one that answers first
+   * @param epoch the epoch of the revisions; 0 adopts the epoch of the first answer
    */
   public WatchReader(Origin origin, String watched, long epoch) {
     this(origin, watched, epoch, RaftClient::read);
@@ -113,7 +111,7 @@ public final class WatchReader {
     return inEpoch.epoch();
   }
 
-  /** The consistency of its reads: a member that has lost touch with the leader refuses them. */
+  /** Returns the read consistency, which makes reads fail at a member that has lost contact with the leader. */
   public ReadConsistency consistency() {
     return recent;
   }
@@ -214,7 +212,7 @@ public final class WatchReader {
             "changes could not be read for %d ms: %s".formatted(refusedNanos / 1_000_000, why)));
   }
 
-  /** Completes with {@code result} at the change, or when the time is over. */
+  /** Completes with {@code result} when a change occurs or the timeout expires. */
   private CompletionStage<Result> await(
       CompletableFuture<Boolean> change, Duration longest, Result result) {
     long fromNanos = time.monotonicNanos();

@@ -10,21 +10,19 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the members' actor systems listen at present, as {@code pekko://system@host:port}. An
- * address is no identity: messages name the member that they are for, and another one drops them.
- * Safe to use from any thread.
+ * The current addresses of the members' actor systems, as {@code pekko://system@host:port}. An address does not identify a member: each message names its recipient, and any other member drops it. Thread-safe.
  */
 public final class AddressBook {
   private volatile Map<NodeId, String> addresses;
 
   /**
-   * @param known what is known now; members that are not in it cannot be reached until they are put
+   * @param known the initial addresses; other members are unreachable until they are added
    */
   public AddressBook(Map<NodeId, String> known) {
     addresses = Collections.unmodifiableMap(new TreeMap<>(known));
   }
 
-  /** All that is known: never changed, but replaced by another one. A volatile read. */
+  /** Returns an immutable map of all addresses. The instance changes only when an address does. */
   public Map<NodeId, String> addresses() {
     return addresses;
   }
@@ -34,7 +32,7 @@ public final class AddressBook {
     return addresses.get(member);
   }
 
-  /** The same members, each with an address if that is known here, or was before. */
+  /** Returns the configuration with the missing addresses of joined members filled in, where known. */
   public Configuration completed(Configuration members) {
     return members.withAddresses(
         member -> {
@@ -45,7 +43,7 @@ public final class AddressBook {
         });
   }
 
-  /** The members at an address: one, unless one is known by an address that is another's now. */
+  /** Returns the members at an address. There can be several if a stale entry names a reused address. */
   public List<NodeId> membersAt(String address) {
     return addresses.entrySet().stream()
         .filter(entry -> entry.getValue().equals(address))
@@ -53,7 +51,7 @@ public final class AddressBook {
         .toList();
   }
 
-  /** Those of whom nothing is known are where the configuration says. */
+  /** Adds the configured address of each member that has no entry yet. */
   public synchronized void putUnknown(Configuration members) {
     for (Member member : members.members()) {
       if (address(member.id()) == null && !member.address().isEmpty()) {
@@ -62,7 +60,7 @@ public final class AddressBook {
     }
   }
 
-  /** From now on the member is at this address. */
+  /** Sets or replaces a member's address. */
   public synchronized void put(NodeId member, String address) {
     if (!address.equals(addresses.get(member))) {
       Map<NodeId, String> changed = new TreeMap<>(addresses);

@@ -10,12 +10,11 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An actor of another process, reached by Artery. What may not fit into a frame goes in parts to
- * the {@link PartsActor} there.
+ * A remote actor that is reached over Artery. A message that may exceed Artery's frame size is split and sent to the remote {@link PartsActor}.
  */
 final class ArteryActor implements Recipient {
-  /** What Artery, and a message, need beside what the message carries. */
-  private static final int BYTES_BESIDE = 8 << 10;
+  /** The allowance for the headers of Artery and of the message. */
+  private static final int OVERHEAD_BYTES = 8 << 10;
 
   private final Recipient whole;
   private final Recipient parts;
@@ -25,21 +24,21 @@ final class ArteryActor implements Recipient {
   private final String actor;
   private final LongSupplier numbers;
 
-  /** Null until a message carries something, because reading the settings takes time. */
+  /** Null until the first message with a payload, because reading the settings is slow. */
   private volatile @Nullable Frame frame;
 
   /**
-   * What Artery carries at once.
+   * Artery's maximum frame sizes.
    *
-   * @param bytes to that actor
-   * @param partBytes to a {@link PartsActor}
+   * @param bytes the limit for the target actor
+   * @param partBytes the limit for the {@link PartsActor}
    */
   private record Frame(long bytes, long partBytes) {}
 
   /**
-   * @param own address of this process
-   * @param actor name of the other one below {@code /system}
-   * @param numbers of messages in parts
+   * @param own the address of this process
+   * @param actor the name of the remote actor below {@code /system}
+   * @param numbers supplies unique ids for split messages
    */
   ArteryActor(
       Recipient whole,
@@ -75,14 +74,14 @@ final class ArteryActor implements Recipient {
     boolean fits =
         !(message instanceof Carried carried)
             || carried.carriedBytes() == 0
-            || carried.carriedBytes() + BYTES_BESIDE <= frame().bytes();
+            || carried.carriedBytes() + OVERHEAD_BYTES <= frame().bytes();
     if (fits || !tellInParts(messages.head(actor, message), messages.body(message).toArray())) {
       whole.tell(message);
     }
   }
 
   /**
-   * @return false if it is too large for that too
+   * @return false if the message is too large even for splitting
    */
   private boolean tellInParts(byte[] head, byte[] body) {
     int length = Frames.length(head, body);
@@ -90,7 +89,7 @@ final class ArteryActor implements Recipient {
       return false;
     }
     ByteBuffer message = ByteBuffer.allocate(length).put(head).put(body).flip();
-    int most = (int) Math.min(length, frame().partBytes() - BYTES_BESIDE);
+    int most = (int) Math.min(length, frame().partBytes() - OVERHEAD_BYTES);
     int count = (length + most - 1) / most;
     long number = numbers.getAsLong();
     for (int place = 0; place < count; place++) {

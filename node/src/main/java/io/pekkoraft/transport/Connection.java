@@ -2,63 +2,62 @@ package io.pekkoraft.transport;
 
 import org.jspecify.annotations.Nullable;
 
-/** Carries frames in both directions, each whole, in their order, until it breaks. */
+/** A bidirectional connection that delivers complete frames in order until it breaks. */
 public interface Connection {
 
   /**
    * Sends a frame; it is lost if the connection has broken.
    *
-   * @param frame not to be changed any more
+   * @param frame the parts of the frame, which the caller must not modify afterwards
    */
   void send(byte[]... frame);
 
-  /** The same with a message for an actor. */
+  /** Sends an actor message as a frame. */
   default void send(OutgoingMessage outgoing) {
     send(outgoing.head(), outgoing.body().toArray());
   }
 
   /**
-   * Both ends have agreed on this version of the frames. Until then, only the oldest may be sent.
+   * Sets the negotiated protocol version. Until this call, only the oldest version may be used.
    */
   default void useVersion(int version) {}
 
-  /** How many bytes have not left this process yet. */
+  /** Returns the number of bytes queued for sending. */
   long waitingBytes();
 
   /**
-   * Why the other end cannot be the process at this Artery address, by what it has proved; null if
-   * it can.
+   * Checks the peer's authenticated identity against this Artery address. Returns the reason for a mismatch, or null if the peer is acceptable.
    */
   default @Nullable String objection(String process) {
     return null;
   }
 
-  /** Ends it in both directions; its listener hears no more. */
+  /** Closes both directions. The listener receives no further events. */
   void close();
 
-  /** Hears what becomes of a connection. */
+  /** Receives the events of a connection. */
   interface Listener {
 
-    /** The machine of the other end has answered; what follows takes the time that it needs. */
+    /** The remote host has accepted the TCP connection. The handshake may still take a while. */
     default void answered() {}
 
-    /** The machine of the other end says that nothing listens there. {@link #closed} follows. */
+    /** The remote host has refused the connection. {@link #closed} follows. */
     default void refused() {}
 
-    /** It is there, and protected if connections are. */
+    /** The connection is ready, including the TLS handshake if TLS is enabled. */
     void opened();
 
-    /** Some bytes of a frame have arrived, and not yet all. */
+    /** Part of a frame has arrived. */
     void arriving();
 
     /**
-     * A frame has arrived. An exception ends the connection: {@link #closed} is called then.
+     * A frame has arrived. If this method throws, the connection ends and {@link #closed} is called.
      *
      * @param frame valid until this returns
      */
     void received(java.nio.ByteBuffer frame);
 
-    /** It could not be opened, or has broken. The last that is heard of it. */
+    /** The connection failed to open or has broken. This is the last event. */
     void closed(String reason);
   }
 }

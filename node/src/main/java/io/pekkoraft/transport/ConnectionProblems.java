@@ -7,8 +7,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells of processes that Artery reaches and no connection does. One that answers nothing at all is
- * down, which is no obstacle.
+ * Reports processes that are reachable over Artery but not over a direct connection. A process that does not answer at all is considered down, and is not reported.
  */
 final class ConnectionProblems {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionProblems.class);
@@ -17,41 +16,41 @@ final class ConnectionProblems {
   private static final long NEVER = Long.MIN_VALUE;
 
   /**
-   * @param isOff whether the process has said that it listens nowhere
-   * @param answeredNanos when it first answered over Artery though there was no connection
-   * @param isTold whether this has lasted long enough to be told
+   * @param isOff whether the process has disabled direct connections
+   * @param answeredNanos when the process first answered over Artery after a connection had failed
+   * @param isReported whether the problem has lasted long enough to be reported
    */
-  private record Obstacle(String reason, boolean isOff, long answeredNanos, boolean isTold) {}
+  private record Problem(String reason, boolean isOff, long answeredNanos, boolean isReported) {}
 
-  /** Written by the transport's thread and that of what Artery brings. */
-  private final Map<String, Obstacle> obstacles = new ConcurrentHashMap<>();
+  /** Written by the transport's thread and by the {@link ListenAddressActor}. */
+  private final Map<String, Problem> problems = new ConcurrentHashMap<>();
 
   private final LongSupplier clock;
   private final long toleratedNanos;
 
   /**
-   * @param toleratedNanos how long a process that starts may take until it is connected
+   * @param toleratedNanos how long a starting process may take to become connected
    */
   ConnectionProblems(LongSupplier clock, long toleratedNanos) {
     this.clock = clock;
     this.toleratedNanos = toleratedNanos;
   }
 
-  /** No connection to the process could be opened. */
+  /** Records a failed attempt to connect to the process. */
   void failed(String process, String reason) {
-    Obstacle before = obstacles.getOrDefault(process, new Obstacle(reason, false, NEVER, false));
-    Obstacle now =
-        obstacles.compute(
+    Problem before = problems.getOrDefault(process, new Problem(reason, false, NEVER, false));
+    Problem now =
+        problems.compute(
             process,
             (same, present) -> {
               if (present != null && present.isOff()) {
-                return present; // where it listened before, nobody listens
+                return present; // the failure is expected, because the process no longer listens
               }
               long answered = present == null ? NEVER : present.answeredNanos();
               boolean lasts = answered != NEVER && clock.getAsLong() - answered > toleratedNanos;
-              return new Obstacle(reason, false, answered, lasts);
+              return new Problem(reason, false, answered, lasts);
             });
-    if (now.isTold() && !before.isTold()) {
+    if (now.isReported() && !before.isReported()) {
       LOG.warn(
           "there is no connection to {}: {}. Messages to it go over Artery meanwhile. Check"
               + " pekko-raft.lane.host and port of that process, or set pekko-raft.lane.enabled ="
@@ -61,32 +60,32 @@ final class ConnectionProblems {
     }
   }
 
-  /** The process has said over Artery where it listens. */
+  /** Records that the process has sent its listen address over Artery. */
   void answered(String process) {
     long now = clock.getAsLong();
-    obstacles.computeIfPresent(
+    problems.computeIfPresent(
         process,
         (same, before) ->
             before.isOff()
                 ? null
                 : before.answeredNanos() == NEVER
-                    ? new Obstacle(before.reason(), false, now, false)
+                    ? new Problem(before.reason(), false, now, false)
                     : before);
   }
 
-  /** The process has said over Artery that it listens nowhere. */
+  /** Records that the process has disabled direct connections. */
   void off(String process) {
-    obstacles.put(process, new Obstacle(OFF, true, clock.getAsLong(), true));
+    problems.put(process, new Problem(OFF, true, clock.getAsLong(), true));
   }
 
-  /** There is a connection. */
+  /** Clears any problem recorded for the process. */
   void overcome(String process) {
-    obstacles.remove(process);
+    problems.remove(process);
   }
 
-  /** Why Artery has to carry what is said to the process; empty if it need not. */
+  /** Returns why messages to the process go over Artery, or an empty string if no problem is reported. */
   String describe(String process) {
-    Obstacle obstacle = obstacles.get(process);
-    return obstacle != null && obstacle.isTold() ? obstacle.reason() : "";
+    Problem problem = problems.get(process);
+    return problem != null && problem.isReported() ? problem.reason() : "";
   }
 }

@@ -3,24 +3,22 @@ package io.pekkoraft.transport;
 import java.util.concurrent.Executor;
 
 /**
- * All that a {@link TcpTransport} asks of the world. Everything that it hears, it hears on one
- * thread at a time, that of {@link #execute}.
+ * The network and the timer that a {@link TcpTransport} uses. All callbacks run sequentially, on the thread of {@link #execute}.
  */
 public interface Connections extends Executor {
 
   /**
-   * Begins to connect. The listener hears how that ends, never within this call.
+   * Starts connecting. The listener receives the result later, never during this call.
    *
-   * @param host a name that is looked up now, or an address
+   * @param host an IP address, or a host name that is resolved on each call
    */
   Connection connect(String host, int port, Connection.Listener listener);
 
-  /** True on the thread on which the transport hears everything. */
+  /** Returns whether the current thread is the transport's thread. */
   boolean isHere();
 
   /**
-   * Runs a task again and again, so long after the last time; what was missed while the process
-   * stood still is not made up for.
+   * Runs a task repeatedly with a fixed delay. Runs missed during a process pause are skipped.
    */
   void every(long intervalNanos, Runnable task);
 }

@@ -4,15 +4,15 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.pekko.actor.setup.Setup;
 
-/** An actor system that was created with this has other connections than sockets. */
+/** Makes an actor system use the given {@link Connections} instead of real sockets. */
 public final class ConnectionsSetup extends Setup {
   private final Connections connections;
   private final int port;
   private final Consumer<Function<Connection, Connection.Listener>> listen;
 
   /**
-   * @param port by which others find it, at the host of its address
-   * @param listen is told who takes connections of others, and says who hears of each
+   * @param port the port that is advertised together with the actor system's host
+   * @param listen receives the transport's acceptor, which returns a listener for each incoming connection
    */
   public ConnectionsSetup(
       Connections connections,

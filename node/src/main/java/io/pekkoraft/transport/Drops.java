@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 
-/** How many messages were dropped. Safe to use from any thread. */
+/** Counts dropped messages by reason. Thread-safe. */
 final class Drops {
   private final Map<Transport.Drop, LongAdder> counts = new EnumMap<>(Transport.Drop.class);
 

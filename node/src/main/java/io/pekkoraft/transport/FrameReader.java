@@ -6,32 +6,30 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 
 /**
- * Cuts what arrives on a connection into frames, each with its length before it, as four bytes. One
- * that arrives in pieces is put together in an array that is used again, so its bytes are copied
- * once. Not thread-safe.
+ * Splits incoming bytes into frames, each of which has a four-byte length prefix. A fragmented frame is assembled in a reused array, so its bytes are copied once. Not thread-safe.
  */
 final class FrameReader {
   static final int LENGTH_BYTES = 4;
 
-  /** A larger array is not kept. */
-  private static final int MOST_KEPT_BYTES = 256 << 10;
+  /** A larger assembly buffer is discarded after use. */
+  private static final int MAX_KEPT_BYTES = 256 << 10;
 
   private static final byte[] NO_BYTES = {};
 
   private final Consumer<ByteBuffer> frames;
 
-  /** How many bytes of the length have arrived, and what they say. */
+  /** The number of bytes of the length prefix that have arrived. */
   private int lengthBytes;
 
   private int length;
 
-  /** What has arrived of a frame that began in an earlier piece. */
+  /** The assembly buffer for a fragmented frame. */
   private byte[] pieces = NO_BYTES;
 
   private int filled;
 
   /**
-   * @param frames hears each frame, which is valid until the call returns
+   * @param frames receives each frame, which is valid until the call returns
    */
   FrameReader(Consumer<ByteBuffer> frames) {
     this.frames = frames;
@@ -43,9 +41,9 @@ final class FrameReader {
   }
 
   /**
-   * Takes all that is readable.
+   * Consumes all readable bytes.
    *
-   * @throws IllegalArgumentException if a frame claims to be longer than any may be
+   * @throws IllegalArgumentException if a frame's length is out of range
    */
   void read(ByteBuf bytes) {
     while (bytes.isReadable()) {
@@ -76,14 +74,14 @@ final class FrameReader {
     }
     int needed = filled + count;
     if (pieces.length < needed) {
-      // No more than some times what is there: a peer can claim any length.
+      // Grow in proportion to the received bytes, because a peer can claim any length.
       pieces = Arrays.copyOf(pieces, (int) Math.min(length, 4L * needed));
     }
     bytes.readBytes(pieces, filled, count);
     filled = needed;
     if (filled == length) {
       ByteBuffer whole = ByteBuffer.wrap(pieces, 0, length);
-      if (pieces.length > MOST_KEPT_BYTES) {
+      if (pieces.length > MAX_KEPT_BYTES) {
         pieces = NO_BYTES;
       }
       next(whole);

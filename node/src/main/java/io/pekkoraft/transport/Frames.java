@@ -11,18 +11,16 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The frames of a connection, as bytes; {@code docs/format.md} has the fields. The first byte of a
- * frame says what it is. A greeting is a {@link Frame}, so that any version reads that of any other
- * one; nothing else is read before both processes have agreed on a version.
+ * Encodes the frames of a connection, as described in {@code docs/format.md}. The first byte gives the frame's type. Handshake messages use the {@link Frame} layout, which all versions can read. No other frame is read until both processes have agreed on a version.
  */
 final class Frames {
-  /** Both sides name the newest version that they speak; the older one counts. */
+  /** The newest supported protocol version. A connection uses the lower version of its two ends. */
   static final int VERSION = 2;
 
   /** The first version that has the frame {@link #BATCH}. */
   static final int BATCHES_SINCE = 2;
 
-  /** A process that speaks only older versions is refused. */
+  /** A process that supports only older versions is rejected. */
   static final int OLDEST_VERSION = 1;
 
   /** The largest frame that is read. */
@@ -48,14 +46,14 @@ final class Frames {
   private Frames() {}
 
   /**
-   * The first frame of who connects.
+   * The first frame that the connecting process sends.
    *
-   * @param version the newest that it speaks
-   * @param from its Artery address
-   * @param bootId the random number of this start of the process
-   * @param to Artery address of the process that it means to reach
-   * @param secret of that process
-   * @param own where it listens itself
+   * @param version the sender's newest protocol version
+   * @param from the sender's Artery address
+   * @param bootId the sender's boot id
+   * @param to the Artery address of the intended receiver
+   * @param secret the receiver's secret
+   * @param own the sender's listen address
    */
   record Hello(
       int version,
@@ -66,7 +64,7 @@ final class Frames {
       Secret secret,
       ListenAddress own) {}
 
-  /** The answer: from now on both may speak. */
+  /** Accepts a {@link Hello} and completes the handshake. */
   record Welcome(int version, long bootId) {}
 
   static byte[] write(Hello hello) {
@@ -114,7 +112,7 @@ final class Frames {
         input -> new Welcome((int) Fields.readCounter(input, "version"), input.readLong()));
   }
 
-  /** The answer to who is not let in. */
+  /** Returns the frame that rejects a {@link Hello}. */
   static byte[] refusal(String reason) {
     Output output = new Output(64, -1);
     Frame.begin(output, REFUSAL, GREETING_LAYOUT);
@@ -127,7 +125,7 @@ final class Frames {
     return read(frame, REFUSAL, input -> Fields.readText(input, "reason", MAX_TEXT_BYTES));
   }
 
-  /** What stands before a message: whom it is for, and how it is to be read. */
+  /** Returns the header of a message frame. */
   static byte[] head(String actor, int serializer, String manifest) {
     Output output = new Output(64, -1);
     output.writeByte(MESSAGE);
@@ -154,17 +152,17 @@ final class Frames {
     return length;
   }
 
-  /** Which versions this process speaks, in words. */
+  /** Describes the supported protocol versions, for error messages. */
   static String onlySpoken() {
     return "versions " + OLDEST_VERSION + " to " + VERSION + " are spoken here";
   }
 
-  /** Wants an answer, and nothing else. */
+  /** Returns a ping frame, which asks for an acknowledgement. */
   static byte[] question() {
     return QUESTION_FRAME;
   }
 
-  /** Says that something was heard since the last such frame. */
+  /** Returns the frame that acknowledges the arrival of data since the previous acknowledgement. */
   static byte[] heard() {
     return HEARD_FRAME;
   }
@@ -184,7 +182,7 @@ final class Frames {
     return new ListenAddress(host, (int) port, new Secret(input.readBytes(Secret.BYTES)));
   }
 
-  /** Reads the fields of a greeting. */
+  /** Reads the fields of a handshake message. */
   interface Reader<T> {
     T read(Input input);
   }
@@ -195,7 +193,7 @@ final class Frames {
     try {
       Input input = new Input(bytes);
       Frame.open(input, "greeting", magic, GREETING_LAYOUT, GREETING_LAYOUT);
-      return reader.read(input); // what follows is of a later version
+      return reader.read(input); // ignores fields that later versions append
     } catch (KryoException | IllegalArgumentException malformed) {
       throw new MalformedBytesException("greeting: " + malformed.getMessage(), malformed);
     }

@@ -1,9 +1,9 @@
 package io.pekkoraft.transport;
 
 /**
- * Where a process listens for connections, and what lets another one in.
+ * The address at which a process accepts direct connections, with the secret that it requires.
  *
- * @param host a name or an address
- * @param secret to be shown when connecting; a process that was told it over Artery may connect
+ * @param host a host name or an IP address
+ * @param secret must be presented when connecting; other processes learn it over Artery
  */
 public record ListenAddress(String host, int port, Secret secret) {}

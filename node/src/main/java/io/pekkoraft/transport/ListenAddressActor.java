@@ -11,14 +11,13 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 
 /**
- * Asks other processes, over Artery, where they listen for connections, and tells them where this
- * one does. One in each process, at the same path everywhere.
+ * Exchanges listen addresses with other processes over Artery. Each process runs one such actor, at the same path.
  */
 final class ListenAddressActor extends AbstractBehavior<Object> {
-  /** No group's member has it, whatever the group is called. */
+  /** The dot prevents a clash with the actor name of any member. */
   static final String NAME = "pekko-raft.places";
 
-  /** Asks the process at this address. */
+  /** Requests the listen address of the process at this Artery address. */
   record Ask(String process) {}
 
   private final ListenAddressStatement own;
@@ -26,7 +25,7 @@ final class ListenAddressActor extends AbstractBehavior<Object> {
   private final LongSupplier clock;
   private final long pauseNanos;
 
-  /** Whom it has asked lately, and when. */
+  /** The time of the last request to each recently asked process. */
   private final Map<String, Long> asked = new HashMap<>();
 
   private ListenAddressActor(
@@ -43,9 +42,9 @@ final class ListenAddressActor extends AbstractBehavior<Object> {
   }
 
   /**
-   * @param own what is asked and answered
-   * @param learnt told what others say
-   * @param pauseNanos between two questions to the same process
+   * @param own this process's listen address, sent with requests and replies
+   * @param learnt receives the listen addresses of other processes
+   * @param pauseNanos the minimum interval between requests to the same process
    */
   static Behavior<Object> create(
       ListenAddressStatement own,

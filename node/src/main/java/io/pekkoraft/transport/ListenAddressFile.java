@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where this process and others listen, kept in the PLACES file of a data directory.
+ * Stores the listen addresses of this process and its peers in the PLACES file of a data directory.
  *
  * <pre>
  * pekko-raft places, format 1
@@ -23,8 +23,7 @@ import org.slf4j.LoggerFactory;
  * pekko://shop@10.0.0.2:2551 = 10.0.0.2 40002 91ab...
  * </pre>
  *
- * <p>With it a process that starts again needs no Artery to speak to the others. It is only a hint:
- * a process that is not reached is asked.
+ * <p>The file lets a restarted process connect without Artery. It is only a cache: if a connection fails, the address is requested again.
  */
 final class ListenAddressFile {
   private static final Logger LOG = LoggerFactory.getLogger(ListenAddressFile.class);
@@ -32,12 +31,12 @@ final class ListenAddressFile {
   private static final KeyValueText LAYOUT = new KeyValueText("places");
   private static final String HERE = "here";
 
-  /** Clients come and go: the oldest entry is forgotten first. */
+  /** The maximum number of entries. The oldest are evicted, because clients come and go. */
   private static final int KEPT = 1000;
 
   private final @Nullable Storage directory;
   private final Executor blocking;
-  private final Map<String, ListenAddress> places = new LinkedHashMap<>();
+  private final Map<String, ListenAddress> addresses = new LinkedHashMap<>();
   private boolean isToBeWritten;
 
   /** Held while the file is written. */
@@ -46,46 +45,46 @@ final class ListenAddressFile {
   private boolean isClosed;
 
   /**
-   * Reads what was kept. Blocks.
+   * Reads the file. Blocks.
    *
-   * @param directory null if nothing is kept
-   * @param blocking where it is written
+   * @param directory null to keep the addresses only in memory
+   * @param blocking the executor that writes the file
    */
   ListenAddressFile(@Nullable Storage directory, Executor blocking) {
     this.directory = directory;
     this.blocking = blocking;
     if (directory != null) {
-      places.putAll(read(directory));
+      addresses.putAll(read(directory));
     }
   }
 
-  /** Where this process listened last. */
+  /** Returns the last listen address of this process, or null. */
   synchronized @Nullable ListenAddress here() {
-    return places.get(HERE);
+    return addresses.get(HERE);
   }
 
-  void keepHere(ListenAddress place) {
-    keep(HERE, place);
+  void keepHere(ListenAddress address) {
+    keep(HERE, address);
   }
 
-  /** By the Artery addresses of the others. */
+  /** Returns the listen addresses of other processes, by Artery address. */
   synchronized Map<String, ListenAddress> others() {
-    Map<String, ListenAddress> others = new LinkedHashMap<>(places);
+    Map<String, ListenAddress> others = new LinkedHashMap<>(addresses);
     others.remove(HERE);
     return others;
   }
 
-  /** Returns at once. */
-  synchronized void keep(String process, ListenAddress place) {
-    ListenAddress before = places.remove(process);
-    places.put(process, place);
-    if (places.size() > KEPT) {
-      places.keySet().stream()
+  /** Records an address. The file is written in the background. */
+  synchronized void keep(String process, ListenAddress address) {
+    ListenAddress before = addresses.remove(process);
+    addresses.put(process, address);
+    if (addresses.size() > KEPT) {
+      addresses.keySet().stream()
           .filter(other -> !other.equals(HERE))
           .findFirst()
-          .ifPresent(places::remove);
+          .ifPresent(addresses::remove);
     }
-    if (!place.equals(before) && directory != null && !isToBeWritten) {
+    if (!address.equals(before) && directory != null && !isToBeWritten) {
       isToBeWritten = true;
       blocking.execute(() -> write(directory));
     }
@@ -94,11 +93,11 @@ final class ListenAddressFile {
   private synchronized List<Line> lines() {
     isToBeWritten = false;
     List<Line> lines = new ArrayList<>();
-    places.forEach((process, place) -> lines.add(new Line(process, format(place))));
+    addresses.forEach((process, address) -> lines.add(new Line(process, format(address))));
     return lines;
   }
 
-  /** Nothing is written any more when this returns: the directory is somebody else's then. */
+  /** Waits for a running write and prevents further ones, so that the directory can be released. */
   void close() {
     synchronized (writing) {
       isClosed = true;
@@ -133,12 +132,12 @@ final class ListenAddressFile {
     }
   }
 
-  private static String format(ListenAddress place) {
-    return place.host()
+  private static String format(ListenAddress address) {
+    return address.host()
         + " "
-        + place.port()
+        + address.port()
         + " "
-        + HexFormat.of().formatHex(place.secret().bytes());
+        + HexFormat.of().formatHex(address.secret().bytes());
   }
 
   private static ListenAddress parse(String value) {

@@ -4,11 +4,11 @@ import org.apache.pekko.actor.DeadLetterSuppression;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a process listens for connections, as it says itself, over Artery.
+ * The message with which a process announces its listen address over Artery.
  *
- * @param process its Artery address
- * @param place null if it listens nowhere: its TCP transport is off
- * @param question true if it wants to know the same of the receiver
+ * @param process the sender's Artery address
+ * @param place the sender's listen address, or null if its TCP transport is disabled
+ * @param question true to request the receiver's listen address in return
  */
 record ListenAddressStatement(String process, @Nullable ListenAddress place, boolean question)
     implements DeadLetterSuppression {}

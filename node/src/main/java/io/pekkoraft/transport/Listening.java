@@ -8,21 +8,21 @@ import java.nio.channels.UnresolvedAddressException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a process is to listen for connections, as {@code pekko-raft.lane} says.
+ * The settings in {@code pekko-raft.lane} for accepting direct connections.
  *
- * @param host where others find it
- * @param port 0: any free one
- * @param bindHost where it listens
- * @param bindPort 0: {@code port}
- * @param bindHostKey the setting that {@code bindHost} is from
+ * @param host the advertised host
+ * @param port the advertised port; 0 for any free port
+ * @param bindHost the host to bind to
+ * @param bindPort the port to bind to; 0 to use {@code port}
+ * @param bindHostKey the setting that supplied {@code bindHost}
  */
 record Listening(String host, int port, String bindHost, int bindPort, String bindHostKey) {
   private static final String SECTION = "pekko-raft.lane.";
 
   /**
-   * @param section the section of that name
-   * @param arteryHost where others find Artery
-   * @param arteryBindHost where Artery listens
+   * @param section the configuration below {@code pekko-raft.lane}
+   * @param arteryHost Artery's canonical host
+   * @param arteryBindHost Artery's bind host
    */
   static Listening of(Config section, String arteryHost, String arteryBindHost) {
     String host = section.getString("host");
@@ -37,11 +37,10 @@ record Listening(String host, int port, String bindHost, int bindPort, String bi
   }
 
   /**
-   * Begins to listen.
+   * Binds a server socket.
    *
-   * @param before where it listened before its last restart: that port is taken again if any will
-   *     do
-   * @throws IllegalStateException if it cannot; the message names the key
+   * @param before the address before the last restart, whose port is preferred if none is configured
+   * @throws IllegalStateException if binding fails; the message names the setting
    */
   ServerSocketChannel bind(@Nullable ListenAddress before) {
     int wanted = bindPort == 0 ? port : bindPort;
@@ -49,13 +48,13 @@ record Listening(String host, int port, String bindHost, int bindPort, String bi
       try {
         return bind(before.port());
       } catch (IOException taken) {
-        // Others are told of the new one.
+        // Fall back to any free port, which is then advertised.
       }
     }
     try {
       return bind(wanted);
-    } catch (IOException unfit) {
-      throw refusal(wanted, unfit);
+    } catch (IOException cause) {
+      throw refusal(wanted, cause);
     }
   }
 
@@ -63,35 +62,35 @@ record Listening(String host, int port, String bindHost, int bindPort, String bi
     ServerSocketChannel channel = ServerSocketChannel.open();
     try {
       return channel.bind(new InetSocketAddress(bindHost, at));
-    } catch (IOException | UnresolvedAddressException unfit) {
+    } catch (IOException | UnresolvedAddressException cause) {
       channel.close();
-      throw unfit instanceof IOException failed ? failed : new IOException("no such host", unfit);
+      throw cause instanceof IOException failed ? failed : new IOException("no such host", cause);
     }
   }
 
-  /** It is the port's fault if another one at this host would do. */
-  private IllegalStateException refusal(int wanted, IOException unfit) {
-    boolean hostIsFit;
+  /** Names the port setting if another port on this host can be bound, otherwise the host setting. */
+  private IllegalStateException refusal(int wanted, IOException cause) {
+    boolean isHostValid;
     try {
       bind(0).close();
-      hostIsFit = wanted != 0;
+      isHostValid = wanted != 0;
     } catch (IOException again) {
-      hostIsFit = false;
+      isHostValid = false;
     }
-    String key = hostIsFit ? SECTION + (bindPort == 0 ? "port" : "bind-port") : bindHostKey;
+    String key = isHostValid ? SECTION + (bindPort == 0 ? "port" : "bind-port") : bindHostKey;
     return new IllegalStateException(
         "this process cannot listen for the others at "
             + bindHost
             + ":"
             + wanted
             + " ("
-            + unfit.getMessage()
+            + cause.getMessage()
             + "): correct "
             + key,
-        unfit);
+        cause);
   }
 
-  /** What others are told. */
+  /** Returns the port to advertise. */
   int announced(ServerSocketChannel bound) {
     return port == 0 ? bound.socket().getLocalPort() : port;
   }

@@ -11,7 +11,7 @@ import org.apache.pekko.dispatch.DispatcherPrerequisites;
 import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
 import org.apache.pekko.dispatch.ExecutorServiceFactory;
 
-/** Lets a dispatcher run its actors on the {@link Loop}. Made by Pekko, from a configuration. */
+/** Lets a dispatcher run its actors on the {@link Loop}. Pekko instantiates it from the configuration. */
 public final class LoopExecutorConfigurator extends ExecutorServiceConfigurator {
   private final DispatcherPrerequisites prerequisites;
 
@@ -27,7 +27,7 @@ public final class LoopExecutorConfigurator extends ExecutorServiceConfigurator 
     return () -> new OnLoop(Loop.of(prerequisites.eventStream()));
   }
 
-  /** Ends without the loop, which others use. */
+  /** Shutting this executor down only releases its reference to the shared loop. */
   private static final class OnLoop extends AbstractExecutorService {
     private final Loop loop;
     private final EventLoop thread;

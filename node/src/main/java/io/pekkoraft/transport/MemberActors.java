@@ -1,6 +1,6 @@
 package io.pekkoraft.transport;
 
-/** Where the actors of members are found, and what they run on. The same in every process. */
+/** The names and the dispatcher of members' actors, which are the same in every process. */
 public final class MemberActors {
 
   /** The dispatcher that runs actors on the event loop. */
@@ -10,7 +10,7 @@ public final class MemberActors {
 
   private MemberActors() {}
 
-  /** The name below {@code /system} of the actor of a group's member. It is part of the wire. */
+  /** Returns the name of a member's actor below {@code /system}. The name is part of the wire format. */
   public static String name(String group) {
     return NAME_PREFIX + group;
   }

@@ -7,9 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
 /**
- * Small messages for one process in one frame, such as the heartbeats of many groups or their
- * answers. After its first byte, the frame holds the frames of the messages, each with its length
- * before it.
+ * Combines small messages for one process, such as the heartbeats of many groups, into one frame. The frame consists of a type byte, followed by length-prefixed message frames.
  */
 final class MessageBatch {
   /** A larger message gets a frame of its own. */
@@ -36,8 +34,7 @@ final class MessageBatch {
   }
 
   /**
-   * Returns the frame with its length, for the caller to release. A single message is its own
-   * frame.
+   * Returns the length-prefixed frame, which the caller must release. A single message is returned without the batch header.
    */
   ByteBuf finish() {
     return messages == 1
@@ -46,7 +43,7 @@ final class MessageBatch {
   }
 
   /**
-   * Hands over the messages of a received batch in their order.
+   * Passes each message of a received batch to the action, in order.
    *
    * @throws MalformedBytesException at the first part that is not a whole message
    */

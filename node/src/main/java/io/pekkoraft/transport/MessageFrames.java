@@ -21,24 +21,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Messages between actors as frames, by the serializers that Artery uses too. Safe to use from any
- * thread.
+ * Converts actor messages to frames and delivers received ones, using the same serializers as Artery. Thread-safe.
  */
 final class MessageFrames {
   private static final Logger LOG = LoggerFactory.getLogger(MessageFrames.class);
-  private static final String NOT_FOR_IT = "its kind is not for that actor";
-  private static final int MAX_TOLD = 100;
+  private static final String WRONG_TYPE = "its kind is not for that actor";
+  private static final int MAX_WARNINGS = 100;
 
   private final Serialization serialization;
   private final Map<String, Receiver<?>> receivers = new ConcurrentHashMap<>();
 
   /**
-   * Of whom it was said, and for which actor, that they speak for others; no more than a log bears.
+   * The pairs of process and actor for which a sender mismatch was logged. Bounded to avoid flooding the log output.
    */
-  private final Set<String> told = ConcurrentHashMap.newKeySet();
+  private final Set<String> warned = ConcurrentHashMap.newKeySet();
 
   /**
-   * @param serializer of what it may hear: the sender names one, and must not choose any other
+   * @param serializer the only serializer id that senders may use for this actor
    */
   private record Receiver<M>(
       ActorRef<? super M> actor, int serializer, Class<M> messages, Speaker<M> speaker) {}
@@ -50,7 +49,7 @@ final class MessageFrames {
     serialization = SerializationExtension.get(system);
   }
 
-  /** From now on this actor hears what others tell the one of this name. */
+  /** Registers the receiver of remote messages for an actor name. */
   <M> void receive(
       String actor, ActorRef<? super M> receiver, Class<M> messages, Speaker<M> speaker) {
     try {
@@ -62,14 +61,14 @@ final class MessageFrames {
     }
   }
 
-  /** The first part of a frame: whom the message is for, and how it is to be read. */
+  /** Returns a frame's header, which names the actor, the serializer and the manifest. */
   byte[] head(String actor, Object message) {
     Serializer serializer = serialization.findSerializerFor(message);
     return Frames.head(
         actor, serializer.identifier(), Serializers.manifestFor(serializer, message));
   }
 
-  /** The second part. */
+  /** Returns the serialized message. */
   Pieces body(Object message) {
     Serializer serializer = serialization.findSerializerFor(message);
     return serializer instanceof PiecesSerializer ours
@@ -78,10 +77,10 @@ final class MessageFrames {
   }
 
   /**
-   * Hands a message to its actor, if there is one, and if the process may say it.
+   * Delivers a message if its actor exists and it comes from the expected process.
    *
-   * @param process who has sent it
-   * @throws MalformedBytesException if it cannot be read
+   * @param process the sender's Artery address
+   * @throws MalformedBytesException if the message cannot be decoded
    */
   void deliver(String process, ByteBuffer frame) {
     try {
@@ -91,10 +90,10 @@ final class MessageFrames {
       int serializer = Integer.reverseBytes(frame.getInt());
       String manifest = readWord(frame);
       if (receiver == null) {
-        return; // as Artery's messages to an actor that has not been started
+        return; // drop it, as Artery does if the actor has not been started
       }
       if (receiver.serializer() != serializer) {
-        throw new MalformedBytesException(NOT_FOR_IT);
+        throw new MalformedBytesException(WRONG_TYPE);
       }
       deliver(
           process,
@@ -108,34 +107,34 @@ final class MessageFrames {
     }
   }
 
-  private <M> void deliver(String process, String actor, Receiver<M> receiver, Object heard) {
-    if (!receiver.messages().isInstance(heard)) {
-      throw new MalformedBytesException(NOT_FOR_IT);
+  private <M> void deliver(String process, String actor, Receiver<M> receiver, Object decoded) {
+    if (!receiver.messages().isInstance(decoded)) {
+      throw new MalformedBytesException(WRONG_TYPE);
     }
-    M message = receiver.messages().cast(heard);
+    M message = receiver.messages().cast(decoded);
     if (maySay(process, actor, receiver.speaker(), message)) {
       receiver.actor().tell(message);
     }
   }
 
   /**
-   * Whether a process speaks for itself. If not, that is logged.
+   * Returns whether the message comes from the process of the sender that it names. Logs a mismatch.
    *
-   * @param actor whom it speaks to
+   * @param actor the name of the receiving actor
    */
   <M> boolean maySay(String process, String actor, Speaker<M> speaker, M message) {
-    String only = speaker.of(message);
-    if (process.equals(only)) {
+    String expected = speaker.of(message);
+    if (process.equals(expected)) {
       return true;
     }
     drops.add(Transport.Drop.OTHER_PROCESS);
     speaker.saidBy(process, message);
-    if (told.size() < MAX_TOLD && told.add(process + ' ' + actor)) {
+    if (warned.size() < MAX_WARNINGS && warned.add(process + ' ' + actor)) {
       LOG.warn(
           "{} says to {} what {} may say: such messages are dropped",
           process,
           actor,
-          only == null ? "no process" : "only the process at " + only);
+          expected == null ? "no process" : "only the process at " + expected);
     }
     return false;
   }

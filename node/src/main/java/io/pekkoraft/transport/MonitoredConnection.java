@@ -1,28 +1,25 @@
 package io.pekkoraft.transport;
 
 /**
- * A connection on which both processes may speak, and whether the other end still answers. An end
- * that has heard something says something, or at the next tick that it has heard; silence beyond
- * that means that nothing arrives there, or that nothing comes back. Time is that of {@link
- * TcpTransport#now}.
+ * An established connection with failure detection. Each end acknowledges received data by the next tick, either with its own message or with an explicit acknowledgement. Longer silence indicates that one direction is broken. All times are in ticks of {@link TcpTransport#now}.
  */
 final class MonitoredConnection {
   private static final long ANSWERED = -1;
 
-  /** As long as the longest round of an election. */
-  private static final int LATEST_ANSWER = 8 * TcpTransport.PATIENCE;
+  /** The time after which an unused connection is abandoned. It equals the longest election round. */
+  private static final int ABANDON_TICKS = 8 * TcpTransport.PATIENCE;
 
   private final Connection connection;
   private final long bootId;
 
-  /** When something was said after which nothing has been heard. */
+  /** The send time of the oldest unacknowledged frame, or {@link #ANSWERED}. */
   private long unansweredSince = ANSWERED;
 
   private long usedAt;
   private boolean owesAnswer;
 
   /**
-   * @param bootId random number of the other process's start
+   * @param bootId the peer's boot id
    */
   MonitoredConnection(Connection connection, long bootId, long now) {
     this.connection = connection;
@@ -35,11 +32,11 @@ final class MonitoredConnection {
   }
 
   void send(long now, OutgoingMessage outgoing) {
-    said(now);
+    recordSend(now);
     connection.send(outgoing);
   }
 
-  private void said(long now) {
+  private void recordSend(long now) {
     if (unansweredSince == ANSWERED) {
       unansweredSince = now;
     }
@@ -51,19 +48,19 @@ final class MonitoredConnection {
     return connection.waitingBytes();
   }
 
-  /** The other process speaks by it. */
+  /** Records that data has arrived, which has to be acknowledged. */
   void heard(long now) {
     unansweredSince = ANSWERED;
     usedAt = now;
     owesAnswer = true;
   }
 
-  /** The other end has heard what was said. */
+  /** Records an acknowledgement from the peer. */
   void heardAnswer() {
     unansweredSince = ANSWERED;
   }
 
-  /** To be called at each tick. */
+  /** Sends a pending acknowledgement. Called at each tick. */
   void answer() {
     if (owesAnswer) {
       owesAnswer = false;
@@ -71,23 +68,23 @@ final class MonitoredConnection {
     }
   }
 
-  /** To be called at each tick while it is spoken by this one: asks if there is nothing to say. */
+  /** Sends a ping if the connection is idle. Called at each tick for the active connection. */
   void ask(long now) {
     if (now - usedAt >= TcpTransport.PATIENCE / 2) {
-      said(now);
+      recordSend(now);
       connection.send(Frames.question());
     }
   }
 
-  /** Whether an answer is missing for too long, or nobody speaks by it. */
+  /** Returns whether an acknowledgement is overdue or the connection has been unused for an election timeout. */
   boolean isSilent(long now) {
     return (unansweredSince != ANSWERED && now - unansweredSince > TcpTransport.PATIENCE)
         || now - usedAt > TcpTransport.PATIENCE;
   }
 
-  /** Whether it has been out of use for longer than any answer is waited for. */
+  /** Returns whether the connection has been unused for so long that no late answer is expected. */
   boolean isAbandoned(long now) {
-    return now - usedAt > LATEST_ANSWER;
+    return now - usedAt > ABANDON_TICKS;
   }
 
   void close() {

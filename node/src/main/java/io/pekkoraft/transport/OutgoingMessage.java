@@ -3,10 +3,10 @@ package io.pekkoraft.transport;
 import io.pekkoraft.layout.Pieces;
 
 /**
- * A message for an actor of another process, with the two parts of its frame.
+ * A message for a remote actor, with its serialized header and body.
  *
- * @param actor its name below {@code /system}
- * @param message what the bytes hold, for who looks on
+ * @param actor the actor's name below {@code /system}
+ * @param message the original object, for inspection and for the fallback to Artery
  */
 @SuppressWarnings("ArrayRecordComponent") // carried, never compared
 public record OutgoingMessage(String actor, Object message, byte[] head, Pieces body) {

@@ -13,16 +13,15 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * Messages that Artery carries. They name their process as their sender, which typed actors do not
- * by themselves, so that the receiver knows who speaks.
+ * Sends and checks messages over Artery. Typed messages have no sender, so these helpers attach a classic sender, from which the receiver learns the sending process.
  */
 final class OverArtery {
   private OverArtery() {}
 
   /**
-   * An actor of another process.
+   * Returns a recipient for a remote actor.
    *
-   * @param path with its address
+   * @param path the actor's path, including the address
    */
   static Transport.Recipient recipient(ActorSystem<?> from, String path) {
     ActorRef remote = Adapter.toClassic(ActorRefResolver.get(from).resolveActorRef(path));
@@ -31,9 +30,9 @@ final class OverArtery {
   }
 
   /**
-   * An actor that hears of such messages only those that their process may say.
+   * Wraps a behaviour so that it drops messages of the given type from unexpected processes.
    *
-   * @param maySay asked with the Artery address of the process
+   * @param maySay tests the sender's Artery address and the message
    */
   static <T, M extends T> Behavior<T> checked(
       Behavior<T> behavior, Class<M> messages, BiPredicate<String, M> maySay) {
@@ -52,7 +51,7 @@ final class OverArtery {
     public Behavior<T> aroundReceive(
         TypedActorContext<M> context, M message, ReceiveTarget<T> target) {
       Address from = Adapter.toClassic(context.asJava()).sender().path().address();
-      boolean isOurs = !from.hasGlobalScope(); // or the TCP transport's, which has asked already
+      boolean isOurs = !from.hasGlobalScope(); // local, or already checked by the TCP transport
       return isOurs || maySay.test(from.toString(), message)
           ? target.apply(context, message)
           : Behaviors.same();

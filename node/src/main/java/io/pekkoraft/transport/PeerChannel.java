@@ -9,14 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What there is between this process and another one for one kind of traffic: mostly one
- * connection, for both directions, whichever end opened it.
+ * Manages the connections to one peer for one kind of traffic. There is normally one bidirectional connection, which either end may have opened.
  *
- * <p>Silence is not trusted: beside a connection that does not answer within an election timeout
- * another one is opened, and takes its place as soon as it answers. What the old one did not carry
- * is lost, as messages may be. If the other one does not answer either, Artery carries the
- * messages. The old one then stays open for a while and is used again if an answer arrives after
- * all, because a network that is only slow lets no new one open in time.
+ * <p>If the connection is silent for an election timeout, a new one is opened to replace it, and undelivered messages are lost. If the new connection fails too, messages go over Artery. The old connection then stays open for eight election timeouts, and is reused if it answers. Otherwise a congested network, on which new connections time out, would be left without direct connections.
  */
 final class PeerChannel {
   private static final Logger LOG = LoggerFactory.getLogger(PeerChannel.class);
@@ -28,10 +23,10 @@ final class PeerChannel {
   private final Traffic traffic;
   private final List<MonitoredConnection> connections = new ArrayList<>(2);
 
-  /** The one of {@link #connections} that messages are sent by. Read by any thread. */
+  /** The active connection, which is used for sending. Read by any thread. */
   private volatile @Nullable MonitoredConnection current;
 
-  /** Whether the other process answers by {@link #current}. Read by any thread. */
+  /** Whether the peer responds on {@link #current}. Read by any thread. */
   private volatile boolean answers;
 
   /** Whether the other end has closed a connection since the process was last reached. */
@@ -43,8 +38,8 @@ final class PeerChannel {
   private @Nullable Attempt attempt;
   private long nextAttempt;
 
-  /** Attempts in a row in which a process was there, but too slow: each gets twice the time. */
-  private int tooSlow;
+  /** Consecutive attempts that connected but timed out in the handshake. Each doubles the timeout. */
+  private int slowHandshakes;
 
   PeerChannel(TcpTransport transport, String process, Traffic traffic) {
     this.transport = transport;
@@ -52,22 +47,22 @@ final class PeerChannel {
     this.traffic = traffic;
   }
 
-  /** Whether it carries messages. On any thread. */
+  /** Returns whether there is an active connection. Thread-safe. */
   boolean isOpen() {
     return current != null;
   }
 
-  /** Whether it is open, and its connection has not been silent for too long. On any thread. */
+  /** Returns whether there is an active connection that is not silent. Thread-safe. */
   boolean answers() {
     return answers;
   }
 
-  /** As {@link Transport#refuses}. On any thread. */
+  /** See {@link Transport#refuses}. Thread-safe. */
   boolean refuses() {
     return refuses;
   }
 
-  /** As {@link Transport#bootId}. On any thread. */
+  /** See {@link Transport#bootId}. Thread-safe. */
   long bootId() {
     MonitoredConnection monitored = current;
     return monitored != null && answers ? monitored.bootId() : 0;
@@ -82,12 +77,12 @@ final class PeerChannel {
     }
   }
 
-  /** Whether nothing hangs on it: neither a connection nor the attempt to open one. */
+  /** Returns whether there is neither a connection nor a connection attempt. */
   boolean isIdle() {
     return connections.isEmpty() && attempt == null;
   }
 
-  /** Sends a message; false if there is no connection, or none for a message so large. */
+  /** Sends a message. Returns false if there is no connection or the message is too large. */
   boolean send(OutgoingMessage outgoing) {
     MonitoredConnection monitored = current;
     if (monitored == null) {
@@ -105,7 +100,7 @@ final class PeerChannel {
     return true;
   }
 
-  /** Sees to it that there will be a connection. */
+  /** Starts connecting unless there is an active connection. */
   void open() {
     if (current == null) {
       connect();
@@ -126,10 +121,10 @@ final class PeerChannel {
     begun.connection = transport.connections().connect(place.host(), place.port(), begun);
   }
 
-  /** From now on it is spoken by this one. */
+  /** Adds a connection and makes it the active one. */
   MonitoredConnection add(Connection connection, long bootId) {
     MonitoredConnection monitored = new MonitoredConnection(connection, bootId, transport.now());
-    removeIf(other -> other.bootId() != bootId); // of a process that is no more
+    removeIf(other -> other.bootId() != bootId); // the peer has restarted
     connections.add(monitored);
     use(monitored);
     return monitored;
@@ -155,13 +150,13 @@ final class PeerChannel {
     }
   }
 
-  /** The other end has closed it, or it broke. */
+  /** Handles a connection that broke or was closed by the peer. */
   void closed(MonitoredConnection monitored) {
     remove(monitored);
     if (connections.isEmpty() && traffic == Traffic.URGENT) {
       wasClosed = true;
       transport.closedBy(process);
-      open(); // it may only have thought this process silent
+      open(); // the peer may be alive and have closed the connection after a timeout
     }
   }
 
@@ -205,12 +200,12 @@ final class PeerChannel {
     }
   }
 
-  /** The other process speaks by this one. */
+  /** Records that the peer has sent data on this connection. */
   void heard(MonitoredConnection monitored) {
     monitored.heard(transport.now());
     useIfSetAside(monitored);
     if (monitored != current && transport.follows(process)) {
-      current = monitored; // both had opened one, and one is enough
+      current = monitored; // both ends opened a connection, so switch to the peer's choice
     }
   }
 
@@ -225,8 +220,8 @@ final class PeerChannel {
       connections.get(i).answer();
     }
     Attempt begun = attempt;
-    if (begun != null && now - begun.since > begun.patience()) {
-      tooSlow = Math.min(tooSlow + (begun.isThere ? 1 : 0), TcpSettings.MOST_DOUBLINGS);
+    if (begun != null && now - begun.since > begun.timeoutTicks()) {
+      slowHandshakes = Math.min(slowHandshakes + (begun.isAccepted ? 1 : 0), TcpSettings.MOST_DOUBLINGS);
       begun.end("no answer in time");
     }
     MonitoredConnection monitored = current;
@@ -252,19 +247,19 @@ final class PeerChannel {
     private final long since = transport.now();
     private @Nullable Connection connection;
     private @Nullable MonitoredConnection monitored;
-    private boolean isThere;
+    private boolean isAccepted;
 
     Attempt(ListenAddress place) {
       this.place = place;
     }
 
-    private int patience() {
-      return isThere ? TcpTransport.PATIENCE << tooSlow : TcpTransport.PATIENCE;
+    private int timeoutTicks() {
+      return isAccepted ? TcpTransport.PATIENCE << slowHandshakes : TcpTransport.PATIENCE;
     }
 
     @Override
     public void answered() {
-      isThere = true;
+      isAccepted = true;
     }
 
     @Override
@@ -307,9 +302,9 @@ final class PeerChannel {
         end(Frames.onlySpoken() + ", there " + welcome.version());
       } else if (connection != null) {
         attempt = null;
-        tooSlow = 0;
+        slowHandshakes = 0;
         connection.useVersion(welcome.version());
-        // One that the other process opened meanwhile stays: it may speak by it.
+        // Keep a connection that the peer opened meanwhile, because the peer may be using it.
         removeSilent();
         monitored = add(connection, welcome.bootId());
       }
@@ -320,8 +315,8 @@ final class PeerChannel {
       if (monitored != null) {
         PeerChannel.this.closed(monitored);
       } else {
-        // The machine of a frozen process accepts connections, and closes them when it is killed.
-        wasClosed |= isThere && attempt == this;
+        // The host of a frozen process accepts connections, and closes them when the process dies.
+        wasClosed |= isAccepted && attempt == this;
         end(reason);
       }
     }

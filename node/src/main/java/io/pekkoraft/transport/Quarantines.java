@@ -82,7 +82,7 @@ final class Quarantines {
 
   private void onEvent(Object event) {
     if (CoordinatedShutdown.get(system).getShutdownReason().isPresent()) {
-      return; // the others quarantine a process that has announced its end
+      return; // peers normally quarantine a process that is shutting down
     }
     if (event instanceof QuarantinedEvent own) {
       add(own.uniqueAddress(), "this process has quarantined %s", "that process");
@@ -120,9 +120,7 @@ final class Quarantines {
   }
 
   /**
-   * Artery also quarantines, without an event, a process that has shut down in order. It then drops
-   * everything for that address except messages to an actor selection. One of those makes it find
-   * the restarted process, which may have no reason to speak first.
+   * Probes for a restarted process. Artery silently quarantines a process that has shut down gracefully, and then drops all messages to its address except those to an actor selection. Such a message lets Artery discover the restarted process, which may never send first.
    */
   void lookForSuccessor(String process) {
     ActorRef<Object> replyTo = listener;
@@ -144,12 +142,12 @@ final class Quarantines {
         && artery.association(address).associationState().isQuarantined();
   }
 
-  /** A new connection to the process is open, so it has restarted or Artery is not needed. */
+  /** Clears a quarantine when a direct connection opens: the process has restarted, or Artery is not needed. */
   synchronized void forget(String process) {
     byProcess.remove(process);
   }
 
-  /** The quarantine between this process and another one, and its remedy; empty if none. */
+  /** Describes the quarantine involving a process and its remedy, or returns an empty string. */
   synchronized String describe(String process) {
     Quarantine known = byProcess.get(process);
     return known != null && lasts(known.peer()) ? known.explanation() : "";

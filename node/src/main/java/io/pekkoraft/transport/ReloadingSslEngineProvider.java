@@ -8,9 +8,9 @@ import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 import scala.Option;
 
 /**
- * Pekko's {@code ConfigSSLEngineProvider}, with the same settings, except that new connections use
- * a key store or trust store that has been replaced. Pekko creates it from {@code
- * pekko.remote.artery.ssl.ssl-engine-provider}, so its name appears in configurations.
+ * Wraps Pekko's {@code ConfigSSLEngineProvider}, so that new connections pick up a replaced key store or trust store. Pekko's {@code RotatingKeysSSLEngineProvider} is not used because it needs different files, RSA keys, and a name that all certificates share.
+ *
+ * <p>Configurations name this class in {@code pekko.remote.artery.ssl.ssl-engine-provider}.
  */
 public final class ReloadingSslEngineProvider implements SSLEngineProvider {
   private final KeyStores stores;

@@ -7,10 +7,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks, before a member starts, whether Artery may compress actor references. Where it does, the
- * first message that reaches a restarting system before the member's actor is there can make all
- * later ones of that sender go to dead letters: the path resolves to an empty reference,
- * compression keeps that one and advertises it to the sender.
+ * Validates Artery's settings before a member starts.
+ *
+ * <p>Compression of actor references must be off. If a message reaches a restarting system before the member's actor exists, its path resolves to an empty reference. Compression can cache and advertise that reference, and all later messages from the sender then go to dead letters.
  */
 public final class RemotingCheck {
   private static final String KEY = "pekko.remote.artery.advanced.compression.actor-refs.max";
@@ -19,24 +18,23 @@ public final class RemotingCheck {
   private static final String LARGE = "pekko.remote.artery.large-message-destinations";
   private static final String MEMBER = "/system/" + MemberActors.NAME_PREFIX;
 
-  /** What a message takes, at most, beside its entries or its part of a snapshot. */
-  private static final int BYTES_BESIDE = 8 << 10;
+  /** The maximum overhead of a message, excluding its entries or snapshot data. */
+  private static final int MESSAGE_OVERHEAD_BYTES = 8 << 10;
 
-  /** What an entry takes, at most, beside its command. */
-  private static final int BYTES_BESIDE_COMMAND = 8;
+  /** The maximum overhead of an entry, excluding its command. */
+  private static final int ENTRY_OVERHEAD_BYTES = 8;
 
-  /** The largest message of a kind: what the setting of this key allows, and what comes with it. */
-  private record Largest(String key, long bytes, long beside) {
+  /** The largest message that a setting allows, as payload size and overhead. */
+  private record Largest(String key, long bytes, long overhead) {
     long sum() {
-      return bytes + beside;
+      return bytes + overhead;
     }
   }
 
   private RemotingCheck() {}
 
   /**
-   * @throws IllegalStateException if the system talks to others and compresses references; says
-   *     what to set
+   * @throws IllegalStateException if remoting is enabled and compresses actor references
    */
   public static void check(ActorSystem<?> system) {
     Config config = system.settings().config();
@@ -55,13 +53,10 @@ public final class RemotingCheck {
   }
 
   /**
-   * Looks whether all that the members of a group send each other is carried: by {@link Transport},
-   * or as it fits into a frame of Artery. A larger message is dropped: a too large entry would be
-   * asked for again and again, and its group commit nothing more.
+   * Checks that the largest messages between members fit the limit of {@link Transport} or a frame of Artery. Larger messages are dropped, so an oversized entry would be retried forever and block all commits.
    *
-   * @param group its name, or null to look before it is known: then a group whose members get large
-   *     frames is enough
-   * @throws IllegalStateException if something may not fit; says what to set
+   * @param group the group's name. If it is null, the large frame size is assumed if any group is configured to use it
+   * @throws IllegalStateException if a message may be too large; names the settings to change
    */
   public static void checkSizes(
       ActorSystem<?> system, NodeSettings settings, @Nullable String group) {
@@ -81,19 +76,19 @@ public final class RemotingCheck {
   }
 
   private static List<Largest> largest(NodeSettings settings) {
-    long besideEntries = BYTES_BESIDE + (long) BYTES_BESIDE_COMMAND * settings.maxAppendEntries();
+    long appendOverhead = MESSAGE_OVERHEAD_BYTES + (long) ENTRY_OVERHEAD_BYTES * settings.maxAppendEntries();
     return List.of(
-        new Largest("max-append-bytes", settings.maxAppendBytes(), besideEntries),
-        new Largest("max-command-bytes", settings.maxCommandBytes(), BYTES_BESIDE),
-        new Largest("snapshot-part-bytes", settings.snapshotPartBytes(), BYTES_BESIDE));
+        new Largest("max-append-bytes", settings.maxAppendBytes(), appendOverhead),
+        new Largest("max-command-bytes", settings.maxCommandBytes(), MESSAGE_OVERHEAD_BYTES),
+        new Largest("snapshot-part-bytes", settings.snapshotPartBytes(), MESSAGE_OVERHEAD_BYTES));
   }
 
-  /** What the largest message may take that members with these settings send each other. */
+  /** Returns the size of the largest message between members with these settings. */
   public static long largestMessageBytes(NodeSettings settings) {
     return largest(settings).stream().mapToLong(Largest::sum).max().orElseThrow();
   }
 
-  /** What Artery lets a message take to the actor at this path, which names no address. */
+  /** Returns Artery's maximum frame size for an actor path, given without an address. */
   public static long frameBytes(Config config, String path) {
     boolean large =
         config.getStringList(LARGE).stream().anyMatch(destination -> covers(destination, path));
@@ -101,8 +96,7 @@ public final class RemotingCheck {
   }
 
   /**
-   * As Artery reads its list: a star is a name, or the end of one, though not of the first; two at
-   * the end are all below.
+   * Matches a path as Artery does. {@code *} matches one path element, or a suffix of any element but the first. A final {@code **} matches all descendants.
    */
   private static boolean covers(String destination, String path) {
     String[] wanted = destination.split("/", -1);
@@ -122,11 +116,11 @@ public final class RemotingCheck {
   }
 
   private static String remedy(long frame, Largest message) {
-    if (frame > message.beside()) {
-      return "it to " + (frame - message.beside());
+    if (frame > message.overhead()) {
+      return "it to " + (frame - message.overhead());
     }
-    long left = frame - BYTES_BESIDE - message.bytes();
-    return "pekko-raft.max-append-entries to " + Math.max(1, left / BYTES_BESIDE_COMMAND);
+    long left = frame - MESSAGE_OVERHEAD_BYTES - message.bytes();
+    return "pekko-raft.max-append-entries to " + Math.max(1, left / ENTRY_OVERHEAD_BYTES);
   }
 
   private static void require(long frame, Largest message, @Nullable String group) {

@@ -4,13 +4,13 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.random.RandomGenerator;
 
-/** 32 random bytes that a process gives to those who may connect to it. */
+/** A random 32-byte token that a peer must present to connect to a process. */
 public final class Secret {
   static final int BYTES = 32;
   private final byte[] bytes;
 
   /**
-   * @throws IllegalArgumentException unless there are {@link #BYTES}
+   * @throws IllegalArgumentException if the length is not {@link #BYTES}
    */
   public Secret(byte[] bytes) {
     if (bytes.length != BYTES) {
@@ -29,7 +29,7 @@ public final class Secret {
     return bytes.clone();
   }
 
-  /** Takes as long for any other secret. */
+  /** Compares in constant time. */
   @Override
   public boolean equals(Object other) {
     return other instanceof Secret that && MessageDigest.isEqual(bytes, that.bytes);
@@ -40,7 +40,7 @@ public final class Secret {
     return Arrays.hashCode(bytes);
   }
 
-  /** Never the bytes. */
+  /** Does not reveal the bytes. */
   @Override
   public String toString() {
     return "Secret";

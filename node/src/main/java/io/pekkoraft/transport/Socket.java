@@ -16,12 +16,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A TCP connection. Each frame has its length before it, as four bytes. Small messages that are
- * sent in one turn of the event loop share a frame, so none waits for another. Used on its
- * channel's event loop alone.
+ * A TCP connection that carries frames with a four-byte length prefix. Small messages sent in the same turn of the event loop share a frame; a message is never delayed to fill a batch. Used only on the channel's event loop.
  */
 final class Socket extends SimpleChannelInboundHandler<ByteBuf> implements Connection {
-  /** A read that fills its buffer is followed by another, which mostly finds nothing. */
+  /** Large enough to be rarely filled, because a full buffer triggers another read that is usually empty. */
   private static final int SMALLEST_READ_BYTES = 32 << 10;
 
   /** A frame that arrives in one read is not copied. */
@@ -30,20 +28,20 @@ final class Socket extends SimpleChannelInboundHandler<ByteBuf> implements Conne
   private final Channel channel;
   private final Listener listener;
   private final FrameReader reader = new FrameReader(this::received);
-  private final boolean isProtected;
-  private Tls.@Nullable End protection;
+  private final boolean usesTls;
+  private Tls.@Nullable End tlsHandler;
   private @Nullable MessageBatch batch;
   private boolean sendsBatches;
   private boolean flushing;
   private boolean closed;
 
   /**
-   * @param isProtected true if there is, or will be, an end of {@link Tls} before it
-   * @param listen called with this connection: who hears of it
+   * @param usesTls true if a {@link Tls} handler is, or will be, ahead of this one in the pipeline
+   * @param listen creates the listener for this connection
    */
-  Socket(Channel channel, boolean isProtected, Function<Connection, Listener> listen) {
+  Socket(Channel channel, boolean usesTls, Function<Connection, Listener> listen) {
     this.channel = channel;
-    this.isProtected = isProtected;
+    this.usesTls = usesTls;
     this.listener = listen.apply(this);
     channel
         .config()
@@ -111,7 +109,7 @@ final class Socket extends SimpleChannelInboundHandler<ByteBuf> implements Conne
   private void flushSoon() {
     if (!flushing) {
       flushing = true;
-      channel.eventLoop().execute(this::flush); // with all that is said meanwhile
+      channel.eventLoop().execute(this::flush); // also covers messages sent until then
     }
   }
 
@@ -144,7 +142,7 @@ final class Socket extends SimpleChannelInboundHandler<ByteBuf> implements Conne
     fail(String.valueOf(cause.getMessage()));
   }
 
-  /** Ends it, and says why. */
+  /** Closes the connection and reports the reason to the listener. */
   void fail(String reason) {
     if (!closed) {
       closed = true;
@@ -155,13 +153,13 @@ final class Socket extends SimpleChannelInboundHandler<ByteBuf> implements Conne
 
   @Override
   public @Nullable String objection(String process) {
-    return protection == null ? null : protection.objection(process);
+    return tlsHandler == null ? null : tlsHandler.objection(process);
   }
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
     listener.answered();
-    if (!isProtected) {
+    if (!usesTls) {
       listener.opened();
     }
   }
@@ -172,7 +170,7 @@ final class Socket extends SimpleChannelInboundHandler<ByteBuf> implements Conne
       Tls.End end = context.pipeline().get(Tls.End.class);
       Throwable refusal = agreed.isSuccess() ? end.refusal() : agreed.cause();
       if (refusal == null) {
-        protection = end;
+        tlsHandler = end;
         listener.opened();
       } else {
         end.tellOfRefusal(refusal);
@@ -200,7 +198,7 @@ final class Socket extends SimpleChannelInboundHandler<ByteBuf> implements Conne
     fail("closed by the other end");
   }
 
-  /** Broken by the network, or the other end does not speak as it should. */
+  /** Handles a network error or a protocol violation by the peer. */
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     fail(String.valueOf(cause.getMessage()));

@@ -20,40 +20,40 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** {@link Connections} by TCP, on one event loop. */
+/** Implements {@link Connections} with TCP sockets on one event loop. */
 public final class Sockets implements Connections {
   private static final Logger LOG = LoggerFactory.getLogger(Sockets.class);
 
   private final EventLoop loop;
   private final Executor blocking;
   private final @Nullable Tls tls;
-  private final int patienceMillis;
+  private final int connectTimeoutMillis;
   private final HostResolver names;
 
   /**
-   * @param blocking where names are looked up
-   * @param names leads to the others
-   * @param tls protects all connections; null if nothing does
-   * @param patienceNanos how long connecting may take
+   * @param blocking the executor for DNS lookups and TLS setup
+   * @param names resolves host names
+   * @param tls null if TLS is disabled
+   * @param connectTimeoutNanos the connect timeout
    */
   public Sockets(
       EventLoop loop,
       Executor blocking,
       HostResolver names,
       @Nullable Tls tls,
-      long patienceNanos) {
+      long connectTimeoutNanos) {
     this.loop = loop;
     this.blocking = blocking;
     this.tls = tls;
-    this.patienceMillis = (int) Math.max(1, TimeUnit.NANOSECONDS.toMillis(patienceNanos));
+    this.connectTimeoutMillis = (int) Math.max(1, TimeUnit.NANOSECONDS.toMillis(connectTimeoutNanos));
     this.names = names;
   }
 
   /**
-   * Takes connections of others.
+   * Accepts incoming connections.
    *
-   * @param bound where they arrive; closed with what is returned
-   * @param listen called for each: who hears of it
+   * @param bound the server socket, which is closed when the returned channel is closed
+   * @param listen creates the listener for each connection
    */
   Channel listen(ServerSocketChannel bound, Function<Connection, Connection.Listener> listen) {
     return new ServerBootstrap()
@@ -68,7 +68,7 @@ public final class Sockets implements Connections {
                   new Socket(channel, false, listen);
                 } else {
                   channel.config().setAutoRead(false);
-                  blocking.execute(() -> protect(channel, tls, listen));
+                  blocking.execute(() -> addTls(channel, tls, listen));
                 }
               }
             })
@@ -76,13 +76,13 @@ public final class Sockets implements Connections {
         .channel();
   }
 
-  private void protect(Channel channel, Tls tls, Function<Connection, Connection.Listener> listen) {
+  private void addTls(Channel channel, Tls tls, Function<Connection, Connection.Listener> listen) {
     InetSocketAddress here = (InetSocketAddress) channel.localAddress();
     Tls.End end;
     try {
       end = tls.server(here.getHostString(), here.getPort());
-    } catch (RuntimeException unfit) {
-      LOG.warn("a connection is refused, as it cannot be protected: {}", unfit.toString());
+    } catch (RuntimeException failure) {
+      LOG.warn("a connection is refused, as it cannot be protected: {}", failure.toString());
       ChannelFuture unused = channel.close();
       return;
     }
@@ -97,7 +97,7 @@ public final class Sockets implements Connections {
   @Override
   public Connection connect(String host, int port, Connection.Listener listener) {
     NioSocketChannel channel = new NioSocketChannel();
-    channel.config().setTcpNoDelay(true).setConnectTimeoutMillis(patienceMillis);
+    channel.config().setTcpNoDelay(true).setConnectTimeoutMillis(connectTimeoutMillis);
     Socket socket = new Socket(channel, tls != null, connection -> listener);
     ChannelFuture unused = loop.register(channel);
     blocking.execute(() -> lookUpAndConnect(host, port, channel, socket));
@@ -115,8 +115,8 @@ public final class Sockets implements Connections {
     if (tls != null) {
       try {
         channel.pipeline().addFirst(tls.client(host, port));
-      } catch (RuntimeException unfit) {
-        loop.execute(() -> socket.fail("no TLS: " + unfit));
+      } catch (RuntimeException failure) {
+        loop.execute(() -> socket.fail("no TLS: " + failure));
         return;
       }
     }

@@ -3,10 +3,9 @@ package io.pekkoraft.transport;
 /**
  * Limits of a {@link TcpTransport}.
  *
- * @param patienceNanos how long an answer, and a connection, may take: an election timeout
- * @param maxWaitingBytes how much may wait for a connection; messages beyond are lost
- * @param mostKnown of how many processes something is remembered, unless more are connected:
- *     clients come and go
+ * @param patienceNanos the timeout for acknowledgements and for connecting; one election timeout
+ * @param maxWaitingBytes the size of a connection's send queue, beyond which messages are dropped
+ * @param mostKnown the number of known processes at which unconnected ones are evicted
  */
 public record TcpSettings(long patienceNanos, long maxWaitingBytes, int mostKnown) {
   static final int MOST_DOUBLINGS = 4;
@@ -17,7 +16,7 @@ public record TcpSettings(long patienceNanos, long maxWaitingBytes, int mostKnow
   }
 
   /**
-   * The longest that both ends take to agree: keys have to be read, and the machine may be busy.
+   * Returns the maximum handshake time, which allows for loading keys on a busy machine.
    */
   long greetingNanos() {
     return patienceNanos << MOST_DOUBLINGS;

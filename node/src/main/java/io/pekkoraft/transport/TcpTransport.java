@@ -15,34 +15,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connections of this process to others. All of it runs on the thread of its {@link
- * Connections}, but for what says otherwise.
+ * Manages the direct connections to other processes. Methods must be called on the thread of its {@link Connections}, unless they are marked as thread-safe.
  *
- * <p>A process is known by its Artery address. Where it listens, and by which secret it lets others
- * in, is learnt over Artery, and from processes that connect.
+ * <p>A process is identified by its Artery address. Its listen address and secret are learnt over Artery, or from its handshake when it connects.
  */
 public final class TcpTransport {
-  /** How long an answer, and a connection, may take: an election timeout, in ticks. */
+  /** The timeout for acknowledgements and for connecting, in ticks. It equals one election timeout. */
   static final int PATIENCE = 8;
 
   private static final Logger LOG = LoggerFactory.getLogger(TcpTransport.class);
 
-  /** Receives what this transport hears, and answers what it does not know. */
+  /** The callbacks through which the transport reports events and discovers peers. */
   public interface Surroundings {
 
-    /** A message for an actor of this process. */
+    /** Delivers a message to a local actor. */
     void deliver(String process, ByteBuffer message);
 
-    /** Nobody knows where that process listens, or it could not be reached there. */
+    /** Requests a process's listen address, because it is unknown or unreachable. */
     void ask(String process);
 
     /** A process has closed its last connection for urgent messages: it may have died. */
     void closedBy(String process);
 
-    /** Names the processes to which there is to be a connection though nobody speaks to them. */
+    /** Visits the processes that must stay connected even without traffic. */
     void forEachKept(Consumer<String> action);
 
-    /** Where a process listens has been learnt, or has changed. */
+    /** A process's listen address has been learnt or has changed. */
     void learnt(String process, ListenAddress place);
 
     /** A connection could not be opened, or was refused. */
@@ -50,27 +48,27 @@ public final class TcpTransport {
       ask(process);
     }
 
-    /** A message is lost. */
+    /** A message was dropped. */
     default void dropped(Transport.Drop why) {}
 
     /** The result of {@link TcpTransport#answers} has changed. */
     default void contactChanged(String process) {}
 
-    /** There is a connection. */
+    /** A connection to the process has become active. */
     default void reached(String process) {}
 
-    /** Nothing is known of a process any more that was not spoken to for long. */
+    /** The transport has evicted an idle process. */
     default void forgotten(String process) {}
   }
 
-  /** Another process, and what leads there. */
+  /** A peer process with its channels and listen address. */
   private static final class Neighbour {
     private final String process;
     private final PeerChannel urgent;
     private final PeerChannel bulk;
     private @Nullable ListenAddress place;
 
-    /** When it was last spoken to, or about. */
+    /** The tick of the last access, used for eviction. */
     private long usedAt;
 
     Neighbour(TcpTransport transport, String process) {
@@ -105,8 +103,8 @@ public final class TcpTransport {
 
   /**
    * @param self Artery address of this process
-   * @param bootId the random number of this start of the process
-   * @param own where it listens
+   * @param bootId the boot id of this process
+   * @param own the listen address of this process
    */
   public TcpTransport(
       Connections connections,
@@ -141,63 +139,60 @@ public final class TcpTransport {
   }
 
   /**
-   * The time, in ticks: while this process stands still it does too, so that nobody is thought
-   * silent for that.
+   * Returns the time in ticks. Ticks stop while this process is paused, so a local pause does not make peers appear silent.
    */
   long now() {
     return now;
   }
 
-  /** Of two processes that both opened a connection, one speaks by that of the other. */
+  /** Returns whether this process adopts the peer's choice of connection if both have opened one. */
   boolean follows(String process) {
     return self.compareTo(process) > 0;
   }
 
-  /** Whether there is a connection. On any thread. */
+  /** Returns whether there is a connection to the process. Thread-safe. */
   boolean isOpen(String process) {
     Neighbour known = neighbours.get(process);
     return known != null && (known.urgent.isOpen() || known.bulk.isOpen());
   }
 
-  /** The processes to which there is a connection. On any thread. */
+  /** Returns the connected processes. Thread-safe. */
   List<String> connected() {
     return neighbours.keySet().stream().filter(this::isOpen).toList();
   }
 
   /**
-   * Whether a process answers on its connection for urgent messages. A restart of that process
-   * always makes the result false for a moment. On any thread.
+   * Returns whether a process responds on its connection for urgent messages. A restart of that process always makes the result false for a moment. Thread-safe.
    */
   public boolean answers(String process) {
     Neighbour known = neighbours.get(process);
     return known != null && known.urgent.answers();
   }
 
-  /** As {@link Transport#refuses}. On any thread. */
+  /** See {@link Transport#refuses}. Thread-safe. */
   boolean refuses(String process) {
     Neighbour known = neighbours.get(process);
     return known != null && known.urgent.refuses();
   }
 
-  /** As {@link Transport#bootId}. On any thread. */
+  /** See {@link Transport#bootId}. Thread-safe. */
   long bootId(String process) {
     Neighbour known = neighbours.get(process);
     return known == null ? 0 : known.urgent.bootId();
   }
 
-  /** Sees to it that there will be a connection for such messages. */
+  /** Starts connecting unless there is a connection for this kind of traffic. */
   void open(String process, Traffic traffic) {
     neighbour(process).channel(traffic).open();
   }
 
-  /** Sends a message; false if there is no connection for it: then Artery has to carry it. */
+  /** Sends a message. Returns false if no connection can carry it, so that the caller must use Artery. */
   public boolean send(String process, OutgoingMessage outgoing) {
     return send(process, Traffic.of(outgoing.message()), outgoing);
   }
 
   /**
-   * While the connection for such messages is not there, they go by the other one: after a cut
-   * Artery may be stuck for long.
+   * Falls back to the connection for the other kind of traffic, because Artery may be stalled for a long time after a network partition.
    */
   boolean send(String process, Traffic traffic, OutgoingMessage outgoing) {
     Neighbour neighbour = neighbour(process);
@@ -239,7 +234,7 @@ public final class TcpTransport {
     surroundings.forEachKept(this::keep);
   }
 
-  /** Else the first that is said after a cut would go by Artery, which may be stuck for long. */
+  /** Connects in advance, so that the first message after a network partition does not depend on Artery, which may be stalled. */
   private void keep(String process) {
     Neighbour neighbour = neighbour(process);
     neighbour.urgent.open();
@@ -256,14 +251,14 @@ public final class TcpTransport {
             });
   }
 
-  /** Ends all connections; none is opened any more. */
+  /** Closes all connections, and prevents new ones. */
   void close() {
     closed = true;
     forEachChannel(PeerChannel::close);
     List.copyOf(notAdmitted).forEach(IncomingConnection::reject);
   }
 
-  // --- where others are
+  // --- listen addresses
 
   @Nullable ListenAddress place(String process) {
     if (closed) {
@@ -276,7 +271,7 @@ public final class TcpTransport {
     return place;
   }
 
-  /** A process has said where it listens. */
+  /** Records a process's listen address. */
   public void learn(String process, ListenAddress place) {
     Neighbour neighbour = neighbour(process);
     if (!place.equals(neighbour.place)) {
@@ -304,13 +299,13 @@ public final class TcpTransport {
     surroundings.reached(process);
   }
 
-  // --- what is said
+  // --- frames
 
   byte[] hello(String process, Traffic traffic, Secret secret) {
     return Frames.write(new Hello(Frames.VERSION, self, bootId, process, traffic, secret, own));
   }
 
-  /** A frame has arrived that is no greeting and no answer. */
+  /** Handles a received frame other than a handshake or an acknowledgement. */
   void deliver(String process, ByteBuffer frame) {
     byte type = frame.get(frame.position());
     try {
@@ -327,9 +322,9 @@ public final class TcpTransport {
     }
   }
 
-  // --- who connects
+  // --- incoming connections
 
-  /** Another process has connected; it has to say who it is. */
+  /** Returns the listener for an incoming connection, which first awaits the peer's handshake. */
   public Connection.Listener accept(Connection connection) {
     IncomingConnection incoming = new IncomingConnection(connection);
     notAdmitted.add(incoming);
@@ -359,7 +354,7 @@ public final class TcpTransport {
 
     @Override
     public void opened() {
-      // It speaks first.
+      // The connecting process begins the handshake.
     }
 
     @Override
@@ -405,7 +400,7 @@ public final class TcpTransport {
     }
   }
 
-  /** Null if the connection is admitted. */
+  /** Returns the reason for rejecting the connection, or null to accept it. */
   private @Nullable String whyRefused(Hello hello, Connection connection) {
     if (!hello.to().equals(self)) {
       return "this is " + self + ", not " + hello.to();

@@ -3,8 +3,7 @@ package io.pekkoraft.transport;
 import io.pekkoraft.message.Carried;
 
 /**
- * What a connection is for. Two processes have one of each, so that what keeps a leader in office
- * never waits behind entries and snapshots.
+ * The kinds of traffic. Each has its own connection between two processes, so that heartbeats and votes never queue behind entries and snapshots.
  */
 enum Traffic {
   /** Heartbeats, votes, acknowledgements, leases: small, and worthless when late. */

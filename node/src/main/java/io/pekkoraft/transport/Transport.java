@@ -13,21 +13,20 @@ import org.apache.pekko.actor.typed.Props;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries what pekko-raft itself says to other processes. Messages may be lost, come twice, and
- * overtake each other; nothing waits. Safe to use from any thread.
+ * Sends pekko-raft's own messages to other processes. Messages may be lost, duplicated or reordered. Sending never blocks. Thread-safe.
  */
 public interface Transport {
 
-  /** The largest message that is carried whatever carries it. */
+  /** The maximum message size that both direct connections and Artery support. */
   int MAX_BYTES = Part.MAX_MESSAGE_BYTES;
 
   /** Why a message was dropped here. */
   enum Drop {
-    /** Too much waits for the connection already. */
+    /** The connection's send queue is full. */
     TOO_MUCH_WAITS,
-    /** It cannot be read. */
+    /** The message cannot be decoded. */
     MALFORMED,
-    /** Another process than its sender's has said it. */
+    /** The message did not come from the process of the sender that it names. */
     OTHER_PROCESS
   }
 
@@ -37,57 +36,49 @@ public interface Transport {
   }
 
   /**
-   * Begins to listen for other processes, before anybody speaks to them. Does nothing if it does
-   * already. Blocks.
+   * Starts listening for other processes, if not listening yet. Call this before sending messages. Blocks.
    *
-   * @param directory where it is remembered who listens where; null if nowhere
-   * @throws IllegalStateException if it cannot listen as it is configured; names the key
+   * @param directory stores the listen addresses; null if they are not stored
+   * @throws IllegalStateException if listening fails; the message names the setting
    */
   static void open(ActorSystem<?> system, @Nullable Storage directory) {
     TransportExtension.ID.apply(system).open(directory);
   }
 
   /**
-   * An actor of another process, to be kept by who speaks to it often.
+   * Returns a recipient for a remote actor. Callers that send often should cache it.
    *
    * @param process Artery address of its actor system, as {@code pekko://system@host:port}
    * @param actor its name below {@code /system}
-   * @throws IllegalArgumentException if {@code process} is no address
+   * @throws IllegalArgumentException if {@code process} is not a valid address
    */
   Recipient recipient(String process, String actor);
 
   /**
-   * Starts an actor that hears what other processes tell the one of this name below {@code
-   * /system}.
+   * Starts an actor below {@code /system}, and registers it to receive remote messages.
    *
-   * @param messages what it may be told; what it tells itself may be anything else
-   * @param speaker who may say it: a message of any other process is dropped, whatever brings it
+   * @param messages the type of its remote messages; local messages may have other types
+   * @param speaker identifies each message's expected process; messages from other processes are dropped
    */
   <T, M extends T> ActorRef<T> start(
       Behavior<T> behavior, String name, Props props, Class<M> messages, Speaker<M> speaker);
 
-  /** Knows from which process a message has to come. */
+  /** Determines the process from which a message must come. */
   interface Speaker<M> {
 
-    /**
-     * Called by any thread.
-     *
-     * @return Artery address of the process that the sender named in the message is; null if none
-     *     may say it
-     */
+    /** Returns the Artery address of the sender that the message names, or null to reject the message. Called by any thread. */
     @Nullable String of(M message);
 
-    /** This process has said it instead: the message is dropped. Called by any thread. */
+    /** Called, by any thread, when a message is dropped because it came from the wrong process. */
     default void saidBy(String process, M message) {}
   }
 
   /**
-   * Keeps connections to some processes, whether anybody speaks to them or not, and tells when one
-   * of them has closed its own, as happens when it dies.
+   * Keeps connections to some processes even without traffic, and reports when a process closes its connection, for example because it died.
    *
-   * @param processes asked again and again for their addresses; may name this one
+   * @param processes polled for the Artery addresses, which may include the local one
    * @param closed called with the address; must not block
-   * @return ends that
+   * @return an action that ends the watch
    */
   default Runnable watch(
       Supplier<? extends Collection<String>> processes, Consumer<String> closed) {
@@ -95,7 +86,7 @@ public interface Transport {
   }
 
   /**
-   * As {@link #watch(Supplier, Consumer)}.
+   * Like {@link #watch(Supplier, Consumer)}, with a callback for changes in reachability.
    *
    * @param contactChanged called when {@link #answers} has changed for one of the processes; must
    *     not block
@@ -106,24 +97,22 @@ public interface Transport {
       Runnable contactChanged);
 
   /**
-   * Whether the process at this Artery address has a connection, and has not been silent on it for
-   * an election timeout. The transport asks it even if nobody else has anything to say.
+   * Returns whether the process at this Artery address is connected and has responded within an election timeout. The transport pings idle connections.
    */
   boolean answers(String process);
 
   /**
-   * The random number of the start of the process at this Artery address, or 0 unless that process
+   * Returns the boot id of the process at this Artery address, or 0 unless that process
    * {@link #answers}.
    */
   long bootId(String process);
 
   /**
-   * Whether the process at this Artery address has closed its connection, and its machine has
-   * refused a later one. That is what a crash looks like, and never a freeze or lost packets.
+   * Returns whether the process at this Artery address has closed its connection, and its host has refused a new one. This indicates a crash; a pause or packet loss never causes it.
    */
   boolean refuses(String process);
 
-  /** Whether there is a connection to the process at this Artery address: Artery is not needed. */
+  /** Returns whether there is a direct connection to the process at this Artery address. */
   boolean isConnected(String process);
 
   /** Whether direct connections are in use. Otherwise Artery carries everything. */
@@ -144,7 +133,7 @@ public interface Transport {
    */
   double certificateSecondsLeft();
 
-  /** What carries messages to the process at this Artery address, and why, for people. */
+  /** Returns a human-readable explanation of how messages reach the process at this Artery address. */
   String describe(String process);
 
   /**
@@ -154,8 +143,7 @@ public interface Transport {
   String describeQuarantine(String process);
 
   /**
-   * Pekko Cluster has downed the process with this UID, and will quarantine it when it removes it.
-   * That is no fault, so it is not logged.
+   * Suppresses the warning about the quarantine of a downed process, which Pekko Cluster imposes when it removes the process.
    */
   void expectQuarantine(long uid);
 

@@ -38,18 +38,16 @@ import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link Transport} of an actor system: its own TCP connections, and Artery while there is
- * none.
+ * The {@link Transport} of an actor system. It uses direct TCP connections, and falls back to Artery for processes that are not connected.
  */
 final class TransportExtension implements Transport, Extension {
   static final Id ID = new Id();
 
-  /** So many election timeouts may pass until a process that starts is connected. */
+  /** The number of election timeouts that a starting process may take to become connected. */
   private static final int TOLERATED = 20;
 
-  private static final int MOST_KNOWN = 1_000;
+  private static final int MAX_KNOWN_PROCESSES = 1_000;
 
-  /** Makes one for each actor system. */
   static final class Id extends ExtensionId<TransportExtension> {
     @Override
     public TransportExtension createExtension(ActorSystem<?> system) {
@@ -64,17 +62,17 @@ final class TransportExtension implements Transport, Extension {
   private final Watchers watchers = new Watchers();
   private final Address own;
   private final Duration tolerated;
-  private final ConnectionProblems obstacles;
+  private final ConnectionProblems problems;
   private final Quarantines quarantines;
 
-  /** Of messages that go in parts over Artery. */
+  /** Generates the ids of messages that are split for Artery. */
   private final AtomicLong numbers;
 
   private volatile @Nullable Opened opened;
   private volatile @Nullable CertificateExpiry expiry;
 
   /**
-   * @param tcp null if Artery carries all
+   * @param tcp null if only Artery is used
    */
   private record Opened(@Nullable TcpTransport tcp) {}
 
@@ -85,12 +83,12 @@ final class TransportExtension implements Transport, Extension {
     own = ((ExtendedActorSystem) Adapter.toClassic(system)).provider().getDefaultAddress();
     Duration patience = system.settings().config().getDuration("pekko-raft.election-timeout");
     tolerated = patience.multipliedBy(TOLERATED);
-    obstacles = new ConnectionProblems(world::monotonicNanos, tolerated.toNanos());
+    problems = new ConnectionProblems(world::monotonicNanos, tolerated.toNanos());
     quarantines = new Quarantines(system);
     numbers = new AtomicLong(world.newBootId());
   }
 
-  // --- the beginning and the end
+  // --- start and shutdown
 
   private @Nullable TcpTransport tcp() {
     Opened present = opened;
@@ -123,13 +121,13 @@ final class TransportExtension implements Transport, Extension {
       present = new Opened(isWanted ? open(config, directory, engines) : null);
       opened = present;
       if (own.host().isDefined() && !isWanted) {
-        tellThatItIsOff();
+        answerThatTcpIsDisabled();
       }
     }
     return present.tcp();
   }
 
-  private void tellThatItIsOff() {
+  private void answerThatTcpIsDisabled() {
     ActorRef<Object> unused =
         start(
             ListenAddressActor.create(
@@ -146,7 +144,7 @@ final class TransportExtension implements Transport, Extension {
   private TcpTransport open(
       Config config, @Nullable Storage directory, @Nullable SSLEngineProvider engines) {
     TcpSettings settings =
-        new TcpSettings(config.getDuration("election-timeout").toNanos(), 64 << 20, MOST_KNOWN);
+        new TcpSettings(config.getDuration("election-timeout").toNanos(), 64 << 20, MAX_KNOWN_PROCESSES);
     Executor blocking =
         system
             .dispatchers()
@@ -159,10 +157,10 @@ final class TransportExtension implements Transport, Extension {
   }
 
   private TcpTransport open(
-      ConnectionsSetup given, TcpSettings settings, ListenAddressFile memory) {
+      ConnectionsSetup given, TcpSettings settings, ListenAddressFile addressFile) {
     ListenAddress place =
         new ListenAddress(own.getHost().orElseThrow(), given.port(), Secret.random(world.random()));
-    TcpTransport tcp = open(given.connections(), settings, place, memory);
+    TcpTransport tcp = open(given.connections(), settings, place, addressFile);
     given.listen(tcp::accept);
     return tcp;
   }
@@ -171,9 +169,9 @@ final class TransportExtension implements Transport, Extension {
       Config config,
       TcpSettings settings,
       Executor blocking,
-      ListenAddressFile memory,
+      ListenAddressFile addressFile,
       @Nullable SSLEngineProvider engines) {
-    ListenAddress before = memory.here();
+    ListenAddress before = addressFile.here();
     Listening listening =
         Listening.of(config.getConfig("lane"), own.getHost().orElseThrow(), arteryBindHost());
     ServerSocketChannel bound = listening.bind(before);
@@ -182,23 +180,23 @@ final class TransportExtension implements Transport, Extension {
             listening.host(),
             listening.announced(bound),
             before == null ? Secret.random(world.random()) : before.secret());
-    memory.keepHere(place);
+    addressFile.keepHere(place);
 
     long patience = settings.patienceNanos();
     Loop loop = Loop.of(Adapter.toClassic(system).eventStream());
     Tls tls = engines == null ? null : new Tls(engines, blocking, settings.greetingNanos());
     Sockets sockets =
         new Sockets(loop.thread(), blocking, HostResolver.ofThisMachine(patience), tls, patience);
-    TcpTransport tcp = open(sockets, settings, place, memory);
+    TcpTransport tcp = open(sockets, settings, place, addressFile);
     Channel server = sockets.listen(bound, tcp::accept);
-    // Before the system is said to have ended: who starts it again wants the same port.
+    // Close before termination is reported, so that a restarted system can bind the same port.
     Adapter.toClassic(system)
         .registerOnTermination(
             () -> {
               sockets.execute(tcp::close);
               boolean unused = server.close().awaitUninterruptibly(patience, TimeUnit.NANOSECONDS);
               loop.release();
-              memory.close();
+              addressFile.close();
             });
     return tcp;
   }
@@ -207,12 +205,12 @@ final class TransportExtension implements Transport, Extension {
       Connections connections,
       TcpSettings settings,
       ListenAddress place,
-      ListenAddressFile memory) {
-    Around around = new Around(memory);
+      ListenAddressFile addressFile) {
+    TcpCallbacks callbacks = new TcpCallbacks(addressFile);
     TcpTransport tcp =
-        new TcpTransport(connections, settings, around, own.toString(), world.newBootId(), place);
-    connections.execute(() -> memory.others().forEach(tcp::learn));
-    around.places =
+        new TcpTransport(connections, settings, callbacks, own.toString(), world.newBootId(), place);
+    connections.execute(() -> addressFile.others().forEach(tcp::learn));
+    callbacks.addressActor =
         start(
             ListenAddressActor.create(
                 new ListenAddressStatement(own.toString(), place, true),
@@ -230,9 +228,9 @@ final class TransportExtension implements Transport, Extension {
     String process = statement.process();
     ListenAddress place = statement.place();
     if (place == null) {
-      obstacles.off(process);
+      problems.off(process);
     } else {
-      obstacles.answered(process);
+      problems.answered(process);
       tcp.connections().execute(() -> tcp.learn(process, place));
     }
   }
@@ -246,13 +244,13 @@ final class TransportExtension implements Transport, Extension {
         .Hostname();
   }
 
-  private final class Around implements TcpTransport.Surroundings {
+  private final class TcpCallbacks implements TcpTransport.Surroundings {
     private final String self = own.toString();
-    private final ListenAddressFile memory;
-    private volatile @Nullable ActorRef<Object> places;
+    private final ListenAddressFile addressFile;
+    private volatile @Nullable ActorRef<Object> addressActor;
 
-    Around(ListenAddressFile memory) {
-      this.memory = memory;
+    TcpCallbacks(ListenAddressFile addressFile) {
+      this.addressFile = addressFile;
     }
 
     @Override
@@ -267,7 +265,7 @@ final class TransportExtension implements Transport, Extension {
 
     @Override
     public void ask(String process) {
-      ActorRef<Object> actor = places;
+      ActorRef<Object> actor = addressActor;
       if (actor != null) {
         actor.tell(new ListenAddressActor.Ask(process));
       }
@@ -295,25 +293,25 @@ final class TransportExtension implements Transport, Extension {
 
     @Override
     public void learnt(String process, ListenAddress place) {
-      memory.keep(process, place);
+      addressFile.keep(process, place);
     }
 
     @Override
     public void unreachable(String process, String reason) {
       quarantines.lookForSuccessor(process);
-      obstacles.failed(process, reason);
+      problems.failed(process, reason);
       ask(process);
     }
 
     @Override
     public void reached(String process) {
       quarantines.forget(process);
-      obstacles.overcome(process);
+      problems.overcome(process);
     }
 
     @Override
     public void forgotten(String process) {
-      obstacles.overcome(process);
+      problems.overcome(process);
     }
   }
 
@@ -395,12 +393,12 @@ final class TransportExtension implements Transport, Extension {
     if (process.equals(own.toString())) {
       return "this process";
     }
-    String obstacle = obstacles.describe(process);
+    String problem = problems.describe(process);
     return isConnected(process)
         ? "a connection"
         : tcp() == null
             ? "Artery: pekko-raft.lane.enabled is off"
-            : "Artery: " + (obstacle.isEmpty() ? "there is no connection now" : obstacle);
+            : "Artery: " + (problem.isEmpty() ? "there is no connection now" : problem);
   }
 
   @Override
@@ -438,7 +436,7 @@ final class TransportExtension implements Transport, Extension {
         numbers::incrementAndGet);
   }
 
-  /** Reached over TCP if there is a connection, else by Artery. */
+  /** A remote actor that is reached over a direct connection if possible, otherwise over Artery. */
   private final class RemoteActor implements Recipient {
     private final TcpTransport tcp;
     private final String process;

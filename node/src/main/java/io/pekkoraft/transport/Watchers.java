@@ -13,13 +13,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Those who have called {@link Transport#watch}. Any thread may add one; the transport's thread
- * does the rest.
+ * The registrations made with {@link Transport#watch}. Any thread may add or remove one, but only the transport's thread iterates over them.
  */
 final class Watchers {
   /**
-   * A tick asks this many watchers for their processes, so that its cost does not grow with the
-   * groups.
+   * The number of watchers polled per tick, so that a tick's cost does not grow with the number of groups.
    */
   static final int ASKED_AT_ONCE = 16;
 
@@ -31,13 +29,13 @@ final class Watchers {
   private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
   private Iterator<Watcher> round = Collections.emptyIterator();
 
-  /** The processes that were named in the present round of asking. */
+  /** The processes reported in the current polling round. */
   private final Set<String> named = new HashSet<>();
 
-  /** Those that were named in the present round or the one before. */
+  /** The processes reported in the current or the previous round. */
   private final Set<String> kept = new TreeSet<>();
 
-  /** Returns what removes the watcher again. */
+  /** Returns an action that removes the watcher. */
   Runnable add(Watcher watcher) {
     watchers.add(watcher);
     return () -> watchers.remove(watcher);
@@ -52,8 +50,7 @@ final class Watchers {
   }
 
   /**
-   * Names each watched process at least once. With many watchers, a change shows only after some
-   * calls.
+   * Visits each watched process at least once. With many watchers, a change may take several calls to appear.
    */
   void forEachProcess(Consumer<String> action) {
     if (!round.hasNext()) {

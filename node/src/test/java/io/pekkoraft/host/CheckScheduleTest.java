@@ -6,7 +6,7 @@ import io.pekkoraft.machine.CheckedState;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** How often a state that changes all the time is checked. */
+/** Tests how often a continuously changing state is checked. */
 class CheckScheduleTest {
   private static final long MILLI = 1_000_000;
 
@@ -15,7 +15,7 @@ class CheckScheduleTest {
 
   @ParameterizedTest
   @CsvSource({"0, 600", "10, 61", "100, 13", "500, 13", "3000, 2"})
-  void checks_come_within_a_minute_unless_commands_would_wait_long(long millis, int inTenMinutes) {
+  void checks_run_at_least_once_a_minute_unless_they_are_slow(long millis, int inTenMinutes) {
     CheckedState state =
         new CheckedState() {
           @Override

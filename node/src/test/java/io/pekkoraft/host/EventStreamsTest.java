@@ -19,7 +19,7 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/** Streams and actors that hear of a member are released, and cannot use up its memory. */
+/** Tests that event subscriptions are released and use bounded memory. */
 class EventStreamsTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final NodeId A = NodeId.of("a");
@@ -39,7 +39,7 @@ class EventStreamsTest {
   }
 
   @Test
-  void an_actor_hears_the_state_and_the_changes_until_it_stops() {
+  void an_actor_receives_the_current_state_and_later_events_until_it_stops() {
     listeners.leaderKnown(A, 1);
     var unused = EventStreams.subscribe(KIT.system(), listeners, probe.ref());
     listeners.leaderKnown(A, 2);
@@ -83,7 +83,7 @@ class EventStreamsTest {
   }
 
   @Test
-  void a_consumer_that_takes_nothing_fails_and_is_released() {
+  void a_stalled_consumer_fails_and_is_unsubscribed() {
     CompletionStage<Done> stuck =
         EventStreams.source(listeners).runWith(Sink.never(), KIT.system());
     for (int term = 1; term <= 2 * EventStreams.BUFFER; term++) {

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** A member whose actor does not answer. */
+/** Tests the health of a member whose actor does not answer. */
 class LastStatusTest {
   private long seconds;
   private boolean ended;
@@ -39,8 +39,8 @@ class LastStatusTest {
   }
 
   @Test
-  void a_busy_member_is_not_ready_and_only_after_long_in_need_of_a_new_start() {
-    seconds = 1_000; // nobody has asked for long
+  void an_unresponsive_member_is_not_ready_and_counts_as_failed_after_30_seconds() {
+    seconds = 1_000; // time without a status request does not count
     assertThat(health().ready()).isFalse();
     assertThat(health().alive()).isTrue();
     seconds += 29;

@@ -20,7 +20,7 @@ class ListenersTest {
   private static final NodeId A = NodeId.of("a");
   private static final NodeId B = NodeId.of("b");
 
-  /** Each is a thread that has yet to be given a processor. */
+  /** The tasks submitted to the executor that have not run yet. */
   private final Deque<Runnable> threads = new ArrayDeque<>();
 
   private final Listeners listeners = new Listeners(threads::add);
@@ -33,7 +33,7 @@ class ListenersTest {
   }
 
   @Test
-  void a_listener_is_told_by_one_thread_at_a_time_all_in_order() {
+  void a_listener_receives_events_in_order_on_one_thread_at_a_time() {
     Runnable unused = listeners.add(heard::add);
     listeners.leaderKnown(A, 1);
     listeners.roleChanged(Role.FOLLOWER, Role.PRE_CANDIDATE, 1, "");
@@ -46,7 +46,7 @@ class ListenersTest {
   }
 
   @Test
-  void who_listens_later_is_told_first_how_things_are() {
+  void a_late_listener_first_receives_the_current_state() {
     Leadership leadership = new Leadership(3, 0, false, 1, 0);
     listeners.leaderKnown(B, 2);
     listeners.leaderKnown(A, 3);
@@ -65,7 +65,7 @@ class ListenersTest {
   }
 
   @Test
-  void a_follower_that_looked_for_another_leader_and_hears_the_same_one_says_so() {
+  void losing_and_finding_the_same_leader_publishes_both_changes() {
     listeners.leaderKnown(A, 1);
     Runnable unused = listeners.add(heard::add);
     listeners.roleChanged(Role.FOLLOWER, Role.PRE_CANDIDATE, 1, "");
@@ -79,7 +79,7 @@ class ListenersTest {
   }
 
   @Test
-  void one_that_throws_or_never_returns_keeps_nothing_from_the_others() {
+  void a_listener_that_throws_or_hangs_does_not_affect_the_others() {
     Runnable unusedThrowing =
         listeners.add(
             event -> {

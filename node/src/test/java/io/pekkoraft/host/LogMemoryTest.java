@@ -20,7 +20,7 @@ class LogMemoryTest {
   }
 
   @Test
-  void a_log_may_take_what_the_others_leave_and_an_equal_part_in_any_case() {
+  void a_log_may_use_all_free_memory_and_is_guaranteed_an_equal_share() {
     LogMemory memory = new LogMemory(1000);
     LogMemory.Share one = memory.open();
     LogMemory.Share other = memory.open();
@@ -34,7 +34,7 @@ class LogMemoryTest {
   }
 
   @Test
-  void a_member_that_has_ended_leaves_its_part_to_the_others() {
+  void a_stopped_member_releases_its_share() {
     LogMemory memory = new LogMemory(1000);
     LogMemory.Share stays = memory.open();
     LogMemory.Share ends = memory.open();
@@ -47,7 +47,7 @@ class LogMemoryTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 32 << 20, 1L << 40})
-  void by_default_eight_groups_have_all_of_their_own_limit_whatever_the_others_take(long own) {
+  void the_default_total_guarantees_eight_groups_their_full_limit(long own) {
     LogMemory memory = LogMemory.from(config("retained-log-bytes = " + own));
     List<LogMemory.Share> shares = Stream.generate(memory::open).limit(8).toList();
     for (LogMemory.Share share : shares) {

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** For tests of a group of one member in a real actor system, on the write-ahead journal. */
+/** Base class for tests of a single-member group with a real actor system and write-ahead log. */
 abstract class LoneMember {
   static final Duration TIMEOUT = Duration.ofMinutes(1);
 
@@ -78,8 +78,7 @@ abstract class LoneMember {
   }
 
   /**
-   * The real time, except where the member measures its state machine. There a pause of a busy
-   * machine would count as slowness, and move a quick state machine to its own thread for good.
+   * Returns the real time, except when the member times its state machine. Otherwise a pause on a busy host could permanently move a quick state machine to its own thread.
    */
   private long nanos() {
     boolean measuresApplying =
@@ -156,7 +155,7 @@ abstract class LoneMember {
     return group.propose(command, TIMEOUT).toCompletableFuture().join();
   }
 
-  /** Adds up. */
+  /** A state machine that sums the lengths of its commands. */
   static class Sum implements StateMachine {
     long sum;
 

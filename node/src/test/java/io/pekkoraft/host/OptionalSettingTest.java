@@ -19,7 +19,7 @@ class OptionalSettingTest {
     "autopilot.replace-after, no",
     "autopilot.remove-after, null"
   })
-  void another_word_for_off_is_refused_with_the_right_one(String key, String word) {
+  void a_synonym_of_off_is_rejected_with_advice_to_write_off(String key, String word) {
     Config config =
         ConfigFactory.parseString("pekko-raft." + key + " = " + word)
             .withFallback(ConfigFactory.defaultReference());

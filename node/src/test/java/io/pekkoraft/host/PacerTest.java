@@ -35,7 +35,7 @@ class PacerTest {
   }
 
   @Test
-  void a_few_members_never_wait() {
+  void a_process_with_few_members_is_not_paced() {
     assertThat(members(Pacer.FEW_MEMBERS)).allMatch(Turn::take);
     assertThat(timers).isEmpty();
   }
@@ -57,7 +57,7 @@ class PacerTest {
   }
 
   @Test
-  void the_pauses_follow_the_load_up_to_a_limit() {
+  void pauses_grow_with_the_load_up_to_a_limit() {
     members(100).forEach(Turn::take);
 
     endPause(50);
@@ -68,7 +68,7 @@ class PacerTest {
   }
 
   @Test
-  void one_of_many_members_does_not_wait_while_the_others_need_no_turn() {
+  void a_member_does_not_wait_when_the_queue_is_idle() {
     Turn turn = members(100).get(0);
     assertThat(turn.take()).isTrue();
 

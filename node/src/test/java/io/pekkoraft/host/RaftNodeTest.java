@@ -47,11 +47,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a member does through its API, in a real actor system. */
+/** Tests a member through its API, in a real actor system. */
 @Tag("slow")
 class RaftNodeTest extends LoneMember {
-  /** Can be asked for the sum; or for the impossible. */
-  private static final class AskedSum extends Sum {
+  /** Answers queries with the sum, and throws on an empty query. */
+  private static final class QueryableSum extends Sum {
     @Override
     public byte[] query(byte[] query) {
       if (query.length == 0) {
@@ -99,7 +99,7 @@ class RaftNodeTest extends LoneMember {
   }
 
   @Test
-  void a_captured_state_is_written_by_no_thread_that_state_machines_need() throws Exception {
+  void writing_a_captured_state_does_not_occupy_a_state_machine_thread() throws Exception {
     CountDownLatch begun = new CountDownLatch(1);
     CountDownLatch applied = new CountDownLatch(1);
     Sum slowToWrite =
@@ -125,8 +125,8 @@ class RaftNodeTest extends LoneMember {
   }
 
   @Test
-  void reads_see_what_was_answered_before_and_cost_no_entry() {
-    RaftGroup group = led(node(new AskedSum()));
+  void reads_see_confirmed_writes_and_append_no_entry() {
+    RaftGroup group = led(node(new QueryableSum()));
     for (int i = 1; i <= 10; i++) {
       Outcome outcome = propose(group, new byte[3]);
       long index = ((Outcome.Committed) outcome).index();
@@ -146,8 +146,8 @@ class RaftNodeTest extends LoneMember {
   }
 
   @Test
-  void a_query_that_throws_refuses_that_read_alone() {
-    RaftGroup group = led(node(new AskedSum()));
+  void a_query_that_throws_fails_only_that_read() {
+    RaftGroup group = led(node(new QueryableSum()));
     assertThat(read(group, new byte[0], ReadConsistency.linearizable()))
         .isEqualTo(
             new ReadOutcome.Refused(
@@ -160,7 +160,7 @@ class RaftNodeTest extends LoneMember {
   }
 
   @Test
-  void a_state_machine_without_queries_goes_on_and_says_what_a_read_would_need() {
+  void a_state_machine_without_queries_rejects_reads_with_advice_and_keeps_running() {
     RaftGroup group = led(node(new Sum()));
     assertThat(read(group, new byte[1], ReadConsistency.linearizable()).toString())
         .contains("Rejected", "LoneMember$Sum answers no reads: implement StateMachine.query");
@@ -168,8 +168,8 @@ class RaftNodeTest extends LoneMember {
   }
 
   @Test
-  void a_read_ends_by_its_deadline() {
-    RaftGroup group = led(node(new AskedSum()));
+  void a_read_times_out_at_its_deadline() {
+    RaftGroup group = led(node(new QueryableSum()));
     Duration soon = Duration.ofMillis(50);
     assertThat(
             group
@@ -194,7 +194,7 @@ class RaftNodeTest extends LoneMember {
   }
 
   @Test
-  void a_full_log_becomes_a_snapshot_and_is_cut() {
+  void a_full_log_is_compacted_after_a_snapshot() {
     RaftGroup group = led(node(new Sum()));
     RaftStatus status;
     do {
@@ -206,15 +206,15 @@ class RaftNodeTest extends LoneMember {
     assertThat(propose(group, new byte[1])).isInstanceOf(Outcome.Committed.class);
   }
 
-  /** Captures its sum, and writes it only once more was applied. */
+  /** Captures its sum, and delays writing it until the test opens the latch. */
   private static final class Capturing extends Sum {
-    private final CountDownLatch goesOn = new CountDownLatch(1);
+    private final CountDownLatch mayWrite = new CountDownLatch(1);
 
     @Override
     public CapturedState capture() {
       long then = super.sum;
       return out -> {
-        awaitUninterruptibly(goesOn);
+        awaitUninterruptibly(mayWrite);
         new DataOutputStream(out).writeLong(then);
       };
     }
@@ -229,13 +229,13 @@ class RaftNodeTest extends LoneMember {
       assertThat(propose(group, command)).isInstanceOf(Outcome.Committed.class);
     }
     assertThat(group.status().toCompletableFuture().join().snapshotIndex()).isZero();
-    machine.goesOn.countDown();
+    machine.mayWrite.countDown();
     while (group.status().toCompletableFuture().join().snapshotIndex() == 0) {
       assertThat(propose(group, command)).isInstanceOf(Outcome.Committed.class);
     }
   }
 
-  /** What a state machine has committed outlives it. */
+  /** Holds the committed state across restarts of the state machine. */
   private static final class Database {
     private long sum;
     private byte @Nullable [] place;
@@ -272,7 +272,7 @@ class RaftNodeTest extends LoneMember {
   }
 
   @Test
-  void a_state_in_a_database_is_applied_from_its_last_commit_on_and_costs_no_snapshot()
+  void a_durable_state_resumes_from_its_last_commit_without_snapshot_files()
       throws IOException {
     Database database = new Database();
     RaftGroup group = led(node(new StoredSum(database)));
@@ -335,9 +335,9 @@ class RaftNodeTest extends LoneMember {
     assertThat(database.sum).isEqualTo(sum);
   }
 
-  /** A snapshot of an entry more or fewer than it says would have one applied twice, or never. */
+  /** If a snapshot's index were off by one, an entry would be applied twice or not at all. */
   @Test
-  void what_a_snapshot_holds_is_applied_once_after_a_restart_too() {
+  void each_command_takes_effect_once_after_a_restart_from_a_snapshot() {
     RaftGroup group = led(node(new Sum()));
     RaftStatus status;
     int commands = 0;
@@ -356,7 +356,7 @@ class RaftNodeTest extends LoneMember {
                 assertThat(ByteBuffer.wrap(committed.result()).getLong()).isEqualTo(expected));
   }
 
-  /** Says that it is quick, and knows on whose thread it was asked last. */
+  /** Declares itself quick, and records which thread applied the last command. */
   private static class QuickSum extends Sum {
     volatile boolean onThreadOfItsOwn;
 
@@ -371,7 +371,7 @@ class RaftNodeTest extends LoneMember {
       return super.apply(index, command);
     }
 
-    /** Its actor has done all that it was told, so the member asks it from now on. */
+    /** Proposes empty commands until one is applied on the member's thread. */
     void awaitMembersThread(RaftGroup group) {
       do {
         assertThat(propose(group, new byte[0])).isInstanceOf(Outcome.Committed.class);
@@ -391,7 +391,7 @@ class RaftNodeTest extends LoneMember {
     long sum = 0;
     for (int round = 0; round < 3; round++) {
       quick.awaitMembersThread(group);
-      do { // so many at once that its actor is woken
+      do { // a batch this large goes to the state machine's actor
         List<CompletableFuture<Outcome>> answers = new ArrayList<>();
         for (int i = 0; i < 90; i++) {
           answers.add(group.propose(new byte[1], TIMEOUT).toCompletableFuture());
@@ -404,7 +404,7 @@ class RaftNodeTest extends LoneMember {
   }
 
   @Test
-  void a_caller_that_is_answered_by_a_quick_state_machine_may_go_on_at_once() {
+  void a_reply_callback_can_propose_the_next_command_to_a_quick_state_machine() {
     QuickSum quick = new QuickSum();
     RaftGroup group = led(node(quick));
     quick.awaitMembersThread(group);
@@ -416,8 +416,8 @@ class RaftNodeTest extends LoneMember {
   }
 
   @Test
-  void what_comes_while_a_quick_state_machine_writes_a_snapshot_waits_for_that() {
-    CountDownLatch writes = new CountDownLatch(2); // the first state is written too
+  void commands_wait_while_a_quick_state_machine_writes_a_snapshot() {
+    CountDownLatch writes = new CountDownLatch(2); // the initial state is written too
     CountDownLatch go = new CountDownLatch(1);
     QuickSum quick =
         new QuickSum() {
@@ -459,7 +459,7 @@ class RaftNodeTest extends LoneMember {
   }
 
   @Test
-  void a_state_machine_that_only_says_that_it_is_quick_gets_a_thread_of_its_own() {
+  void a_slow_state_machine_that_claims_to_be_quick_moves_to_its_own_thread() {
     QuickSum slow =
         new QuickSum() {
           @Override
@@ -477,11 +477,11 @@ class RaftNodeTest extends LoneMember {
     }
   }
 
-  /** A sum that has no code for 13 bytes, and is half done when it finds out. */
-  private static final class Superstitious extends QuickSum {
+  /** Throws on a command of 13 bytes, after it has already changed the sum. */
+  private static final class ThrowingSum extends QuickSum {
     private final boolean quick;
 
-    Superstitious(boolean quick) {
+    ThrowingSum(boolean quick) {
       this.quick = quick;
     }
 
@@ -513,7 +513,7 @@ class RaftNodeTest extends LoneMember {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void a_state_machine_that_throws_stops_applying_until_the_command_is_skipped(boolean quick) {
-    Superstitious stateMachine = new Superstitious(quick);
+    ThrowingSum stateMachine = new ThrowingSum(quick);
     RaftGroup group = led(node(stateMachine));
     if (quick) {
       stateMachine.awaitMembersThread(group);
@@ -542,7 +542,7 @@ class RaftNodeTest extends LoneMember {
 
   @ParameterizedTest
   @ValueSource(classes = {AssertionError.class, StackOverflowError.class})
-  void an_error_of_the_state_machine_stops_no_more_than_an_exception(Class<? extends Error> error) {
+  void an_error_in_the_state_machine_is_handled_like_an_exception(Class<? extends Error> error) {
     RaftGroup group =
         led(
             node(
@@ -559,7 +559,7 @@ class RaftNodeTest extends LoneMember {
   }
 
   @Test
-  void requests_end_in_time_though_state_machine_and_application_block() {
+  void requests_time_out_even_if_the_state_machine_and_the_application_block() {
     CountDownLatch go = new CountDownLatch(1);
     try {
       RaftGroup group =
@@ -582,7 +582,7 @@ class RaftNodeTest extends LoneMember {
               .toCompletableFuture()
               .completeOnTimeout(new Outcome.Rejected("too late"), 60, TimeUnit.SECONDS)
               .join();
-      // It may have been taken by then.
+      // The outcome depends on whether the member took the command before the deadline.
       assertThat(outcome).isInstanceOfAny(Outcome.Indeterminate.class, Outcome.TimedOut.class);
       assertThat(group.status().toCompletableFuture().join().role())
           .isEqualTo(RaftStatus.Role.LEADER);
@@ -592,7 +592,7 @@ class RaftNodeTest extends LoneMember {
   }
 
   @Test
-  void a_member_that_is_stopped_answers_what_waits_and_publishes_nothing_any_more() {
+  void stopping_a_member_answers_pending_requests_and_ends_its_leadership() {
     RaftGroup group = led(node(new Sum()));
     Waiting.await("the leadership is published").until(() -> group.leadership() != null);
     Leadership leadership = Objects.requireNonNull(group.leadership());
@@ -627,10 +627,10 @@ class RaftNodeTest extends LoneMember {
   }
 
   @Test
-  void a_start_whose_name_is_taken_leaves_nothing_behind_and_the_running_member_as_it_was() {
+  void a_duplicate_start_releases_its_resources_and_does_not_affect_the_running_member() {
     ActorSystem<Void> system = start();
     RaftGroup running = led(node(system, new Sum(), "snapshots"));
-    for (int attempt = 0; attempt < 2; attempt++) { // the second one finds the directory free
+    for (int attempt = 0; attempt < 2; attempt++) { // the retry needs the directory to be released
       assertThatThrownBy(() -> node(system, new Sum(), "other"))
           .isInstanceOf(InvalidActorNameException.class);
     }
@@ -640,7 +640,7 @@ class RaftNodeTest extends LoneMember {
         .isInstanceOf(Outcome.Committed.class);
   }
 
-  /** A directory that can be locked, and not read. */
+  /** A directory that can be locked but not listed. */
   public static final class Unreadable implements StorageProvider {
     @Override
     public Storage open(Path directory) throws IOException {
@@ -659,7 +659,7 @@ class RaftNodeTest extends LoneMember {
   }
 
   @Test
-  void a_start_that_cannot_read_its_directory_does_not_keep_it() throws IOException {
+  void a_start_that_cannot_read_its_directory_releases_it() throws IOException {
     ActorSystem<Void> system =
         start(Map.of("pekko-raft.snapshot-storage-provider", Unreadable.class.getName()));
     assertThatThrownBy(() -> node(system, new Sum(), "snapshots"))
@@ -669,7 +669,7 @@ class RaftNodeTest extends LoneMember {
   }
 
   @Test
-  void a_start_in_a_system_that_has_ended_leaves_the_directory_to_the_next_one() {
+  void a_start_in_a_terminated_system_releases_the_directory() {
     ActorSystem<Void> ended = start();
     stop();
     assertThatThrownBy(() -> node(ended, new Sum(), "snapshots"))
@@ -678,7 +678,7 @@ class RaftNodeTest extends LoneMember {
   }
 
   @Test
-  void an_only_voter_has_nobody_to_hand_over_to_and_its_leadership_holds() {
+  void a_sole_voter_refuses_a_transfer_and_keeps_its_leadership() {
     RaftGroup group = led(node(new Sum()));
     assertThat(group.transferLeadership(null, TIMEOUT).toCompletableFuture().join())
         .isInstanceOf(TransferOutcome.Refused.class);
@@ -693,7 +693,7 @@ class RaftNodeTest extends LoneMember {
   }
 
   @Test
-  void a_stopped_system_leaves_nobody_waiting() {
+  void requests_are_answered_after_the_actor_system_has_terminated() {
     RaftGroup group = led(node(new Sum()));
     stop();
     assertThat(propose(group, new byte[1])).isInstanceOf(Outcome.NoLeader.class);

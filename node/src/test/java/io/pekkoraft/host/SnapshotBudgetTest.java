@@ -11,7 +11,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How fast the snapshots of a process move. */
 class SnapshotBudgetTest {
   private static final long SECOND = 1_000_000_000;
 
@@ -22,7 +21,7 @@ class SnapshotBudgetTest {
 
   @ParameterizedTest
   @ValueSource(longs = {0, -100 * SECOND, Long.MAX_VALUE - SECOND})
-  void what_several_groups_give_leaves_one_after_the_other(long start) {
+  void concurrent_transfers_share_the_rate_limit(long start) {
     SnapshotBudget budget = new SnapshotBudget(100, 0, start);
     assertThat(budget.toSend(200, start)).isZero();
     assertThat(budget.toSend(50, start + SECOND)).isEqualTo(SECOND);
@@ -31,7 +30,7 @@ class SnapshotBudgetTest {
   }
 
   @Test
-  void the_limit_holds_in_a_hurry_too_and_not_for_writing() {
+  void the_send_limit_applies_to_urgent_snapshots_but_not_to_writing() {
     SnapshotBudget budget = new SnapshotBudget(100, 0, 0);
     budget.load(0);
     budget.hurry(SECOND);
@@ -41,7 +40,7 @@ class SnapshotBudgetTest {
   }
 
   @Test
-  void by_default_an_idle_process_lets_nothing_wait() {
+  void by_default_an_idle_process_is_not_throttled() {
     SnapshotBudget budget = configured("");
     assertThat(budget.toSend(Integer.MAX_VALUE, 7)).isZero();
     assertThat(budget.toSend(1, 7)).isZero();
@@ -67,7 +66,7 @@ class SnapshotBudgetTest {
   }
 
   @Test
-  void the_longest_hurry_counts_and_leaves_no_debt() {
+  void throttling_is_suspended_until_the_latest_deadline_and_resumes_without_a_backlog() {
     SnapshotBudget budget = new SnapshotBudget(0, 100, 0);
     budget.load(0);
     budget.hurry(SECOND / 2);
@@ -79,7 +78,7 @@ class SnapshotBudgetTest {
   }
 
   @Test
-  void they_give_way_again_when_a_member_has_stopped() {
+  void throttling_is_suspended_only_while_a_member_is_stopping() {
     SnapshotBudget budget = new SnapshotBudget(0, 100, 0);
     budget.load(0);
     budget.toWrite(100, 0);
@@ -90,7 +89,7 @@ class SnapshotBudgetTest {
   }
 
   @Test
-  void it_can_be_turned_off() {
+  void the_limit_under_load_can_be_turned_off() {
     SnapshotBudget budget = configured("pekko-raft.snapshot-bytes-per-second-under-load = off");
     budget.load(0);
     budget.toSend(Integer.MAX_VALUE, 0);
@@ -99,7 +98,7 @@ class SnapshotBudgetTest {
 
   @ParameterizedTest
   @CsvSource({"snapshot-bytes-per-second, 0", "snapshot-bytes-per-second-under-load, 1023 KiB"})
-  void too_few_bytes_are_refused(String key, String bytes) {
+  void a_rate_below_the_minimum_is_rejected(String key, String bytes) {
     assertThatThrownBy(() -> configured("pekko-raft." + key + " = " + bytes))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining(key)

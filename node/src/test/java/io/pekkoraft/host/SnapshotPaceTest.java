@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A captured state is written beside commands. */
+/** Tests the throttling of snapshots that are written while commands are applied. */
 @Tag("slow")
 class SnapshotPaceTest extends LoneMember {
   private static final Map<String, String> SLOW =
@@ -30,7 +30,7 @@ class SnapshotPaceTest extends LoneMember {
           "pekko-raft.retained-log-bytes", "1 MiB",
           "pekko-raft.snapshot-dispatcher.thread-pool-executor.fixed-pool-size", "1");
 
-  /** Its writer holds the only thread until it may go on; then it writes beside commands. */
+  /** A state machine whose snapshot blocks the only writer thread until the test releases it. */
   private static final class Held extends Sum {
     final CompletableFuture<Thread> writer = new CompletableFuture<>();
     final CompletableFuture<Runnable> beforeEachStep = new CompletableFuture<>();
@@ -82,21 +82,21 @@ class SnapshotPaceTest extends LoneMember {
     Waiting.await("the member has got there").until(condition);
   }
 
-  /** Whether snapshots would not give way to a request. */
-  private static boolean hurries(ActorSystem<?> system) {
+  /** Returns whether throttling is suspended even under load. */
+  private static boolean isUnthrottled(ActorSystem<?> system) {
     long now = System.nanoTime();
     Host.of(system).snapshotBudget().load(now);
     return !Host.of(system).snapshotBudget().givesWay(now);
   }
 
-  private static boolean rests(Thread writer) {
+  private static boolean isThrottled(Thread writer) {
     return writer.getState() == Thread.State.TIMED_WAITING
         && Arrays.stream(writer.getStackTrace())
             .anyMatch(frame -> frame.getClassName().startsWith(SnapshotPace.class.getName() + "$"));
   }
 
   @Test
-  void it_gives_way_to_commands_and_does_not_hold_up_a_stop() {
+  void a_snapshot_is_throttled_under_load_and_does_not_delay_a_stop() {
     RaftGroup group = member(start(SLOW));
     machine.steps = 1000;
     machine.beforeEachStep.complete(
@@ -104,13 +104,13 @@ class SnapshotPaceTest extends LoneMember {
           var unused = group.propose(new byte[1], TIMEOUT);
         });
     var unused = group.snapshot(Duration.ofHours(1));
-    await(() -> machine.ended.isDone() || rests(machine.writer.join()));
+    await(() -> machine.ended.isDone() || isThrottled(machine.writer.join()));
     stop();
     assertThat(machine.ended).isCompletedWithValue("the member stops");
   }
 
   @Test
-  void reads_are_load_too() {
+  void reads_count_as_load() {
     ActorSystem<Void> system = start(SLOW);
     RaftGroup group = member(system);
     SnapshotBudget budget = Host.of(system).snapshotBudget();
@@ -122,34 +122,34 @@ class SnapshotPaceTest extends LoneMember {
   }
 
   @Test
-  void it_hurries_while_another_member_needs_its_thread_to_stop() {
+  void throttling_is_suspended_while_a_stopping_member_needs_the_writer_thread() {
     ActorSystem<Void> system = start(SLOW);
     RaftGroup other = led(node(system, "other", new Sum(), "snapshots of the other"));
     var unused = member(system).snapshot(Duration.ofHours(1));
     await(machine.writer::isDone);
     var stopped = other.stop(TIMEOUT).toCompletableFuture();
-    await(() -> hurries(system));
+    await(() -> isUnthrottled(system));
     machine.release();
     assertThat(stopped.join()).isNotNull();
-    await(() -> !hurries(system));
+    await(() -> !isUnthrottled(system));
   }
 
   @Test
-  void too_few_bytes_are_refused_before_a_member_starts() {
+  void a_rate_below_the_minimum_fails_the_start_of_a_member() {
     String key = "pekko-raft.snapshot-bytes-per-second-under-load";
     assertThatThrownBy(() -> node(start(Map.of(key, "1 KiB")), new Sum(), "snapshots"))
         .hasMessageContaining(key);
   }
 
   @Test
-  void one_that_is_asked_for_hurries_when_its_caller_cannot_wait() {
+  void a_snapshot_requested_with_a_short_timeout_is_not_throttled() {
     ActorSystem<Void> system = start(SLOW);
     var unused = member(system).snapshot(Duration.ofMillis(1));
-    await(() -> hurries(system));
+    await(() -> isUnthrottled(system));
   }
 
   @Test
-  void all_bytes_arrive_however_they_are_written_also_by_a_clock_that_stands_still()
+  void all_bytes_are_written_with_mixed_write_sizes_and_a_frozen_clock()
       throws IOException {
     byte[] state = new byte[20 * STEP];
     new SplittableRandom(1).nextBytes(state);

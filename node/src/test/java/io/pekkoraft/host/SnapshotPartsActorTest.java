@@ -32,7 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Parts of snapshots, stored on a real disk. */
+/** Tests receiving snapshot parts on a real disk. */
 class SnapshotPartsActorTest {
   private static final int PART = 100;
   private static final byte[] CONTENT = content();
@@ -69,7 +69,7 @@ class SnapshotPartsActorTest {
     files.close();
   }
 
-  /** A snapshot of another member, which calls the file what it likes. */
+  /** Returns another member's descriptor, whose file name is irrelevant to the receiver. */
   private static SnapshotDescriptor snapshot(long index) throws GeneralSecurityException {
     Configuration members =
         new Configuration(List.of(new Member(NodeId.of("a"), 7, "pekko://test")));
@@ -83,7 +83,7 @@ class SnapshotPartsActorTest {
         HexFormat.of().formatHex(hash));
   }
 
-  /** Stores the part at an offset, and returns what the node is told. */
+  /** Stores the part at an offset, and returns the actor's reply. */
   private NodeCommand.SnapshotPartStored store(SnapshotDescriptor snapshot, long offset) {
     int from = (int) offset;
     byte[] part = Arrays.copyOfRange(CONTENT, from, Math.min(from + PART, CONTENT.length));
@@ -92,11 +92,10 @@ class SnapshotPartsActorTest {
   }
 
   /**
-   * The state may be the same at two indexes. Then the later snapshot needs a file of its own: that
-   * of the earlier one is deleted as soon as the later one counts.
+   * The state may be equal at two indexes. The later snapshot still needs its own file, because the earlier file is deleted once the later snapshot is installed.
    */
   @Test
-  void a_later_snapshot_of_the_same_content_does_not_go_on_with_the_file_of_the_earlier_one()
+  void a_later_snapshot_with_equal_content_gets_its_own_file()
       throws IOException, GeneralSecurityException {
     assertThat(store(snapshot(5), 0).nextOffset()).isEqualTo(PART);
     SnapshotDescriptor later = snapshot(9);
@@ -136,9 +135,9 @@ class SnapshotPartsActorTest {
     assertThat(store(small, 0).nextOffset()).isEqualTo(PART);
   }
 
-  /** A member that resumes a transfer begins with the first part, to learn how much is there. */
+  /** A resumed transfer starts with the first part, whose reply gives the offset to continue from. */
   @Test
-  void a_part_that_comes_twice_is_stored_once() throws GeneralSecurityException {
+  void a_duplicate_part_is_stored_once() throws GeneralSecurityException {
     SnapshotDescriptor snapshot = snapshot(5);
     store(snapshot, 0);
     store(snapshot, PART);
@@ -147,7 +146,7 @@ class SnapshotPartsActorTest {
   }
 
   @Test
-  void a_received_list_that_has_lost_a_file_is_received_again(@TempDir Path other)
+  void a_file_list_snapshot_is_received_again_if_one_of_its_files_is_missing(@TempDir Path other)
       throws Exception {
     try (SnapshotFiles source = SnapshotFiles.open(DirectoryStorage.open(other))) {
       SnapshotFile list =

@@ -20,7 +20,7 @@ class SpareThreadsPropertyTest {
     public void run() {}
   }
 
-  /** Has the sizes and the queue of a real pool, but only counts its threads. */
+  /** Simulates a pool with a real queue, without starting threads. */
   private static final class VirtualPool extends ThreadPoolExecutor {
     private final int threadLimit;
     private final List<Integer> ends = new ArrayList<>();

@@ -14,7 +14,7 @@ class WakeSlotsTest {
   }
 
   @Test
-  void short_waits_and_the_sleeps_of_few_members_stay_as_they_are() {
+  void short_waits_and_processes_with_few_members_are_not_aligned() {
     assertThat(slots.align(700, 50)).isEqualTo(50);
     assertThat(new WakeSlots(500, () -> 3).align(700, 27_299)).isEqualTo(27_299);
   }

@@ -17,22 +17,22 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a state machine is told beside its commands, and when. */
+/** Tests the context and the callbacks that a state machine gets: time, timers, sessions, effects and versions. */
 class CommandContextTest {
   private static final long SECOND = 1_000_000_000L;
   private static final long TERM = 7;
 
   /**
-   * Writes down its calls. A command {@code start NAME SECONDS} or {@code cancel NAME} does that.
+   * Records its calls. The commands {@code start NAME SECONDS} and {@code cancel NAME} control timers, and {@code effect ...} creates effects.
    */
   private static final class Machine extends Witness {
     final List<String> calls = new ArrayList<>();
     final List<CommandContext> contexts = new ArrayList<>();
-    int knows = 2;
+    int newestVersion = 2;
 
     @Override
     public int version() {
-      return knows;
+      return newestVersion;
     }
 
     @Override
@@ -114,23 +114,23 @@ class CommandContextTest {
     ask(second, new SessionRequest.Tick());
   }
 
-  private void happened(String... calls) {
+  private void assertCalls(String... calls) {
     assertThat(machine.calls).containsExactly(calls);
     machine.calls.clear();
   }
 
   @Test
-  void a_command_knows_its_place_and_time_and_session() {
+  void the_context_has_the_index_time_and_session_of_the_command() {
     ask(2, new SessionRequest.Open(90 * SECOND));
     command(3, "x");
     ask(4, new SessionRequest.Command(1, 1, 1, "y".getBytes(UTF_8)));
     plain("z");
     ask(4, new SessionRequest.Keyed("k", SECOND, "w".getBytes(UTF_8)));
-    happened("2 at 3 s: x", "3 at 4 s: y of session 1", "4 at 4 s: z", "5 at 4 s: w");
+    assertCalls("2 at 3 s: x", "3 at 4 s: y of session 1", "4 at 4 s: z", "5 at 4 s: w");
   }
 
   @Test
-  void timers_are_due_once_in_the_order_of_their_time_before_the_command_that_brings_it() {
+  void due_timers_fire_once_in_time_order_before_the_command_is_applied() {
     command(10, "start c 3");
     command(10, "start a 1");
     command(10, "start b 1");
@@ -138,16 +138,16 @@ class CommandContextTest {
     machine.calls.clear();
     assertThat(state.dueNanos()).isEqualTo(11 * SECOND);
     command(15, "x");
-    happened("5 at 15 s: timer a", "5 at 15 s: timer b", "5 at 15 s: timer c", "5 at 15 s: x");
+    assertCalls("5 at 15 s: timer a", "5 at 15 s: timer b", "5 at 15 s: timer c", "5 at 15 s: x");
     command(18, "y");
-    happened("6 at 18 s: y");
+    assertCalls("6 at 18 s: y");
     tick(19);
-    happened("7 at 19 s: timer d");
+    assertCalls("7 at 19 s: timer d");
     assertThat(state.dueNanos()).isEqualTo(SessionTable.NEVER);
   }
 
   @Test
-  void a_timer_takes_the_place_of_one_of_its_name_or_is_cancelled() {
+  void a_timer_is_replaced_or_cancelled_by_name() {
     command(10, "start a 1");
     command(10, "start b 1");
     command(10, "start a 5");
@@ -155,38 +155,38 @@ class CommandContextTest {
     command(10, "cancel c");
     machine.calls.clear();
     tick(14);
-    happened();
+    assertCalls();
     tick(15);
-    happened("7 at 15 s: timer a");
+    assertCalls("7 at 15 s: timer a");
   }
 
   @Test
-  void one_that_restarts_itself_is_due_at_the_next_entry_that_says_the_time() {
+  void a_timer_restarted_with_zero_delay_fires_at_the_next_timestamp() {
     command(10, "start again 0");
     machine.calls.clear();
     tick(11);
-    happened("2 at 11 s: timer again");
+    assertCalls("2 at 11 s: timer again");
     command(12, "x");
-    happened("3 at 12 s: timer again", "3 at 12 s: x");
+    assertCalls("3 at 12 s: timer again", "3 at 12 s: x");
   }
 
   @Test
-  void it_is_not_early_if_the_command_does_not_know_how_late_it_is() {
-    tick(10); // and then nobody says the time for an hour
+  void a_timer_started_without_a_timestamp_does_not_fire_early() {
+    tick(10); // the last timestamp for an hour
     plain("start a 60");
     command(SessionEntry.UNKNOWN, "start b 50");
     machine.calls.clear();
-    assertThat(state.dueNanos()).isZero(); // somebody is to say it now
-    state = again(state);
+    assertThat(state.dueNanos()).isZero(); // a timestamp is needed immediately
+    state = roundTrip(state);
     tick(3610);
-    happened();
+    assertCalls();
     assertThat(state.dueNanos()).isEqualTo(3615 * SECOND); // a tenth of what is left
     tick(3670);
-    happened("5 at 3670 s: timer b", "5 at 3670 s: timer a");
+    assertCalls("5 at 3670 s: timer b", "5 at 3670 s: timer a");
   }
 
   @Test
-  void the_end_of_a_session_is_told_in_the_order_of_time_too_but_not_that_of_a_key() {
+  void session_ends_and_timers_are_reported_in_time_order_and_key_expiry_is_silent() {
     ask(10, new SessionRequest.Open(5 * SECOND));
     ask(10, new SessionRequest.Open(9 * SECOND));
     ask(10, new SessionRequest.Open(5 * SECOND));
@@ -195,9 +195,9 @@ class CommandContextTest {
     command(10, "start c 6");
     machine.calls.clear();
     ask(11, new SessionRequest.Close(2));
-    happened("7 at 11 s: end of 2");
+    assertCalls("7 at 11 s: end of 2");
     tick(20);
-    happened(
+    assertCalls(
         "8 at 20 s: timer a",
         "8 at 20 s: end of 1",
         "8 at 20 s: end of 3",
@@ -206,23 +206,23 @@ class CommandContextTest {
   }
 
   @Test
-  void what_falls_due_at_a_skipped_entry_is_over_and_nobody_is_told() {
+  void timers_and_sessions_that_expire_at_a_skipped_entry_cause_no_callbacks() {
     command(10, "start poison 5");
     ask(10, new SessionRequest.Open(5 * SECOND));
     machine.calls.clear();
-    ProtocolState before = again(state);
+    ProtocolState before = roundTrip(state);
     assertThatThrownBy(() -> tick(15)).hasMessage("poison");
     state = before;
     machine.calls.clear();
     assertThat(ask(15, new SessionRequest.Timed("x".getBytes(UTF_8)), true))
         .isInstanceOf(Outcome.Rejected.class);
     tick(16);
-    happened();
+    assertCalls();
     assertThat(state.dueNanos()).isEqualTo(SessionTable.NEVER);
   }
 
   @Test
-  void names_and_numbers_of_timers_are_bounded() {
+  void the_name_length_and_the_number_of_timers_are_limited() {
     assertThatThrownBy(() -> command(1, "start " + "ä".repeat(128) + " 1"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("at most 255 bytes, not 256");
@@ -235,7 +235,7 @@ class CommandContextTest {
   }
 
   @Test
-  void it_asks_for_nothing_once_the_entry_is_applied() {
+  void a_context_is_invalid_after_its_entry_is_applied() {
     command(1, "x");
     assertThatThrownBy(
             () -> machine.contexts.get(machine.contexts.size() - 1).startTimer("a", Duration.ZERO))
@@ -247,13 +247,13 @@ class CommandContextTest {
   }
 
   @Test
-  void effects_wait_in_the_state_until_the_log_says_that_they_are_done() {
+  void effects_stay_pending_until_the_log_records_their_completion() {
     command(1, "effect a b");
     plain("effect c");
     ask(1, new SessionRequest.EffectDone(1, 0));
-    ask(1, new SessionRequest.EffectDone(1, 0)); // told twice
+    ask(1, new SessionRequest.EffectDone(1, 0)); // a duplicate
     assertThat(state.effectIndex()).isEqualTo(2);
-    state = again(state);
+    state = roundTrip(state);
     assertThat(
             state.effects().waiting().stream()
                 .map(one -> one.id() + new String(one.content(), UTF_8)))
@@ -268,30 +268,30 @@ class CommandContextTest {
   }
 
   @Test
-  void a_version_is_in_force_from_its_entry_on_and_in_snapshots() {
+  void a_version_takes_effect_at_its_entry_and_survives_snapshots() {
     command(10, "start a 5");
     machine.calls.clear();
     assertThat(state.version()).isEqualTo(1);
     ask(15, new SessionRequest.RaiseVersion(2));
-    happened("2 at 15 s: timer a", "version 2"); // what was due before it happens before it
+    assertCalls("2 at 15 s: timer a", "version 2"); // due timers fire before the switch
     assertThat(machine.contexts.get(machine.contexts.size() - 1).version()).isEqualTo(2);
-    state = again(state);
-    ask(16, new SessionRequest.RaiseVersion(2)); // two leaders have asked for it
-    happened();
-    assertThat(again(again(state)).version()).isEqualTo(2);
+    state = roundTrip(state);
+    ask(16, new SessionRequest.RaiseVersion(2)); // a duplicate from another leader
+    assertCalls();
+    assertThat(roundTrip(roundTrip(state)).version()).isEqualTo(2);
   }
 
   @Test
-  void a_state_machine_that_does_not_know_it_is_given_nothing_more() {
-    machine.knows = 1;
+  void an_unsupported_version_fails_without_calling_the_state_machine() {
+    machine.newestVersion = 1;
     assertThatThrownBy(() -> ask(1, new SessionRequest.RaiseVersion(2)))
         .isInstanceOf(UnknownVersionException.class)
         .hasMessage(
             "version 2 of the state machine is in force, but this member supports only up to 1");
-    happened();
+    assertCalls();
   }
 
-  private static ProtocolState again(ProtocolState state) {
+  private static ProtocolState roundTrip(ProtocolState state) {
     try {
       ByteArrayOutputStream out = new ByteArrayOutputStream();
       SessionSnapshot.write(state, out, to -> to.write(1));
@@ -305,16 +305,16 @@ class CommandContextTest {
   }
 
   @Test
-  void a_snapshot_holds_timers_with_their_order() {
+  void a_snapshot_preserves_timers_and_their_order() {
     command(10, "start b 5");
     command(10, "start a 5");
     plain("start d 5");
     plain("start c 5");
     machine.calls.clear();
-    state = again(again(state));
+    state = roundTrip(roundTrip(state));
     tick(20);
     tick(25);
-    happened(
+    assertCalls(
         "5 at 20 s: timer b", "5 at 20 s: timer a", "6 at 25 s: timer d", "6 at 25 s: timer c");
   }
 }

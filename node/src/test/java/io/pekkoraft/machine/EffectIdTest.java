@@ -14,7 +14,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Which ids effects have, in a log that goes through several epochs. */
+/** Tests the ids of effects in a log that spans several epochs. */
 class EffectIdTest {
 
   private final MachineAdapter mailer =
@@ -64,14 +64,14 @@ class EffectIdTest {
     return ids().get(0);
   }
 
-  /** A recovery commits the whole log of a survivor, also entries that a later leader replaced. */
+  /** A recovery commits a survivor's whole log, including entries that a later leader had replaced. */
   @Test
   void a_recovered_entry_does_not_reuse_the_id_of_the_entry_that_had_replaced_it() {
     assertThat(idOfSecondEntryIn(1)).isNotEqualTo(idOfSecondEntryIn(2));
   }
 
   @Test
-  void an_effect_that_may_have_been_carried_out_keeps_its_id_when_the_epoch_is_named() {
+  void an_effect_that_may_have_run_keeps_its_id_when_the_epoch_is_recorded() {
     mail();
     mail();
     append(new SessionRequest.NameEpoch(2, 0xa));
@@ -83,7 +83,7 @@ class EffectIdTest {
   }
 
   @Test
-  void after_a_restore_waiting_effects_keep_their_ids_and_no_new_one_has_the_old_epoch()
+  void after_a_restore_pending_effects_keep_their_ids_and_new_effects_use_the_new_epoch()
       throws IOException {
     append(new SessionRequest.NameEpoch(1, 0xa));
     restoreSnapshot();

@@ -26,7 +26,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** How many idempotency keys a group keeps, before and after its log has named a limit. */
+/** Tests how many idempotency keys a group keeps, before and after a log entry sets the limit. */
 @Tag("slow")
 class KeyLimitTest {
   private static final long SECOND = 1_000_000_000L;
@@ -86,14 +86,14 @@ class KeyLimitTest {
   private static long usedHeap() {
     for (int i = 0;
         i < 4;
-        i++) { // the serial collector leaves garbage in three collections of four
+        i++) { // the serial collector compacts fully only on every fourth collection
       System.gc();
     }
     return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
   }
 
   @Test
-  void until_the_log_names_a_limit_keys_count_as_in_earlier_releases() {
+  void until_the_log_sets_a_limit_keys_are_counted_as_in_earlier_releases() {
     keyed("a\0é€😀");
     assertThat(state.sessions().bytes()).isEqualTo(384 + 6 + 8);
     ask(new SessionRequest.LimitKeys(MIB));
@@ -113,7 +113,7 @@ class KeyLimitTest {
   }
 
   @Test
-  void a_full_table_answers_retries_serves_sessions_and_has_room_again_when_keys_end() {
+  void a_full_table_still_serves_retries_and_sessions_and_admits_keys_after_others_expire() {
     long session = ((Outcome.Committed) ask(new SessionRequest.Open(900 * SECOND))).index();
     ask(new SessionRequest.LimitKeys(256 * MIB));
     result = new byte[(int) MIB];
@@ -180,7 +180,7 @@ class KeyLimitTest {
   }
 
   @Test
-  void keys_that_the_log_cannot_tell_apart_are_refused() {
+  void empty_keys_and_keys_with_unpaired_surrogates_are_rejected() {
     assertThatThrownBy(() -> SessionRequest.Keyed.of("a\uD83D", Duration.ofSeconds(1), COMMAND))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("surrogate");
@@ -195,9 +195,9 @@ class KeyLimitTest {
         : outcome.toString();
   }
 
-  /** The table grows and shrinks twice, and many of its keys are the beginnings of others. */
+  /** The table grows and shrinks twice, and many of its keys are prefixes of others. */
   @Test
-  void each_key_gets_its_own_first_answer_until_it_ends() throws IOException {
+  void each_key_returns_its_first_answer_until_it_expires() throws IOException {
     SplittableRandom random = new SplittableRandom(1);
     List<String> letters = List.of("a", "\0", "é", "😀");
     Map<String, Known> model = new HashMap<>();

@@ -7,12 +7,12 @@ import io.pekkoraft.message.NodeCommand;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What commands have resulted in is compared among members, in short. */
+/** Tests how members detect divergence by comparing hashes of results. */
 class ResultHashesTest {
   private static final NodeId LEADER = NodeId.of("a");
-  private static final int NOBODY = 0;
+  private static final int NO_DIFFERENCE = 0;
 
-  /** As many as there are from {@code first} to {@code last}; the result is the index. */
+  /** Applies a range of entries. Each result equals its index, except at {@code otherAt}. */
   private static void apply(ResultHashes results, int first, int last, int otherAt) {
     int[] hashes =
         IntStream.rangeClosed(first, last).map(index -> index == otherAt ? -1 : index).toArray();
@@ -28,11 +28,11 @@ class ResultHashesTest {
   }
 
   @Test
-  void the_first_command_with_another_result_is_found() {
+  void the_first_command_with_a_different_result_is_found() {
     ResultHashes leader = from(0);
     ResultHashes follower = from(0);
-    apply(leader, 1, 1500, NOBODY);
-    apply(follower, 1, 7, NOBODY);
+    apply(leader, 1, 1500, NO_DIFFERENCE);
+    apply(follower, 1, 7, NO_DIFFERENCE);
     apply(follower, 8, 1500, 900);
     assertThat(follower.hashAt(899)).isEqualTo(leader.hashAt(899)).isNotZero();
     for (int index = 900; index <= 1500; index++) {
@@ -43,18 +43,18 @@ class ResultHashesTest {
     assertThat(follower.differsAt(NodeId.of("b"))).isZero();
     assertThat(follower.trouble()).contains("from entry 900 on").contains("that of a");
 
-    follower.applied(new NodeCommand.Applied(1500)); // it has another state now
+    follower.applied(new NodeCommand.Applied(1500)); // a snapshot replaces the state
     assertThat(follower.differsAt(LEADER)).isZero();
     assertThat(follower.trouble()).isEmpty();
   }
 
   @Test
-  void a_state_that_came_from_another_member_is_compared_after_two_blocks_at_most() {
+  void a_restored_state_has_comparable_hashes_within_two_blocks() {
     for (int restored : new int[] {1, 700, 1023, 1024, 1025, 2048}) {
       ResultHashes leader = from(0);
       ResultHashes follower = from(restored);
-      apply(leader, 1, 5000, NOBODY);
-      apply(follower, restored + 1, 5000, NOBODY);
+      apply(leader, 1, 5000, NO_DIFFERENCE);
+      apply(follower, restored + 1, 5000, NO_DIFFERENCE);
       for (int index = 1000; index <= 5000; index++) {
         int own = follower.hashAt(index);
         assertThat(own == 0 || leader.hashAt(index) == 0 || own == leader.hashAt(index)).isTrue();
@@ -64,11 +64,11 @@ class ResultHashesTest {
   }
 
   @Test
-  void of_what_is_not_known_nothing_is_said() {
+  void the_hash_at_an_unknown_index_is_zero() {
     ResultHashes results = from(0);
     assertThat(results.hashAt(0)).isZero();
     assertThat(results.hashAt(1)).isZero();
-    apply(results, 1, 10_000, NOBODY);
+    apply(results, 1, 10_000, NO_DIFFERENCE);
     assertThat(results.hashAt(10_001)).isZero();
     assertThat(results.hashAt(10_000 - 4 * ResultHashes.BLOCK)).isZero();
     assertThat(results.hashAt(10_000 - 4 * ResultHashes.BLOCK + 1)).isNotZero();

@@ -19,13 +19,13 @@ import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** Which commands of sessions take effect, and what is told of those that do not. */
+/** Tests deduplication, expiry, limits and snapshots of sessions and idempotency keys. */
 class SessionTableTest {
   private static final long SECOND = 1_000_000_000L;
 
   private ProtocolState table = new ProtocolState();
 
-  /** What the state machine was given; its answer to each is how many there were. */
+  /** The applied commands. The result of each is the number of commands so far. */
   private final List<String> applied = new ArrayList<>();
 
   private long index;
@@ -85,7 +85,7 @@ class SessionTableTest {
   }
 
   @Test
-  void a_command_that_is_asked_again_gets_the_first_answer() {
+  void a_retried_command_gets_the_first_answer() {
     long session = open(10);
     isAnswer(command(session, 1, 1, "x"), 2, "1");
     isAnswer(command(session, 2, 1, "y"), 3, "2");
@@ -95,7 +95,7 @@ class SessionTableTest {
   }
 
   @Test
-  void what_the_client_has_had_an_answer_to_is_forgotten_and_never_done_again() {
+  void an_acknowledged_command_is_rejected_instead_of_applied_again() {
     long session = open(10);
     command(session, 1, 1, "x");
     command(session, 2, 2, "y");
@@ -124,7 +124,7 @@ class SessionTableTest {
   }
 
   @Test
-  void a_closed_session_is_over() {
+  void a_closed_session_rejects_requests() {
     long session = open(10);
     ask(new SessionRequest.Close(session));
     isRefusal(command(session, 1, 1, "x"), "is over");
@@ -143,12 +143,12 @@ class SessionTableTest {
   }
 
   @Test
-  void a_key_gets_the_same_answer_until_its_time_is_over() {
+  void a_key_returns_the_same_answer_until_it_expires() {
     isAnswer(keyed("k", "x"), 1, "1");
     second = 9;
     isAnswer(keyed("k", "x"), 1, "1");
     isRefusal(keyed("k", "y"), "used for another command, at index 1");
-    isRefusal(command(1, 2, 1, "z"), "is over"); // nobody's numbers
+    isRefusal(command(1, 2, 1, "z"), "is over"); // a key's index is not a session id
     second = 10;
     isAnswer(keyed("k", "y"), 5, "2");
     assertThat(applied).containsExactly("x", "y");
@@ -160,13 +160,13 @@ class SessionTableTest {
     SessionRequest poison = new SessionRequest.Command(session, 1, 1, "poison".getBytes(UTF_8));
     isRefusal(ask(poison, true), "entry 2 is skipped");
     isRefusal(ask(poison), "entry 2 is skipped");
-    table = again(table);
+    table = roundTrip(table);
     isRefusal(ask(poison), "entry 2 is skipped");
     assertThat(applied).isEmpty();
   }
 
   @Test
-  void answers_that_nobody_confirms_are_bounded() {
+  void the_number_of_unacknowledged_answers_is_limited() {
     long session = open(10);
     for (int number = 1; number <= SessionTable.MAX_ANSWERS; number++) {
       committed(command(session, number, 1, "x"));
@@ -178,7 +178,7 @@ class SessionTableTest {
   }
 
   @Test
-  void answers_are_bounded_in_bytes_too_in_each_session_and_in_all() {
+  void the_size_of_answers_is_limited_per_session_and_in_total() {
     SessionRequest.Command[] last = new SessionRequest.Command[1];
     int sessions = 0;
     Outcome outcome = new Outcome.TimedOut(java.time.Duration.ZERO);
@@ -210,7 +210,7 @@ class SessionTableTest {
   }
 
   @Test
-  void the_lowest_command_of_a_full_session_is_admitted_once_the_log_has_named_an_epoch() {
+  void the_lowest_command_of_a_full_session_is_admitted_once_an_epoch_is_recorded() {
     long session = open(10);
     for (int number = 2; number <= 5; number++) {
       committed(
@@ -221,7 +221,7 @@ class SessionTableTest {
     assertThat(table.needsEpoch()).isTrue();
 
     ask(new SessionRequest.NameEpoch(0, 7));
-    table = again(table);
+    table = roundTrip(table);
 
     assertThat(command(session, 6, 1, "y")).isInstanceOf(Outcome.Overloaded.class);
     committed(command(session, 1, 1, "x"));
@@ -251,7 +251,7 @@ class SessionTableTest {
         .hasSize((int) ((2 * SessionTable.RESERVED_BYTES) >> 20));
   }
 
-  /** Answers every command with so many bytes. Another member's answers have another size. */
+  /** Returns results of a given size, and declares that their size may differ between members. */
   private static final class Varying extends Witness implements VaryingResults {
     private static final byte[] PLACEHOLDER = {7};
     private final byte[] result;
@@ -288,7 +288,7 @@ class SessionTableTest {
   }
 
   @Test
-  void results_of_varying_size_refuse_no_command_and_take_bounded_room() {
+  void varying_results_never_cause_a_rejection_and_use_bounded_memory() {
     Varying machine = new Varying(4 << 20);
     Function<Integer, SessionRequest> key =
         number -> new SessionRequest.Keyed("k" + number, SECOND, new byte[0]);
@@ -333,7 +333,7 @@ class SessionTableTest {
     return out.toByteArray();
   }
 
-  private static ProtocolState again(ProtocolState table) {
+  private static ProtocolState roundTrip(ProtocolState table) {
     byte[] state = "state".getBytes(UTF_8);
     try {
       SessionSnapshot.Parts parts =
@@ -346,7 +346,7 @@ class SessionTableTest {
   }
 
   @Test
-  void a_snapshot_holds_all_of_it() {
+  void a_snapshot_preserves_sessions_keys_and_answers() {
     second = 3;
     long session = open(10);
     command(session, 1, 1, "x");
@@ -354,7 +354,7 @@ class SessionTableTest {
     command(session, 3, 2, "z");
     keyed("k", "w");
     ProtocolState before = table;
-    table = again(table);
+    table = roundTrip(table);
     assertThat(snapshot(table, new byte[0])).isEqualTo(snapshot(before, new byte[0]));
     assertThat(table.sessions().bytes()).isEqualTo(before.sessions().bytes());
     assertThat(table.dueNanos()).isEqualTo(13 * SECOND);
@@ -365,7 +365,7 @@ class SessionTableTest {
   }
 
   @Test
-  void without_sessions_a_snapshot_is_the_state_alone() throws IOException {
+  void without_sessions_a_snapshot_contains_only_the_application_state() throws IOException {
     for (byte[] state : List.of(new byte[0], new byte[7], new byte[8], new byte[1000])) {
       byte[] written = snapshot(table, state);
       assertThat(written).isEqualTo(state);
@@ -375,7 +375,7 @@ class SessionTableTest {
   }
 
   @Test
-  void a_state_that_looks_like_sessions_is_not_taken_for_them() throws IOException {
+  void an_application_state_that_begins_with_the_protocol_marker_is_read_correctly() throws IOException {
     byte[] state = ByteBuffer.allocate(30).putLong(SnapshotFiles.PROTOCOLS_OWN).array();
     SessionSnapshot.Parts parts =
         SessionSnapshot.read(new ByteArrayInputStream(snapshot(table, state)));
@@ -384,7 +384,7 @@ class SessionTableTest {
   }
 
   @Test
-  void sessions_of_a_later_version_are_refused() {
+  void a_snapshot_in_a_newer_format_is_rejected() {
     second = 1;
     open(10);
     byte[] written = snapshot(table, new byte[0]);

@@ -34,7 +34,7 @@ import io.pekkoraft.role.RoleUnderTest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A member that votes and acknowledges, without commands and without a state. */
+/** Tests a witness, which votes and acknowledges entries but stores neither commands nor state. */
 class WitnessTest {
   private static final LogEntry[] LOG = terms(1, 1, 1, 2);
   private static final NodeId D = NodeId.of("d");
@@ -53,7 +53,7 @@ class WitnessTest {
   }
 
   @Test
-  void it_keeps_the_log_without_its_commands_and_votes_by_it() {
+  void a_witness_stores_entries_without_payloads_and_compares_logs_when_voting() {
     RoleUnderTest node = witness();
     node.greeted();
     node.from(B, new AppendEntries(2, slice(LOG, 0, 4).forWitness(), 0, 0, 0));
@@ -71,7 +71,7 @@ class WitnessTest {
   }
 
   @Test
-  void it_never_stands_for_election_not_even_when_it_is_asked_to() {
+  void a_witness_never_starts_an_election_even_on_request() {
     RoleUnderTest node = witness();
     for (int i = 0; i < 5; i++) {
       node.elapse(3_000);
@@ -86,7 +86,7 @@ class WitnessTest {
   }
 
   @Test
-  void it_refuses_requests_and_says_whom_to_ask() {
+  void a_witness_rejects_requests_and_names_the_leader() {
     RoleUnderTest node = witness();
     node.from(B, new Heartbeat(2, 0, 1, 0));
     OutcomeTest.Request request = new OutcomeTest.Request(8);
@@ -99,7 +99,7 @@ class WitnessTest {
   }
 
   @Test
-  void a_snapshot_is_its_descriptor_alone() {
+  void a_witness_installs_only_the_descriptor_of_a_snapshot() {
     RoleUnderTest node = witness();
     SnapshotDescriptor snapshot =
         new SnapshotDescriptor(
@@ -112,7 +112,7 @@ class WitnessTest {
   }
 
   @Test
-  void who_is_no_witness_takes_no_log_without_commands() {
+  void a_full_member_fails_if_it_receives_entries_without_payloads() {
     RoleUnderTest node = RoleUnderTest.follower(2);
     node.from(B, new AppendEntries(2, slice(LOG, 0, 4).forWitness(), 0, 0, 0));
     assertThat(node.kind()).isEqualTo(RaftStatus.Role.FAILED);
@@ -121,7 +121,7 @@ class WitnessTest {
   // --- the leader
 
   @Test
-  void a_witness_is_not_ahead_of_a_full_member_that_keeps_up() {
+  void a_witness_receives_an_entry_only_after_a_responsive_full_member_has_it() {
     RoleUnderTest leader = groupWithWitness(C);
     RoleUnderTest.recovered(leader, 2, LOG).win().persistAll();
     answerProbe(leader, B);
@@ -142,7 +142,7 @@ class WitnessTest {
   }
 
   @Test
-  void a_witness_stands_in_for_a_full_member_that_is_silent() {
+  void a_witness_completes_the_majority_when_a_full_member_is_silent() {
     RoleUnderTest leader = groupWithWitness(C);
     RoleUnderTest.recovered(leader, 2, LOG).win().persistAll();
     answerProbe(leader, B);
@@ -162,9 +162,9 @@ class WitnessTest {
     assertThat(leader.state().commitIndex()).isEqualTo(6);
   }
 
-  /** Entries that were read in vain would be read again at once, without end. */
+  /** Entries that cannot be sent yet would otherwise be read again in an endless loop. */
   @Test
-  void the_log_is_read_from_disk_for_a_witness_only_when_it_may_have_more() {
+  void entries_are_read_from_disk_for_a_witness_only_when_they_can_be_sent() {
     Configuration members =
         RoleUnderTest.configuration("a", "b", "c", "d", "e")
             .withVoter(new Member(C, 1, "pekko://c", true));
@@ -176,7 +176,7 @@ class WitnessTest {
     // While d fetches that snapshot, the log above it stays on disk.
     leader.from(D, new SnapshotWanted(3, 4, leader.state().snapshot(), 0, 0));
 
-    // The witness waits for b, which is slow. The entries that both lack leave the heap.
+    // The witness waits for b, which is slow. The entries that both need are evicted from memory.
     for (int i = 0; i < 3; i++) {
       leader.deliver(new NodeCommand.Proposals(List.of(new OutcomeTest.Request(COMMAND))));
       leader.persistAll();
@@ -197,7 +197,7 @@ class WitnessTest {
     leader.deliver(new NodeCommand.SnapshotTaken(index, "snapshot-" + index, 10, "hash"));
   }
 
-  /** The leader's first entry is the fifth. */
+  /** Acknowledges the leader's probe, which carries its first entry, at index 5. */
   private static void answerProbe(RoleUnderTest leader, NodeId follower) {
     AppendEntries probe = leader.lastTo(follower, AppendEntries.class);
     leader.from(

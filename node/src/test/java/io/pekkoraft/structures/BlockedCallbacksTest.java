@@ -19,12 +19,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** Callbacks of holders that block, on real threads, since virtual time has only one. */
+/** Tests holders whose callbacks block. It uses real threads, because the simulation has only one. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class BlockedCallbacksTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
-  /** The setting must make no difference here. */
+  /** Enables direct completion, which must not affect the callbacks of holders. */
   private final ActorTestKit kit =
       ActorTestKit.create(
           ConfigFactory.parseString("pekko-raft.direct-completion = on")
@@ -32,7 +32,7 @@ class BlockedCallbacksTest {
 
   private final CompletableFuture<Boolean> unblocked = new CompletableFuture<>();
 
-  /** A group that applies each command at once, and its only session. */
+  /** A fake group with one session, which applies each command immediately. */
   private static final class Group implements RaftClient {
     final Log log = new Log();
     final CompletableFuture<Boolean> closed = new CompletableFuture<>();
@@ -95,7 +95,7 @@ class BlockedCallbacksTest {
   }
 
   @Test
-  void holders_that_block_keep_neither_others_from_being_told_nor_the_session_open() {
+  void a_blocked_loss_callback_delays_neither_other_callbacks_nor_closing_the_session() {
     Group group = new Group();
     RaftStructures structures = RaftStructures.of(kit.system(), group, Duration.ofMinutes(10));
     RaftHolding first = structures.lock("a").acquire(LIMIT).toCompletableFuture().join().answer();
@@ -132,7 +132,7 @@ class BlockedCallbacksTest {
   }
 
   @Test
-  void a_shutdown_does_not_free_a_lock_beside_the_callback_that_was_given_it() {
+  void a_shutdown_keeps_a_lock_while_its_acquire_callback_is_running() {
     RaftStructures structures = RaftStructures.of(kit.system(), new Group(), LIMIT);
     // While this is held, the next request waits, and so its callback runs on another thread.
     RaftHolding before = structures.lock("a").acquire(LIMIT).toCompletableFuture().join().answer();
@@ -167,7 +167,7 @@ class BlockedCallbacksTest {
   }
 
   @Test
-  void the_shutdown_forgets_structures_that_were_closed() {
+  void closed_structures_are_unregistered_from_the_shutdown() {
     RaftStructures structures = RaftStructures.of(kit.system(), new Group(), LIMIT);
     assertThat(structures.lock("a").acquire(LIMIT)).succeedsWithin(LIMIT);
     assertThat(StructuresShutdown.of(kit.system()).instances()).contains(structures);

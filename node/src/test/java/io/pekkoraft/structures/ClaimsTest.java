@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
-/** What version 2 changes for locks, and that version 1 stays as it was. */
+/** Tests the lock rules of version 2, and that version 1 is unchanged. */
 class ClaimsTest {
   private final Log log = new Log();
 
@@ -25,7 +25,7 @@ class ClaimsTest {
   }
 
   @Test
-  void another_number_of_permits_is_refused_while_there_are_holders() {
+  void a_different_number_of_permits_is_rejected_while_there_are_holders() {
     log.inVersion(2);
     log.acquire(1, "a", 1, Duration.ZERO);
     log.restart();
@@ -81,7 +81,7 @@ class ClaimsTest {
     assertThat(status("a")).isEqualTo(Status.HELD);
   }
 
-  /** Bytes in logs never change. The checksum is left out. */
+  /** The encoding is stored in logs and must not change. The patterns skip the checksum. */
   @Test
   void a_release_has_the_documented_bytes() {
     HexFormat hex = HexFormat.of();

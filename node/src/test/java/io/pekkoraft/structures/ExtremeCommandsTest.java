@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every member applies every command, also after a restart: so none may stop a member. */
+/** Tests that no command can stop a member. Such a command would stop all members, again after each restart. */
 @Tag("slow")
 class ExtremeCommandsTest {
   private static final long LARGEST = (1L << 62) - 1;
@@ -55,7 +55,7 @@ class ExtremeCommandsTest {
   }
 
   @Test
-  void a_failed_step_is_answered_with_revisions_and_a_value_only_for_one_condition_of_a_session() {
+  void a_failed_step_returns_a_value_only_if_it_has_one_condition_and_a_session() {
     Log log = withLargeKey(2);
     assertThat(log.apply(7, Layout.command(failsOn("large", 100))).length).isLessThan(2_000);
     assertThat(log.apply(0, Layout.command(failsOn("large", 1))).length).isLessThan(100);
@@ -66,7 +66,7 @@ class ExtremeCommandsTest {
   }
 
   @Test
-  void version_1_answers_with_values_as_it_always_did_up_to_16_mib() {
+  void a_failed_step_returns_up_to_16_mib_of_values_in_version_1() {
     Log log = withLargeKey(1);
     assertThat(log.apply(0, failsOn("large", 16)).items())
         .hasSize(16)
@@ -88,7 +88,7 @@ class ExtremeCommandsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
-  void the_longest_times_lead_to_a_snapshot(int version) {
+  void the_longest_durations_survive_a_snapshot(int version) {
     Log log = new Log().inVersion(version);
     log.elapse(SECOND);
     log.update(List.of(), change(Change.Kind.PUT, "k", "v", LARGEST, false));
@@ -104,7 +104,7 @@ class ExtremeCommandsTest {
   /** One member restores its own snapshot again and again; the other one never does. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-  void a_restored_state_goes_on_like_the_original_after_extreme_commands(long seed) {
+  void a_restored_state_behaves_like_the_original_under_extreme_commands(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     Log original = new Log();
     Log restored = new Log();

@@ -11,21 +11,21 @@ import org.junit.jupiter.api.Test;
 class FollowingTest {
 
   @Test
-  void changes_during_a_look_cause_one_more_look() {
-    List<CompletableFuture<Boolean>> looks = new ArrayList<>();
+  void changes_during_a_read_cause_one_more_read() {
+    List<CompletableFuture<Boolean>> reads = new ArrayList<>();
     Changes changes = new Changes();
     new Following(
             () -> {
-              looks.add(new CompletableFuture<>());
-              return looks.get(looks.size() - 1);
+              reads.add(new CompletableFuture<>());
+              return reads.get(reads.size() - 1);
             })
         .begin(changes, "m/", () -> {});
     changes.tell(1, Set.of("m/a"));
     changes.tell(2, Set.of("m/b"));
-    assertThat(looks).hasSize(1);
-    looks.get(0).complete(false);
-    assertThat(looks).hasSize(2);
-    looks.get(1).complete(false);
-    assertThat(looks).hasSize(2);
+    assertThat(reads).hasSize(1);
+    reads.get(0).complete(false);
+    assertThat(reads).hasSize(2);
+    reads.get(1).complete(false);
+    assertThat(reads).hasSize(2);
   }
 }

@@ -19,7 +19,7 @@ class ForgottenChangesTest {
   }
 
   @Test
-  void a_map_for_which_there_is_no_room_still_counts_as_changed() {
+  void an_evicted_map_still_counts_as_having_dropped_changes() {
     forgotten.dropped("busy/a", 1);
     forgotten.dropped("quiet/a", 2);
     forgotten.dropped("busy/a", 3);
@@ -32,7 +32,7 @@ class ForgottenChangesTest {
   }
 
   @Test
-  void after_a_snapshot_any_map_may_have_had_the_dropped_changes() {
+  void after_a_restore_all_maps_count_as_having_dropped_changes() {
     Log log = new Log();
     log.put("quiet/a", "1");
     for (int i = 0; i < StructuresLimits.MAX_EVENTS + 5; i++) {

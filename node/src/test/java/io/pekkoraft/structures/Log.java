@@ -18,7 +18,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A log that is applied as it is written; time goes on when a test says so. */
+/** A fake log that applies commands to the structures immediately. The test controls its time. */
 final class Log implements CommandContext {
   static final Duration SECOND = Duration.ofSeconds(1);
 
@@ -29,7 +29,7 @@ final class Log implements CommandContext {
   private long session;
   private int version = 1;
 
-  /** Returns this log, with that version of the structures in force. */
+  /** Switches the structures to the given version, and returns this log. */
   Log inVersion(int next) {
     version = next;
     structures.useVersion(next);
@@ -51,7 +51,7 @@ final class Log implements CommandContext {
     return time;
   }
 
-  /** That of a state machine which contains the structures: it says nothing about theirs. */
+  /** Returns the version of an enclosing state machine, which the structures must ignore. */
   @Override
   public int version() {
     return 7;
@@ -110,7 +110,7 @@ final class Log implements CommandContext {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  /** By a session, without a time to live; or by none, with ten seconds. */
+  /** Requests the lock in a session, or with a time to live of ten seconds if the session is 0. */
   Answer acquire(long bySession, String owner, int permits, Duration wait) {
     long timeToLive = bySession == 0 ? SECOND.multipliedBy(10).toNanos() : 0;
     return apply(bySession, new Acquire("lock", owner, permits, timeToLive, wait.toNanos(), 0));
@@ -120,7 +120,7 @@ final class Log implements CommandContext {
     return apply(bySession, new Release("lock", owner, bySession != 0));
   }
 
-  /** Time goes on, and what is due by then is called. */
+  /** Advances the time, and fires the timers that become due. */
   void elapse(Duration more) {
     Duration until = time.plus(more);
     while (!timers.isEmpty() && timers.firstEntry().getValue().compareTo(until) <= 0) {
@@ -155,7 +155,7 @@ final class Log implements CommandContext {
     return out.toByteArray();
   }
 
-  /** Goes on with what another member makes of the snapshot. */
+  /** Replaces the state machine with a new one that is restored from a snapshot. */
   void restart() {
     InputStream in = new ByteArrayInputStream(snapshot());
     structures = new Structures();

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class MapUpdateTest {
 
-  /** Shows what another thread could read just before each put. */
+  /** Records whether a concurrent reader would have found each key just before its put. */
   private static final class ObservedCopy extends ConcurrentHashMap<String, String> {
     private static final long serialVersionUID = 1;
 
@@ -24,7 +24,7 @@ class MapUpdateTest {
   }
 
   @Test
-  void a_new_listing_does_not_hide_the_keys_that_stay_from_readers_of_the_copy() {
+  void a_new_listing_never_temporarily_removes_a_key_that_still_exists() {
     ObservedCopy copy = new ObservedCopy();
     copy.putAll(Map.of("stays", "old", "gone", "old"));
     List<RaftEntry<String>> listed = List.of(new RaftEntry<>("stays", "new", 7));

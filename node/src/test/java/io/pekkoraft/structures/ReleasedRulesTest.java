@@ -12,7 +12,7 @@ final class ReleasedRulesTest {
   private static final Map<Integer, Integer> LAST_TYPE_OF_VERSION = Map.of(1, 4, 2, 5);
 
   @Test
-  void a_released_version_learns_no_further_type_of_command() {
+  void a_released_version_accepts_no_new_command_types() {
     LAST_TYPE_OF_VERSION.forEach(
         (version, last) -> {
           for (int type = last + 1; type <= Byte.MAX_VALUE; type++) {

@@ -22,11 +22,11 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** For how long a process may believe that the group keeps what it has. */
+/** Tests how long a process may rely on its session. */
 class SessionLeaseTest {
   private static final Duration TIME_TO_LIVE = Duration.ofMinutes(10);
 
-  /** Answers when it is told to. */
+  /** A session whose answer the test completes. */
   private static final class SlowSession implements RaftSession {
     final CompletableFuture<Outcome> answer = new CompletableFuture<>();
 
@@ -71,20 +71,20 @@ class SessionLeaseTest {
   }
 
   @Test
-  void the_time_for_which_a_session_is_kept_counts_from_the_question_not_from_the_answer() {
+  void the_lease_counts_from_sending_the_command_not_from_its_reply() {
     SessionLease lease = lease("");
     var unused = lease.propose(new byte[1], TIME_TO_LIVE);
     elapseMinutes(7);
     assertThat(lease.isProven()).isFalse();
     session.answer.complete(new Outcome.Committed(1, new byte[0]));
     assertThat(lease.isProven()).isTrue();
-    elapseMinutes(1); // with drifting clocks: a fifth earlier
+    elapseMinutes(1); // the margin for clock drift shortens the lease by a fifth
     assertThat(lease.isProven()).isFalse();
   }
 
   /** While a slow clock here shows 6 minutes, a fast one at the leader shows 10. */
   @Test
-  void the_margin_follows_the_bound_of_the_clocks_drift() {
+  void the_margin_depends_on_the_clock_drift_bound() {
     SessionLease lease = lease("pekko-raft.clock-drift-bound = 0.25");
     session.answer.complete(new Outcome.Committed(1, new byte[0]));
     var unused = lease.propose(new byte[1], TIME_TO_LIVE);
@@ -94,9 +94,9 @@ class SessionLeaseTest {
     assertThat(lease.isProven()).isFalse();
   }
 
-  /** The holder may have stopped its work in the gap, and would never release. */
+  /** The holder may have stopped when the lease lapsed, and would then never release its grant. */
   @Test
-  void a_gap_in_the_proof_is_a_loss_even_if_the_group_has_kept_the_session() {
+  void a_lapsed_lease_is_lost_even_if_the_group_has_kept_the_session() {
     SessionLease lease = lease("");
     session.answer.complete(new Outcome.Committed(1, new byte[0]));
     var unused = lease.propose(new byte[1], TIME_TO_LIVE);
@@ -109,7 +109,7 @@ class SessionLeaseTest {
   }
 
   @Test
-  void a_command_that_is_rejected_for_its_own_sake_leaves_the_session_alone() {
+  void an_ordinary_rejection_does_not_end_the_lease() {
     SessionLease lease = lease("");
     session.answer.complete(new Outcome.Rejected("entry 7 is skipped on all members"));
     var unused = lease.propose(new byte[1], TIME_TO_LIVE);

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Random commands, ends of time and of sessions, and restarts, beside a plain model. */
+/** Compares the structures with a simple model under random commands, expiries, session ends and restarts. */
 class StructuresModelTest {
   private record Value(String text, long session, long endSeconds) {}
 
@@ -32,7 +32,7 @@ class StructuresModelTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
-  void structures_are_what_a_plain_model_is(long seed) {
+  void the_structures_match_the_model(long seed) {
     Random random = new Random(seed);
     for (int i = 0; i < 500; i++) {
       long session = random.nextInt(3);
@@ -81,7 +81,7 @@ class StructuresModelTest {
     }
   }
 
-  /** One permit: the first claim has it. */
+  /** The modelled lock has one permit, which the first claim in the list holds. */
   private void acquire(long session, String owner, long wait) {
     log.acquire(session, owner, 1, SECOND.multipliedBy(wait));
     Claim present = null;

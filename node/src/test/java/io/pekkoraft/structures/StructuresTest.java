@@ -20,7 +20,6 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The state machine, command by command. */
 class StructuresTest {
   private final Log log = new Log();
 
@@ -46,7 +45,7 @@ class StructuresTest {
   }
 
   @Test
-  void a_number_is_added_to_and_what_is_no_number_or_too_large_is_refused() {
+  void adding_to_a_counter_rejects_overflow_and_non_numeric_values() {
     Change five = new Change(Change.Kind.ADD, "n", new byte[0], 5, 0, false);
     log.update(List.of(), five);
     assertThat(log.update(List.of(), five).numbers()).containsExactly(10L);
@@ -58,7 +57,7 @@ class StructuresTest {
   }
 
   @Test
-  void keys_end_with_their_time_or_their_session() {
+  void keys_expire_with_their_time_to_live_or_their_session() {
     log.update(List.of(), change(Change.Kind.PUT, "short", "", SECOND.toNanos(), false));
     log.update(List.of(), change(Change.Kind.PUT, "long", "", 5 * SECOND.toNanos(), false));
     Change mine = change(Change.Kind.PUT, "mine", "", 0, true);
@@ -80,7 +79,7 @@ class StructuresTest {
   }
 
   @Test
-  void entries_come_in_order_and_in_parts() {
+  void entries_are_listed_in_sorted_pages() {
     for (int i = 0; i < 2500; i++) {
       log.put("m/%04d".formatted(i), "v");
     }
@@ -97,7 +96,7 @@ class StructuresTest {
   }
 
   @Test
-  void who_watches_goes_on_from_any_revision_that_is_remembered() {
+  void a_watch_can_resume_from_any_revision_in_the_history() {
     log.put("m/a", "1"); // revision 1
     log.put("n/a", "1");
     log.put("m/b", "1");
@@ -116,7 +115,7 @@ class StructuresTest {
   }
 
   @Test
-  void a_lock_goes_to_who_came_first_with_a_greater_token_each_time() {
+  void a_lock_is_granted_in_arrival_order_with_increasing_tokens() {
     Answer first = log.acquire(1, "a", 1, Duration.ZERO);
     assertThat(first.status()).isEqualTo(Status.HELD);
     assertThat(log.acquire(2, "b", 1, Duration.ZERO).status()).isEqualTo(Status.FREE);
@@ -124,7 +123,7 @@ class StructuresTest {
     assertThat(log.acquire(0, "c", 1, SECOND.multipliedBy(5)).status()).isEqualTo(Status.QUEUED);
     assertThat(log.acquire(1, "a", 1, SECOND).numbers().get(0)).isEqualTo(first.numbers().get(0));
 
-    log.elapse(SECOND); // b waits no more
+    log.elapse(SECOND); // b's wait expires
     assertThat(log.ask(Query.Kind.LOCK, "lock", "b", 2).status()).isEqualTo(Status.FREE);
     log.restart();
     log.endSession(1);
@@ -148,9 +147,9 @@ class StructuresTest {
         .containsExactly("b", "c");
   }
 
-  /** As after the group was formed again, where indexes begin at 1 again. */
+  /** This keeps tokens increasing when a group is formed again and its indexes restart at 1. */
   @Test
-  void a_token_is_not_below_the_time_of_day_at_which_it_was_asked_for() {
+  void a_token_is_at_least_the_wall_clock_time_of_its_request() {
     long micros = 1_700_000_000_000_000L;
     assertThat(log.apply(1, new Acquire("lock", "a", 1, 0, 0, micros)).numbers().get(0))
         .isEqualTo(micros);
@@ -159,7 +158,7 @@ class StructuresTest {
   }
 
   @Test
-  void what_makes_no_sense_is_answered_and_a_newer_version_is_not_guessed_at() {
+  void a_malformed_command_is_rejected_and_a_newer_format_throws() {
     byte[] command = Layout.command(new Command.Release("lock", "a", false));
     byte[] damaged = command.clone();
     damaged[command.length - 1] ^= 1;
@@ -174,7 +173,7 @@ class StructuresTest {
         .isInstanceOf(IOException.class);
   }
 
-  /** Bytes in logs: they never change. */
+  /** The encoding is stored in logs and must not change. */
   @Test
   void commands_have_the_bytes_of_version_1() {
     Command update =

@@ -22,7 +22,7 @@ class FrameReaderTest {
           });
 
   @Test
-  void frames_are_whole_wherever_the_network_cuts_them() {
+  void frames_are_reassembled_from_arbitrary_fragments() {
     for (long seed = 0; seed < 300; seed++) {
       Random random = new Random(seed);
       List<ByteBuffer> sent = new ArrayList<>();
@@ -53,7 +53,7 @@ class FrameReaderTest {
   }
 
   @Test
-  void a_length_that_no_frame_has_is_refused() {
+  void an_invalid_frame_length_is_rejected() {
     for (int length : new int[] {0, -1, Integer.MIN_VALUE, Frames.MAX_BYTES + 1}) {
       FrameReader fresh = new FrameReader(read::add);
       ByteBuf bytes = Unpooled.buffer().writeInt(length).writeByte(1);

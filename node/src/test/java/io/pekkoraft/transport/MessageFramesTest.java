@@ -58,17 +58,17 @@ class MessageFramesTest {
   }
 
   @Test
-  void a_members_messages_are_taken_only_from_the_process_at_which_it_is_listed() {
+  void messages_are_accepted_only_from_the_known_address_of_their_sender() {
     listen(Map.of(NodeId.of("b"), AT_B, NodeId.of("c"), AT_C));
     messages.deliver(AT_C, frame(heartbeat("b", 1)));
-    messages.deliver(AT_B, frame(heartbeat("d", 2))); // listed nowhere
+    messages.deliver(AT_B, frame(heartbeat("d", 2))); // an unknown member
     messages.deliver(AT_B, frame(heartbeat("b", 3)));
     assertThat(member.receiveMessage()).isEqualTo(heartbeat("b", 3));
     assertThat(drops.count(Transport.Drop.OTHER_PROCESS)).isEqualTo(2);
   }
 
   @Test
-  void an_actor_hears_only_its_own_kind_of_messages() {
+  void a_message_of_the_wrong_type_for_its_actor_is_rejected() {
     listen(Map.of(NodeId.of("b"), AT_B));
     ListenAddress place = new ListenAddress("10.0.0.2", 1, Secret.random(new Random(1)));
     assertThatThrownBy(

@@ -45,13 +45,13 @@ class RemotingCheckTest {
   }
 
   @Test
-  void a_system_that_compresses_references_is_refused_and_told_what_to_set() {
+  void actor_ref_compression_is_rejected_with_advice() {
     assertThatThrownBy(() -> check("pekko.actor.provider = remote"))
         .hasMessageContaining("pekko.remote.artery.advanced.compression.actor-refs.max = off");
   }
 
   @Test
-  void without_compression_or_without_remoting_all_is_well() {
+  void the_check_passes_without_compression_or_without_remoting() {
     assertThatCode(
             () ->
                 check(
@@ -62,7 +62,7 @@ class RemotingCheckTest {
   }
 
   @Test
-  void what_nothing_would_carry_is_refused_and_told_what_to_set() {
+  void settings_that_allow_oversized_messages_are_rejected_with_advice() {
     String remote = "pekko.actor.provider = remote\n";
     assertThatCode(() -> checkSizes(remote)).doesNotThrowAnyException();
     assertThatThrownBy(() -> checkSizes(remote + "pekko-raft.snapshot-part-bytes = 8 MiB"))
@@ -86,7 +86,7 @@ class RemotingCheckTest {
   }
 
   @Test
-  void a_lower_limit_for_all_commands_is_one_for_each() {
+  void a_low_limit_on_uncommitted_bytes_lowers_the_default_command_limit() {
     checkSettings("pekko-raft.max-uncommitted-bytes = 512 KiB", 512 << 10);
     checkSettings("pekko-raft.max-uncommitted-bytes = 2 MiB", 1028 << 10);
   }
@@ -98,7 +98,7 @@ class RemotingCheckTest {
   }
 
   @Test
-  void large_frames_count_only_if_the_members_own_path_is_among_their_destinations() {
+  void the_large_frame_size_applies_only_if_the_member_is_a_large_message_destination() {
     String large =
         """
         pekko.actor.provider = remote
@@ -119,7 +119,7 @@ class RemotingCheckTest {
   }
 
   @Test
-  void who_gets_large_frames_is_read_from_the_list_as_artery_reads_it() {
+  void large_message_destinations_are_matched_as_artery_matches_them() {
     List<String> names = List.of("system", "sys*", "*", "pekko-raft-shop", "pekko-*", "a", "**");
     List<String> destinations = new ArrayList<>();
     names.forEach(one -> destinations.add("/" + one));

@@ -25,7 +25,7 @@ final class TappedSocket {
                 ((ByteBuf) bytes).release();
               }
             });
-    socket = new Socket(channel, false, connection -> new Unheard());
+    socket = new Socket(channel, false, connection -> new NoOpListener());
   }
 
   /** Ends a turn of the event loop, so that the socket writes its batch. */
@@ -33,7 +33,7 @@ final class TappedSocket {
     channel.runPendingTasks();
   }
 
-  private static final class Unheard implements Connection.Listener {
+  private static final class NoOpListener implements Connection.Listener {
     @Override
     public void opened() {}
 

@@ -10,9 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random cuts, delays, pauses and restarts; then the network is whole, and every process reaches
- * every other one within two election timeouts, by one connection for each kind of traffic. Bursts
- * of messages then arrive completely and in order, and no frame is ever malformed.
+ * Injects random partitions, delays, pauses and restarts, and then heals the network. All processes must reach each other within two election timeouts, and settle on one connection per kind of traffic. Bursts of messages must then arrive completely and in order. No frame may ever be malformed.
  */
 @Tag("sweep")
 class TcpTransportSwarmTest {
@@ -22,7 +20,7 @@ class TcpTransportSwarmTest {
   private static final long STEP = PATIENCE / 20;
 
   @Test
-  void when_the_network_is_whole_again_everybody_is_reached_soon() {
+  void all_processes_reconnect_soon_after_the_network_heals() {
     for (int seed = FIRST; seed < FIRST + SEEDS; seed++) {
       new Run(seed).play();
     }
@@ -55,7 +53,7 @@ class TcpTransportSwarmTest {
     void play() {
       for (int i = 0; i < 400; i++) {
         if (random.nextInt(10) == 0) {
-          befalls();
+          injectFault();
         }
         if (!quiet || random.nextInt(20) == 0) {
           talk();
@@ -144,7 +142,7 @@ class TcpTransportSwarmTest {
       }
     }
 
-    private void befalls() {
+    private void injectFault() {
       int which = random.nextInt(processes.size());
       VirtualProcess one = processes.get(which);
       VirtualProcess other = processes.get((which + 1 + random.nextInt(2)) % 3);

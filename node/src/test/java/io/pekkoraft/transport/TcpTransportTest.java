@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Connections between processes: how they come to be, and how broken ones are replaced. */
+/** Tests how connections are established and how broken ones are replaced. */
 class TcpTransportTest {
   private static final long PATIENCE = VirtualProcess.PATIENCE;
   private static final long ROUND_TRIP = 10_000_000;
@@ -35,8 +35,8 @@ class TcpTransportTest {
     }
   }
 
-  /** Says it until it is heard, and for how long that took. */
-  private long reaches(VirtualProcess from, VirtualProcess to) {
+  /** Resends a message until it arrives, and returns the elapsed nanoseconds. */
+  private long nanosToReach(VirtualProcess from, VirtualProcess to) {
     long began = network.nowNanos();
     to.heard.clear();
     while (to.heard.isEmpty() && network.nowNanos() - began < 20 * PATIENCE) {
@@ -47,7 +47,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void a_crashed_process_refuses_until_another_one_answers_at_its_address() {
+  void a_crashed_process_is_reported_as_refusing_until_it_restarts() {
     String address = VirtualProcess.address("b");
     a.kept.add("b");
     connect();
@@ -69,7 +69,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void a_frozen_process_does_not_refuse_until_it_is_killed() {
+  void a_frozen_process_is_reported_as_refusing_only_after_it_is_killed() {
     a.kept.add("b");
     connect();
     b.pause();
@@ -81,7 +81,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void a_refusal_after_mere_silence_does_not_count() {
+  void a_refused_connection_is_not_reported_unless_the_peer_closed_the_previous_one() {
     a.kept.add("b");
     connect();
     network.cut("a", "b");
@@ -115,7 +115,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void what_has_no_connection_of_its_kind_yet_goes_by_the_other_one() {
+  void bulk_messages_use_the_urgent_connection_until_their_own_is_open() {
     connect();
     assertThat(a.say("b", "a forwarded command", Traffic.BULK)).isTrue();
     network.elapse(ROUND_TRIP);
@@ -123,7 +123,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void of_two_that_cross_one_is_left_and_nothing_is_lost() {
+  void simultaneous_connects_settle_on_one_connection_without_losing_messages() {
     a.say("b", "where are you?");
     b.say("a", "where are you?");
     network.elapse(ROUND_TRIP);
@@ -143,14 +143,14 @@ class TcpTransportTest {
     connect();
     network.silence("a", "b");
     network.silence("b", "a");
-    assertThat(reaches(a, b)).isLessThan(PATIENCE * 3 / 2);
+    assertThat(nanosToReach(a, b)).isLessThan(PATIENCE * 3 / 2);
     talk(20 * PATIENCE);
     assertThat(network.connections("a", "b")).isEqualTo(1);
     assertThat(network.connections("b", "a")).isEqualTo(1);
   }
 
   @Test
-  void one_that_is_silent_in_one_direction_only_is_replaced_though_much_comes_by_it() {
+  void a_connection_that_is_broken_in_only_one_direction_is_replaced() {
     connect();
     network.silence("a", "b");
     talk(PATIENCE * 3 / 2);
@@ -161,7 +161,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void a_connection_on_which_nothing_is_said_is_known_to_be_broken_before_it_is_needed() {
+  void a_broken_idle_connection_is_replaced_before_it_is_needed() {
     connect();
     network.elapse(20 * PATIENCE);
     assertThat(network.connections("a", "b")).isEqualTo(1);
@@ -169,11 +169,11 @@ class TcpTransportTest {
     network.silence("a", "b");
     network.silence("b", "a");
     network.elapse(4 * PATIENCE);
-    assertThat(reaches(a, b)).isLessThan(PATIENCE / 10);
+    assertThat(nanosToReach(a, b)).isLessThan(PATIENCE / 10);
   }
 
   @Test
-  void what_a_machine_that_is_gone_leaves_behind_is_cleared_away() {
+  void connections_to_a_vanished_host_are_closed() {
     connect();
     b.end(true);
     network.elapse(5 * PATIENCE);
@@ -183,18 +183,18 @@ class TcpTransportTest {
   }
 
   @Test
-  void the_end_of_a_process_is_told_at_once_and_no_other_one() {
+  void a_process_exit_is_reported_at_once_but_closing_a_duplicate_connection_is_not() {
     b.say("a", "crosses");
     connect();
     talk(10 * PATIENCE);
-    assertThat(a.closed).isZero(); // though the second connection is
+    assertThat(a.closed).isZero(); // although the duplicate connection was closed
     b.end(false);
     network.elapse(ROUND_TRIP);
     assertThat(a.closed).isEqualTo(1);
   }
 
   @Test
-  void where_no_connection_can_be_opened_any_more_artery_carries_on() {
+  void messages_fall_back_to_artery_when_no_connection_can_be_opened() {
     connect();
     network.cut("a", "b");
     talk(3 * PATIENCE);
@@ -203,25 +203,25 @@ class TcpTransportTest {
   }
 
   @Test
-  void a_process_that_starts_again_is_found_at_its_new_place() {
+  void a_restarted_process_is_reached_at_its_new_port() {
     connect();
     for (boolean silently : List.of(true, false)) {
       b.end(silently);
       b = new VirtualProcess(network, "b");
-      assertThat(reaches(a, b)).isLessThan(2 * PATIENCE);
-      assertThat(reaches(b, a)).isLessThan(2 * PATIENCE);
+      assertThat(nanosToReach(a, b)).isLessThan(2 * PATIENCE);
+      assertThat(nanosToReach(b, a)).isLessThan(2 * PATIENCE);
       talk(20 * PATIENCE);
       assertThat(network.connections("a", "b")).isEqualTo(1);
     }
   }
 
   @Test
-  void a_process_that_stood_still_keeps_its_connections() {
+  void a_briefly_paused_process_keeps_its_connections() {
     connect();
     talk(PATIENCE);
     a.say("b", "the last");
     a.pause();
-    network.elapse(PATIENCE / 2); // too short for the other one
+    network.elapse(PATIENCE / 2); // shorter than b's timeout
     a.resume();
     a.say("b", "the next");
     network.elapse(3 * PATIENCE);
@@ -229,7 +229,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void who_stood_still_for_long_is_connected_again_before_anybody_speaks() {
+  void a_process_reconnects_after_a_long_pause_even_without_traffic() {
     connect();
     talk(PATIENCE);
     a.pause();
@@ -242,7 +242,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void members_are_connected_again_after_a_cut_before_anybody_speaks() {
+  void watched_processes_reconnect_after_a_partition_even_without_traffic() {
     a.kept.add("b");
     connect();
     network.cut("a", "b");
@@ -257,7 +257,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void time_in_which_a_process_stood_still_is_no_silence_of_others() {
+  void a_local_pause_does_not_make_peers_time_out() {
     // The machine with both processes is suspended.
     connect();
     talk(PATIENCE);
@@ -272,10 +272,10 @@ class TcpTransportTest {
     talk(10 * PATIENCE);
     assertThat(a.connects + b.connects).isEqualTo(before);
 
-    // And silence after that is noticed as soon as ever.
+    // Later silence is still detected within the usual time.
     network.silence("a", "b");
     network.silence("b", "a");
-    assertThat(reaches(a, b)).isLessThan(PATIENCE * 3 / 2);
+    assertThat(nanosToReach(a, b)).isLessThan(PATIENCE * 3 / 2);
   }
 
   @Test
@@ -293,7 +293,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void a_failed_attempt_is_no_obstacle_if_the_old_connection_answers_again() {
+  void a_failed_attempt_is_not_reported_if_the_old_connection_recovers() {
     connect();
     network.congest(3 * PATIENCE / 2);
     talk(10 * PATIENCE);
@@ -302,7 +302,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void a_process_that_is_killed_while_its_connection_is_set_aside_refuses() {
+  void a_process_killed_after_its_connection_timed_out_is_reported_as_refusing() {
     a.kept.add("b");
     connect();
     b.pause();
@@ -314,13 +314,13 @@ class TcpTransportTest {
   }
 
   @Test
-  void a_slow_transfer_that_moves_is_not_silent() {
+  void a_slow_transfer_that_makes_progress_does_not_time_out() {
     connect();
     a.say("b", "first", Traffic.BULK);
     network.elapse(ROUND_TRIP);
     int before = a.connects;
     network.slowDown(1_000_000, 100_000);
-    a.say("b", "x".repeat(500_000), Traffic.BULK); // 5 seconds, ten times what an answer may take
+    a.say("b", "x".repeat(500_000), Traffic.BULK); // takes 5 seconds, ten times the timeout
     a.say("b", "x".repeat(300_000), Traffic.BULK);
     network.elapse(20 * PATIENCE);
     assertThat(b.heard).containsExactly("a: first", "a: 500000 characters", "a: 300000 characters");
@@ -328,7 +328,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void beyond_the_limit_of_waiting_bytes_messages_are_dropped() {
+  void messages_are_dropped_when_the_send_queue_is_full() {
     connect();
     network.slowDown(1_000_000, 1_000_000);
     for (int i = 0; i < 20; i++) {
@@ -343,21 +343,21 @@ class TcpTransportTest {
   }
 
   @Test
-  void a_message_that_no_frame_holds_is_left_to_artery() {
+  void a_message_above_the_frame_limit_falls_back_to_artery() {
     connect();
     assertThat(a.say("b", "x".repeat(Frames.MAX_BYTES))).isFalse();
     assertThat(a.say("b", "x".repeat(Frames.MAX_BYTES - 1))).isTrue();
   }
 
-  // --- who is let in
+  // --- incoming handshakes
 
-  /** What another process hears that connects to b, and how often it was sent away. */
-  private static final class Stranger implements Connection.Listener {
+  /** Connects with the given handshake bytes, and records the replies and the close. */
+  private static final class RawClient implements Connection.Listener {
     private final byte[] greeting;
     private final List<String> answers = new ArrayList<>();
     private Connection connection;
 
-    Stranger(VirtualProcess from, VirtualProcess to, byte[] greeting) {
+    RawClient(VirtualProcess from, VirtualProcess to, byte[] greeting) {
       this.greeting = greeting;
       connection = from.connect(to.place.host(), to.place.port(), this);
     }
@@ -397,13 +397,13 @@ class TcpTransportTest {
   }
 
   private List<String> answers(byte[] greeting) {
-    Stranger stranger = new Stranger(a, b, greeting);
+    RawClient stranger = new RawClient(a, b, greeting);
     network.elapse(ROUND_TRIP);
     return stranger.answers;
   }
 
   @Test
-  void only_who_means_this_process_and_knows_its_secret_is_let_in() {
+  void a_handshake_needs_the_right_address_the_secret_and_a_supported_version() {
     Secret right = b.place.secret();
     assertThat(answers(hello(1, "b", right))).containsExactly("welcome");
     assertThat(answers(hello(7, "b", right))).containsExactly("welcome");
@@ -416,7 +416,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void who_does_not_greet_as_it_should_is_sent_away() {
+  void a_malformed_or_missing_handshake_closes_the_connection() {
     byte[] damaged = hello(1, "b", b.place.secret());
     damaged[20]++;
     assertThat(answers(damaged)).containsExactly("closed");
@@ -424,7 +424,7 @@ class TcpTransportTest {
     assertThat(answers("Mmessage".getBytes(UTF_8))).containsExactly("closed");
     assertThat(b.heard).isEmpty();
 
-    Stranger silent = new Stranger(a, b, new byte[0]);
+    RawClient silent = new RawClient(a, b, new byte[0]);
     network.elapse(20 * PATIENCE);
     assertThat(silent.answers).containsExactly("closed");
     assertThat(network.connections()).isZero();
@@ -432,7 +432,7 @@ class TcpTransportTest {
 
   @Test
   void a_malformed_message_is_dropped_and_the_connection_stays() {
-    Stranger speaks = new Stranger(a, b, hello(1, "b", b.place.secret()));
+    RawClient speaks = new RawClient(a, b, hello(1, "b", b.place.secret()));
     network.elapse(ROUND_TRIP);
     speaks.connection.send("?what".getBytes(UTF_8));
     speaks.connection.send("Mgood".getBytes(UTF_8));
@@ -442,7 +442,7 @@ class TcpTransportTest {
 
   @Test
   void a_batch_is_delivered_up_to_its_first_malformed_part() {
-    Stranger speaks = new Stranger(a, b, hello(2, "b", b.place.secret()));
+    RawClient speaks = new RawClient(a, b, hello(2, "b", b.place.secret()));
     network.elapse(ROUND_TRIP);
     for (String rest : List.of("\0\0", "\0\0\0\0", "\0\0\0\7Mcut", "\0\0\0\7B\0\0\0\2Mn", "")) {
       b.heard.clear();
@@ -452,14 +452,14 @@ class TcpTransportTest {
     }
   }
 
-  // --- who is not answered
+  // --- outgoing handshakes
 
   @Test
-  void who_never_answers_a_greeting_is_left_and_asked_for_again() {
+  void an_unanswered_handshake_times_out_and_the_address_is_requested_again() {
     connect();
     b.end(false);
     b = new VirtualProcess(network, "b");
-    b.pause(); // its machine opens connections for it
+    b.pause(); // its host still accepts connections
     network.elapse(ROUND_TRIP);
     a.asked.clear();
     for (int i = 0; i < 50; i++) {
@@ -470,7 +470,7 @@ class TcpTransportTest {
     assertThat(network.connections("a", "b")).isLessThanOrEqualTo(1);
   }
 
-  /** What a version that has forgotten the present one answers. */
+  /** Simulates a future release that no longer supports this protocol version. */
   private record NewerAcceptor(Connection connection) implements Connection.Listener {
     @Override
     public void opened() {}
@@ -489,7 +489,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void who_speaks_other_versions_says_which() {
+  void a_version_mismatch_is_reported_with_the_versions_of_the_peer() {
     b.acceptor = NewerAcceptor::new;
     for (int i = 0; i < 20; i++) {
       assertThat(a.say("b", "hello")).isFalse();
@@ -500,7 +500,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void clients_that_came_and_went_are_forgotten_when_they_are_many() {
+  void disconnected_clients_are_evicted_when_too_many_processes_are_known() {
     connect();
     for (int i = 0; i < VirtualProcess.MOST_KNOWN + 10; i++) {
       VirtualProcess client = new VirtualProcess(network, "client" + i);
@@ -519,7 +519,7 @@ class TcpTransportTest {
   }
 
   @Test
-  void a_transport_that_is_closed_opens_and_admits_nothing() {
+  void a_closed_transport_neither_opens_nor_accepts_connections() {
     connect();
     b.run(b.transport()::close);
     network.elapse(ROUND_TRIP);

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Processes that listen for each other on this machine, as they are configured. */
+/** Tests the transport and its settings with real actor systems on loopback. */
 @Tag("pekko-internals")
 @Tag("slow")
 class TransportExtensionTest {
@@ -83,7 +83,7 @@ class TransportExtensionTest {
     return Objects.requireNonNull(TransportExtension.ID.apply(system).open(directory)).own();
   }
 
-  /** Speaks until there is a connection; nobody needs to hear it. */
+  /** Sends messages to a nonexistent actor until a direct connection is open. */
   private static void connect(ActorSystem<?> from, String to) {
     ListenAddress any = new ListenAddress("127.0.0.1", 1, Secret.random(new Random(1)));
     Transport.Recipient nobody = Transport.of(from).recipient(to, "nobody");
@@ -105,7 +105,7 @@ class TransportExtensionTest {
   }
 
   @Test
-  void who_starts_again_listens_where_it_did_and_needs_no_artery_to_reach_the_others()
+  void a_restarted_process_reuses_its_listen_address_and_connects_without_artery()
       throws IOException {
     ActorSystem<Void> b = start(0, "");
     Transport.open(b, null);
@@ -132,7 +132,7 @@ class TransportExtensionTest {
     }
   }
 
-  @SuppressWarnings("deprecation") // what Artery's test mode is told in belongs to the old remoting
+  @SuppressWarnings("deprecation") // Artery's test mode uses the commands of classic remoting
   private static void cutArtery(ActorSystem<?> at, ActorSystem<?> other) {
     try {
       var bothDirections =
@@ -165,7 +165,7 @@ class TransportExtensionTest {
   }
 
   @Test
-  void a_port_in_use_and_a_host_of_another_machine_are_named_with_their_keys() throws IOException {
+  void a_bind_failure_names_the_port_or_host_setting() throws IOException {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       ActorSystem<Void> inUse = start(0, "pekko-raft.lane.port = " + taken.getLocalPort());
       assertThatThrownBy(() -> Transport.open(inUse, null))
@@ -180,7 +180,7 @@ class TransportExtensionTest {
   }
 
   @Test
-  void where_only_artery_reaches_a_process_that_is_said() throws IOException {
+  void the_description_explains_why_only_artery_reaches_a_process() throws IOException {
     String unreachable =
         "pekko-raft { lane { port = %d, bind-port = %d }, election-timeout = 100 ms }";
     ActorSystem<Void> a = start(0, unreachable.formatted(freePort(), freePort()));
@@ -198,7 +198,7 @@ class TransportExtensionTest {
   }
 
   @Test
-  void where_the_tcp_transport_is_off_the_others_say_so() {
+  void the_description_reports_a_disabled_tcp_transport_at_either_end() {
     ActorSystem<Void> a = start(0, "pekko-raft.election-timeout = 100 ms");
     ActorSystem<Void> b = start(0, "pekko-raft.lane.enabled = off");
     Transport.open(b, null);

@@ -14,8 +14,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Processes and TCP connections between them, in virtual time. A connection that loses a frame, as
- * the link is cut, carries nothing more, and says nothing about it.
+ * Simulates TCP connections between processes in virtual time. A connection that loses a frame to a partition silently drops all later frames.
  */
 final class VirtualNetwork {
   private static final long DELAY_NANOS = 1_000_000;
@@ -74,7 +73,7 @@ final class VirtualNetwork {
     nowNanos = end;
   }
 
-  // --- orders
+  // --- controls for tests
 
   /**
    * New connections send through a real {@link Socket}, which puts the small messages of one
@@ -101,12 +100,12 @@ final class VirtualNetwork {
     bytesPerSecond = bandwidth;
   }
 
-  /** Everything takes so much longer, as behind a standing queue. */
+  /** Adds a constant delay to all traffic, as a standing queue does. */
   void congest(long nanos) {
     standingNanos = nanos;
   }
 
-  /** Present connections carry nothing more from one to the other. */
+  /** Makes the existing connections drop all frames in one direction. */
   void silence(String from, String to) {
     for (End end : ends) {
       if (end.owner.name.equals(from) && end.other().owner.name.equals(to)) {
@@ -121,7 +120,7 @@ final class VirtualNetwork {
   }
 
   /**
-   * @param silently as if its machine had gone: nobody tells the others
+   * @param silently if true, peers see no close, as when the host disappears
    */
   void ended(VirtualProcess process, boolean silently) {
     running.remove(process.name, process);
@@ -138,7 +137,7 @@ final class VirtualNetwork {
     }
   }
 
-  /** What Artery carries: where a process listens. */
+  /** Delivers a listen address, as Artery would. */
   void tell(String to, VirtualProcess by, boolean question) {
     VirtualProcess receiver = running.get(to);
     if (receiver != null) {
@@ -146,7 +145,7 @@ final class VirtualNetwork {
     }
   }
 
-  /** How many ends of connections a process has, to a certain other one. */
+  /** Returns the number of connections to another process that the owner has open. */
   long connections(String owner, String other) {
     return ends.stream()
         .filter(end -> end.owner.name.equals(owner) && end.other().owner.name.equals(other))
@@ -261,7 +260,7 @@ final class VirtualNetwork {
       }
       if (isCut(owner.name, to.owner.name)) {
         silent = true;
-        to.silent = true; // which hears no acknowledgements any more
+        to.silent = true; // the reverse direction stalls without TCP acknowledgements
       }
       if (silent) {
         stuckBytes += frame.remaining();

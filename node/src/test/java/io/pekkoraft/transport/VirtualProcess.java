@@ -15,7 +15,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** One start of a process on a {@link VirtualNetwork}: a transport, and what it hears. */
+/** One run of a process on a {@link VirtualNetwork}. It owns a transport and records its events. */
 final class VirtualProcess implements Connections, TcpTransport.Surroundings {
   static final long PATIENCE = 500_000_000;
   static final long MAX_WAITING = 1 << 20;
@@ -25,31 +25,31 @@ final class VirtualProcess implements Connections, TcpTransport.Surroundings {
   final String name;
   final ListenAddress place;
 
-  /** What has come by the transport, as {@code sender: text}. */
+  /** The received messages, as {@code sender: text}. */
   final List<String> heard = new ArrayList<>();
 
-  /** Why others could not be reached. */
+  /** The reasons for failed connection attempts. */
   final List<String> obstacles = new ArrayList<>();
 
-  /** Why messages were dropped here. */
+  /** The reasons for dropped messages. */
   final List<Transport.Drop> dropped = new ArrayList<>();
 
-  /** Whom the transport has asked for. */
+  /** The processes whose listen addresses the transport has requested. */
   final List<String> asked = new ArrayList<>();
 
-  /** Names of those to whom there is to be a connection always. */
+  /** The processes that must stay connected even without traffic. */
   final Set<String> kept = new TreeSet<>();
 
-  /** Of whom the transport knows nothing any more. */
+  /** The processes that the transport has evicted. */
   final List<String> forgotten = new ArrayList<>();
 
-  /** How often it was told that another process may have died. */
+  /** The number of calls to {@link #closedBy}. */
   int closed;
 
-  /** Who takes connections of others. */
+  /** Handles incoming connections. */
   Function<Connection, Connection.Listener> acceptor;
 
-  /** How many connections it has opened. */
+  /** The number of connection attempts. */
   int connects;
 
   private final Deque<Runnable> missed = new ArrayDeque<>();
@@ -86,7 +86,7 @@ final class VirtualProcess implements Connections, TcpTransport.Surroundings {
     return over;
   }
 
-  /** True if it went by the transport. */
+  /** Sends an urgent message, and returns whether a direct connection took it. */
   boolean say(String to, String text) {
     return say(to, text, Traffic.URGENT);
   }
@@ -116,7 +116,7 @@ final class VirtualProcess implements Connections, TcpTransport.Surroundings {
     paused = true;
   }
 
-  /** All that came meanwhile happens now. */
+  /** Ends a pause, and runs the tasks that were queued during it. */
   void resume() {
     paused = false;
     while (!missed.isEmpty()) {
@@ -129,7 +129,7 @@ final class VirtualProcess implements Connections, TcpTransport.Surroundings {
     network.ended(this, silently);
   }
 
-  // --- what the transport asks of the world
+  // --- callbacks of the transport
 
   @Override
   public Connection connect(String host, int port, Connection.Listener listener) {
@@ -170,7 +170,7 @@ final class VirtualProcess implements Connections, TcpTransport.Surroundings {
     return sender + ": " + (text.length() > 100 ? text.length() + " characters" : text);
   }
 
-  /** As over Artery: a question once in a while, which says where this process is too. */
+  /** Simulates the rate-limited exchange of listen addresses over Artery. */
   @Override
   public void ask(String process) {
     String other = name(process);

@@ -34,7 +34,7 @@ class WatchersTest {
   }
 
   @Test
-  void each_tick_asks_few_watchers_and_names_every_process_until_nobody_watches_it() {
+  void each_tick_polls_a_limited_number_of_watchers_but_visits_every_watched_process() {
     Runnable unwatch = watch("rare");
     for (int i = 1; i < TICKS_OF_ROUND * Watchers.ASKED_AT_ONCE; i++) {
       var unused = watch("common");

@@ -1,4 +1,4 @@
-/** The connections between processes, and what they say on them. */
+/** Tests of the connections between processes and of their protocol. */
 @NullMarked
 package io.pekkoraft.transport;
 

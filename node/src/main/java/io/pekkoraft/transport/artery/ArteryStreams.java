@@ -40,7 +40,7 @@ final class ArteryStreams {
     setStopReason.setAccessible(true);
   }
 
-  /** The processes that Artery has reached, and has not given up. */
+  /** Returns the peers that have an active association and are not quarantined. */
   Set<UniqueAddress> peers() {
     Set<UniqueAddress> peers = new HashSet<>();
     for (Address address : CollectionConverters.asJava(artery.remoteAddresses())) {
@@ -54,15 +54,15 @@ final class ArteryStreams {
     return peers;
   }
 
-  /** The next message to the peer opens a new connection. */
+  /** Closes the connections to a peer. The next message opens a new one. */
   void close(Address peer) throws ReflectiveOperationException {
     Association association = artery.association(peer);
     Object byQueue = ((AtomicReference<?>) streams.get(association)).get();
     for (Map.Entry<?, ?> stream :
         CollectionConverters.asJava((scala.collection.Map<?, ?>) byQueue).entrySet()) {
       int queue = (Integer) stream.getKey();
-      // Of the control stream only the connection ends, because the stream numbers the system
-      // messages.
+      // Keep the control stream and close only its connection, because the stream holds the
+      // sequence numbers of system messages.
       SharedKillSwitch end =
           queue == CONTROL_QUEUE
               ? association.associationState().controlIdleKillSwitch()

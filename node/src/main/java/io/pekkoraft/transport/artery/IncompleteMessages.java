@@ -7,16 +7,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages of which some parts have arrived, in any order. One of which a part is lost is given up
- * after a while, or when there are too many: it counts as lost, as any message may be.
+ * Reassembles messages from parts that arrive in any order. An incomplete message is dropped after a timeout, or when the buffer is full.
  */
 final class IncompleteMessages {
   static final int MOST_PARTS = 1024;
 
   private final long maxBytes;
-  private final long patienceNanos;
+  private final long timeoutNanos;
 
-  /** Those that began first come first. */
+  /** Ordered by the arrival of each message's first part. */
   private final Map<Id, Incomplete> messages = new LinkedHashMap<>();
 
   private long bytes;
@@ -27,7 +26,7 @@ final class IncompleteMessages {
     final byte[][] parts;
     int missing;
     int bytes;
-    long heardNanos;
+    long lastPartNanos;
 
     Incomplete(int parts) {
       this.parts = new byte[parts][];
@@ -36,12 +35,12 @@ final class IncompleteMessages {
   }
 
   /**
-   * @param maxBytes of all parts that are kept
-   * @param patienceNanos how long the next part of a message may take
+   * @param maxBytes the maximum total size of the buffered parts
+   * @param timeoutNanos the maximum wait for the next part of a message
    */
-  IncompleteMessages(long maxBytes, long patienceNanos) {
+  IncompleteMessages(long maxBytes, long timeoutNanos) {
     this.maxBytes = maxBytes;
-    this.patienceNanos = patienceNanos;
+    this.timeoutNanos = timeoutNanos;
   }
 
   boolean isEmpty() {
@@ -49,13 +48,13 @@ final class IncompleteMessages {
   }
 
   /**
-   * @return the whole message if this was what it lacked
+   * @return the complete message, or null if parts are still missing
    */
   @Nullable ByteBuffer add(Part part, long nowNanos) {
     forget(nowNanos);
     Id id = new Id(part.process(), part.message());
     Incomplete message = messages.computeIfAbsent(id, first -> new Incomplete(part.parts()));
-    message.heardNanos = nowNanos;
+    message.lastPartNanos = nowNanos;
     if (part.parts() != message.parts.length || message.parts[part.place()] != null) {
       return null;
     }
@@ -75,11 +74,11 @@ final class IncompleteMessages {
     return null;
   }
 
-  /** Gives up those whose next part takes too long. */
+  /** Drops the messages whose next part is overdue. */
   void forget(long nowNanos) {
     for (Iterator<Incomplete> all = messages.values().iterator(); all.hasNext(); ) {
       Incomplete message = all.next();
-      if (nowNanos - message.heardNanos > patienceNanos) {
+      if (nowNanos - message.lastPartNanos > timeoutNanos) {
         bytes -= message.bytes;
         all.remove();
       }

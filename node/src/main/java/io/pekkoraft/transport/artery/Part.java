@@ -6,14 +6,14 @@ import org.apache.pekko.actor.DeadLetterSuppression;
  * A part of a message that is too large for a frame of Artery.
  *
  * @param process Artery address of the sender
- * @param message number of the message: no other has it, of this start of the sender or another
- * @param place which part this is, from 0
- * @param parts how many there are
+ * @param message the id of the message, unique even across restarts of the sender
+ * @param place the zero-based index of this part
+ * @param parts the total number of parts
  */
 @SuppressWarnings("ArrayRecordComponent") // carried, never compared
 public record Part(String process, long message, int place, int parts, byte[] bytes)
     implements DeadLetterSuppression {
 
-  /** The largest message that is carried. */
+  /** The maximum size of a complete message. */
   public static final int MAX_MESSAGE_BYTES = 8 << 20;
 }

@@ -12,14 +12,12 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 
 /**
- * Puts messages together that come over Artery in parts. One in each process, at the same path
- * everywhere.
+ * Reassembles messages that were split for Artery. Each process runs one such actor, at the same path.
  */
 public final class PartsActor extends AbstractBehavior<Object> {
-  /** No group's member has it, whatever the group is called. */
+  /** The dot prevents a clash with the actor name of any member. */
   public static final String NAME = "pekko-raft.parts";
 
-  /** As much as four of the largest messages. */
   private static final long MAX_BYTES = 4L * Part.MAX_MESSAGE_BYTES;
 
   private enum Quiet {
@@ -28,28 +26,28 @@ public final class PartsActor extends AbstractBehavior<Object> {
 
   private final BiConsumer<String, ByteBuffer> receiver;
   private final LongSupplier clock;
-  private final Duration patience;
+  private final Duration partTimeout;
   private final IncompleteMessages incomplete;
 
   private PartsActor(
       ActorContext<Object> context,
       BiConsumer<String, ByteBuffer> receiver,
       LongSupplier clock,
-      Duration patience) {
+      Duration partTimeout) {
     super(context);
     this.receiver = receiver;
     this.clock = clock;
-    this.patience = patience;
-    this.incomplete = new IncompleteMessages(MAX_BYTES, patience.toNanos());
+    this.partTimeout = partTimeout;
+    this.incomplete = new IncompleteMessages(MAX_BYTES, partTimeout.toNanos());
   }
 
   /**
-   * @param receiver told who has sent a message, and the message
-   * @param patience how long the next part of a message may take
+   * @param receiver receives the sender's address and the complete message
+   * @param partTimeout the maximum wait for the next part of a message
    */
   public static Behavior<Object> create(
-      BiConsumer<String, ByteBuffer> receiver, LongSupplier clock, Duration patience) {
-    return Behaviors.setup(context -> new PartsActor(context, receiver, clock, patience));
+      BiConsumer<String, ByteBuffer> receiver, LongSupplier clock, Duration partTimeout) {
+    return Behaviors.setup(context -> new PartsActor(context, receiver, clock, partTimeout));
   }
 
   @Override
@@ -68,7 +66,7 @@ public final class PartsActor extends AbstractBehavior<Object> {
     if (incomplete.isEmpty()) {
       getContext().cancelReceiveTimeout();
     } else {
-      getContext().setReceiveTimeout(patience.plusMillis(1), Quiet.FOR_LONG);
+      getContext().setReceiveTimeout(partTimeout.plusMillis(1), Quiet.FOR_LONG);
     }
     return this;
   }

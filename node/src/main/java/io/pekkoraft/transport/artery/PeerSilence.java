@@ -1,10 +1,7 @@
 package io.pekkoraft.transport.artery;
 
 /**
- * Decides when Artery's connections to one peer are replaced: the peer does not answer, its port
- * could not be reached, and now it can. A peer that is only slow or frozen accepts connections all
- * the time, so the messages that wait for it are kept. They are also kept if the peer answers and
- * its port still cannot be reached in time, as on a congested network.
+ * Decides when to replace Artery's connections to one peer. That happens when the peer's port becomes reachable again after a network partition. Replacing connections loses their queued messages, so it is avoided for a slow or frozen peer, whose port stays reachable. It is also avoided if the peer answers probes while connection attempts time out, as on a congested network.
  */
 final class PeerSilence {
   enum Step {
@@ -15,11 +12,11 @@ final class PeerSilence {
   }
 
   /**
-   * A frozen peer is left alone for these ticks, so that its listen queue does not fill quickly.
+   * The pause after a successful connection attempt, so that a frozen peer's listen queue does not fill quickly.
    */
   private static final int TICKS_AFTER_OPEN_PORT = 4;
 
-  /** A single try can also time out because this process is overloaded. */
+  /** The number of failed attempts that indicate a partition. Local overload can fail a single one. */
   private static final int TRIES_OF_A_CUT = 3;
 
   private boolean probing;
@@ -45,7 +42,7 @@ final class PeerSilence {
   }
 
   /**
-   * The answer to a probe shows only that one of the connections works, so a known cut stays known.
+   * Records an answer to a probe. It does not clear a detected partition, because it shows only that one of the connections works.
    */
   void answered() {
     if (failedTries < TRIES_OF_A_CUT) {

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * the time between its retransmissions, up to two minutes, and Artery would wait for the next one.
  *
  * <p>The probe is Pekko's {@code Identify}, which any actor system answers. {@link PeerSilence}
- * decides.
+ * decides when to reconnect.
  */
 public final class Reconnector {
   private static final Logger LOG = LoggerFactory.getLogger(Reconnector.class);
@@ -63,7 +63,7 @@ public final class Reconnector {
             system.systemActorOf(
                 Behaviors.setup(context -> new Reconnector(context, streams).behavior()),
                 "pekko-raft.reconnector",
-                // That of Pekko's TCP, so that a stall of it fails only one try of a port.
+                // Shared with Pekko's TCP, so that a stall fails only one connection attempt.
                 DispatcherSelector.fromConfig("pekko.actor.internal-dispatcher"));
       }
     } catch (ReflectiveOperationException | LinkageError unknown) {

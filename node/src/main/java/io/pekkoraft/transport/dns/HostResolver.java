@@ -21,36 +21,34 @@ import javax.naming.directory.InitialDirContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks names up afresh each time, in the hosts file and by DNS. The JVM keeps for half a minute
- * what it has found, so it is asked only where these know nothing. Blocks.
+ * Resolves host names without caching, from the hosts file and DNS. The JVM's resolver caches results for 30 seconds, so it is only the fallback. Blocks.
  */
 public final class HostResolver {
   private final File hosts;
-  private final Path resolution;
+  private final Path resolvConf;
   private final String servers;
-  private final long patienceMillis;
+  private final long timeoutMillis;
 
   /**
    * @param hosts the hosts file
-   * @param resolution the file that has the domains in which short names are looked for
-   * @param servers of DNS, as {@code dns://host:port}; {@code dns:} are those of this machine
-   * @param patienceMillis how long one of them may take
+   * @param resolvConf the file that lists the search domains
+   * @param servers the DNS servers, as {@code dns://host:port}; {@code dns:} selects the system's servers
+   * @param timeoutMillis the timeout for each server
    */
-  HostResolver(File hosts, Path resolution, String servers, long patienceMillis) {
+  HostResolver(File hosts, Path resolvConf, String servers, long timeoutMillis) {
     this.hosts = hosts;
-    this.resolution = resolution;
+    this.resolvConf = resolvConf;
     this.servers = servers;
-    this.patienceMillis = patienceMillis;
+    this.timeoutMillis = timeoutMillis;
   }
 
   /**
-   * As this machine is set up.
+   * Creates a resolver with the system's configuration.
    *
-   * @param patienceNanos how long connecting may take: a server that is silent leaves time to ask
-   *     the JVM
+   * @param connectTimeoutNanos the connect timeout. A DNS query gets a quarter of it, to leave time for the fallback
    */
-  public static HostResolver ofThisMachine(long patienceNanos) {
-    long millis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(patienceNanos) / 4);
+  public static HostResolver ofThisMachine(long connectTimeoutNanos) {
+    long millis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(connectTimeoutNanos) / 4);
     return new HostResolver(new File("/etc/hosts"), Path.of("/etc/resolv.conf"), "dns:", millis);
   }
 
@@ -83,12 +81,12 @@ public final class HostResolver {
     Hashtable<String, String> environment = new Hashtable<>();
     environment.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
     environment.put(Context.PROVIDER_URL, servers);
-    environment.put("com.sun.jndi.dns.timeout.initial", Long.toString(patienceMillis));
+    environment.put("com.sun.jndi.dns.timeout.initial", Long.toString(timeoutMillis));
     environment.put("com.sun.jndi.dns.timeout.retries", "1");
     try {
       DirContext dns = new InitialDirContext(environment);
       try {
-        for (String candidate : SearchDomains.read(resolution, System.getenv()).candidates(name)) {
+        for (String candidate : SearchDomains.read(resolvConf, System.getenv()).candidates(name)) {
           byte[] found = byDns(dns, candidate);
           if (found != null) {
             return found;
@@ -98,12 +96,12 @@ public final class HostResolver {
         dns.close();
       }
     } catch (NamingException noAnswer) {
-      // The JVM may know another way.
+      // The caller falls back to the JVM's resolver.
     }
     return null;
   }
 
-  @SuppressWarnings("BanJNDI") // DNS gives texts, no objects
+  @SuppressWarnings("BanJNDI") // DNS returns strings, so nothing is deserialized
   private static byte @Nullable [] byDns(DirContext dns, String name) throws NamingException {
     for (String type : List.of("A", "AAAA")) {
       try {

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 /**
  * The order in which the system's resolver tries a name, as resolv.conf(5) describes it.
  *
- * @param ndots a name with fewer dots is tried below the domains first
+ * @param ndots a name with fewer dots is first tried with the search domains appended
  */
 record SearchDomains(List<String> domains, int ndots) {
   private static final Pattern NDOTS = Pattern.compile("ndots:(\\d{1,9})");

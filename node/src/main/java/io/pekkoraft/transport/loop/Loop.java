@@ -12,12 +12,10 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pekko.event.EventStream;
 
 /**
- * The event loop of an actor system: one thread that serves the transport's sockets and runs the
- * members' actors, so that between the network and a role no thread has to be woken. It lives as
- * long as somebody holds it.
+ * The event loop of an actor system. One thread both serves the transport's sockets and runs the members' actors, so that a received message needs no thread switch. The loop is reference-counted.
  */
 public final class Loop {
-  /** By what an actor system and its dispatchers have in common. */
+  /** Keyed by the event stream, which both an actor system and its dispatchers can access. */
   private static final Map<EventStream, Loop> LOOPS = new WeakHashMap<>();
 
   private final NioEventLoopGroup group =
@@ -34,7 +32,7 @@ public final class Loop {
             new Watchdog(thread())::check, millis, millis, TimeUnit.MILLISECONDS);
   }
 
-  /** The loop of an actor system; to be given back by {@link #release}. */
+  /** Acquires the loop of an actor system. The caller must {@link #release} it. */
   public static Loop of(EventStream system) {
     synchronized (LOOPS) {
       Loop loop = LOOPS.computeIfAbsent(system, first -> new Loop());

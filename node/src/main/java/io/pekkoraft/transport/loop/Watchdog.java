@@ -10,8 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs the stack of the members' thread when that is blocked. It counts its own checks instead of
- * reading a clock, so a pause of the whole process is not taken for a blocked thread.
+ * Logs the stack of the members' thread when it is blocked. The watchdog counts checks instead of reading a clock, so a pause of the whole process is not mistaken for a blocked thread.
  */
 final class Watchdog {
   private static final Logger LOG = LoggerFactory.getLogger(Watchdog.class);
@@ -19,7 +18,7 @@ final class Watchdog {
   /** How often {@link #check} is to be called. */
   static final Duration INTERVAL = Duration.ofMillis(500);
 
-  /** After so many checks without a sign of life, the thread counts as blocked. */
+  /** The thread counts as blocked after this many checks without a response. */
   static final int PATIENCE = 4;
 
   private final Executor watched;
@@ -27,14 +26,14 @@ final class Watchdog {
   private volatile @Nullable Thread thread;
 
   /**
-   * @param watched has a single thread
+   * @param watched a single-threaded executor
    */
   Watchdog(Executor watched) {
     this.watched = watched;
     watched.execute(() -> thread = Thread.currentThread());
   }
 
-  /** Called by another thread than the watched one. */
+  /** Must be called from a different thread than the watched one. */
   void check() {
     int missed = unanswered.getAndIncrement();
     Thread blocked = thread;

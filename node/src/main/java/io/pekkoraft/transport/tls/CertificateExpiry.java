@@ -16,8 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches the certificate that a process shows, and warns once a day when it is about to expire. Of
- * a chain, the certificate that expires first counts. Safe to use from any thread.
+ * Monitors the certificate that a process presents, and warns once a day when it is about to expire. In a chain, the earliest expiry counts. Thread-safe.
  */
 public final class CertificateExpiry {
   private static final Logger LOG = LoggerFactory.getLogger(CertificateExpiry.class);
@@ -25,7 +24,7 @@ public final class CertificateExpiry {
   private static final Duration NOTICE = Duration.ofDays(14);
   private static final Duration REPEAT = Duration.ofDays(1);
 
-  /** Returns the chain that a new connection would be shown. May block. */
+  /** Supplies the chain that is presented to new connections. May block. */
   public interface Source {
     List<X509Certificate> chain() throws IOException;
   }
@@ -49,8 +48,8 @@ public final class CertificateExpiry {
   /**
    * Checks now, and then periodically until the system ends. Blocks.
    *
-   * @param use completes "the certificate for"
-   * @param remedy a sentence that says how to renew it
+   * @param use the certificate's purpose, which follows "the certificate for" in log messages
+   * @param remedy a sentence that says how to renew the certificate
    */
   public static CertificateExpiry watch(
       ActorSystem<?> system, String use, String remedy, Source source) {
@@ -85,7 +84,7 @@ public final class CertificateExpiry {
               .min(Comparator.comparing(X509Certificate::getNotAfter))
               .orElse(null);
     } catch (IOException | RuntimeException unknown) {
-      // The last one that was seen still expires.
+      // Keep monitoring the last known certificate.
       LOG.debug("the certificate for {} cannot be determined: {}", use, unknown.toString());
     }
     X509Certificate certificate = shown;
@@ -98,7 +97,7 @@ public final class CertificateExpiry {
     return Duration.between(clock.instant(), certificate.getNotAfter().toInstant());
   }
 
-  /** Short-lived certificates are usually renewed when a third of their lifetime is left. */
+  /** Limits the warning period to a quarter of the lifetime, because short-lived certificates are usually renewed when a third is left. */
   private static Duration notice(X509Certificate certificate) {
     Duration quarter =
         Duration.between(

@@ -13,8 +13,7 @@ import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 
 /**
- * The hosts that a certificate names: names and addresses, or the common name of its subject if
- * there are none.
+ * The hosts for which a certificate is valid: its subject alternative names, or its common name if it has none.
  */
 record CertificateNames(Set<String> hosts) {
   private static final int DNS_NAME = 2;
@@ -65,7 +64,7 @@ record CertificateNames(Set<String> hosts) {
                     : Arrays.equals(address, NetUtil.createByteArrayFromIpAddressString(name)));
   }
 
-  /** A star is one whole label, the first (RFC 6125, 6.4.3). */
+  /** A wildcard matches exactly the leftmost label (RFC 6125, 6.4.3). */
   private static boolean isWildcardOf(String name, String host) {
     int dot = host.indexOf('.');
     return name.startsWith("*.") && dot > 0 && host.substring(dot).equals(name.substring(1));

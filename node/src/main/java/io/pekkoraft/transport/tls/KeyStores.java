@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The key store and trust store of an actor system, loaded again when their files change. Artery
- * and the members' own connections share one instance, so they always show the same certificate.
+ * and the direct connections share one instance, so they always present the same certificate.
  * Files are watched on the blocking dispatcher, because Artery asks for engines on threads that
  * also run members.
  */
@@ -140,7 +140,7 @@ public final class KeyStores implements Extension {
     try {
       return ByteBuffer.wrap(Files.readAllBytes(file));
     } catch (IOException unreadable) {
-      return ByteBuffer.allocate(0); // loading it says why
+      return ByteBuffer.allocate(0); // tryToLoad reports the error
     }
   }
 }

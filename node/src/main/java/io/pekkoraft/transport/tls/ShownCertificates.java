@@ -11,9 +11,7 @@ import javax.net.ssl.SSLSession;
 import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 
 /**
- * Finds out which certificates a provider shows to a new connection. A provider has no method for
- * that, so this begins a handshake between two of its engines, in memory. It stops after the
- * client's first message, before anybody judges the certificates.
+ * Determines the certificates that a provider presents to new connections, which may differ from the files on disk. Providers have no method for that, so this class starts an in-memory handshake between two engines. It stops after the ClientHello, before any certificate is validated.
  */
 final class ShownCertificates {
   private ShownCertificates() {}
@@ -21,7 +19,7 @@ final class ShownCertificates {
   /**
    * Returns the chain, the process's own certificate first. Blocks.
    *
-   * @throws SSLException if the provider has no key and certificate to show
+   * @throws SSLException if the provider has no private key with a certificate
    */
   static List<X509Certificate> of(SSLEngineProvider provider) throws SSLException {
     SSLEngine client = provider.createClientSSLEngine("localhost", 0);

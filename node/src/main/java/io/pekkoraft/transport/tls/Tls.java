@@ -31,37 +31,34 @@ import scala.jdk.javaapi.CollectionConverters;
 import scala.reflect.ClassTag;
 
 /**
- * Protects connections with the keys of Artery: its provider of engines is asked as Artery asks it.
- * Both ends show a certificate, whatever Artery wants. Safe to use from any thread.
+ * Secures direct connections with Artery's {@code SSLEngineProvider}. Mutual authentication is always required, regardless of Artery's setting. Thread-safe.
  */
 public final class Tls {
   private static final Logger LOG = LoggerFactory.getLogger(Tls.class);
   private static final String TRANSPORT = "pekko.remote.artery.transport";
   private static final String PROVIDER = "pekko.remote.artery.ssl.ssl-engine-provider";
 
-  private static final int MOST_TOLD = 10;
+  private static final int MAX_LOGGED_CAUSES = 10;
 
   private final SSLEngineProvider provider;
   private final Executor blocking;
-  private final long patienceNanos;
-  private final AtomicBoolean toldOfOne = new AtomicBoolean();
-  private final Set<String> told = ConcurrentHashMap.newKeySet();
+  private final long handshakeTimeoutNanos;
+  private final AtomicBoolean hasLoggedSharedCertificate = new AtomicBoolean();
+  private final Set<String> loggedCauses = ConcurrentHashMap.newKeySet();
 
   /**
-   * @param blocking where keys are read and used
-   * @param patienceNanos how long both ends may take to agree
+   * @param blocking the executor for the handshake's blocking tasks
    */
-  public Tls(SSLEngineProvider provider, Executor blocking, long patienceNanos) {
+  public Tls(SSLEngineProvider provider, Executor blocking, long handshakeTimeoutNanos) {
     this.provider = provider;
     this.blocking = blocking;
-    this.patienceNanos = patienceNanos;
+    this.handshakeTimeoutNanos = handshakeTimeoutNanos;
   }
 
   /**
-   * The provider that Artery is configured with; null if it does not use TLS. Blocks.
+   * Returns Artery's provider, or null if Artery does not use TLS. Blocks.
    *
-   * @throws IllegalStateException if its keys cannot be used, which Artery does not find at its
-   *     start; says why
+   * @throws IllegalStateException if the key stores are unusable, which Artery does not check at startup
    */
   public static @Nullable SSLEngineProvider provider(ExtendedActorSystem system) {
     if (!system.settings().config().getString(TRANSPORT).equals("tls-tcp")) {
@@ -71,9 +68,9 @@ public final class Tls {
       SSLEngineProvider provider = configured(system);
       SSLEngine unused = provider.createServerSSLEngine("localhost", 0);
       return provider;
-    } catch (RuntimeException unfit) {
+    } catch (RuntimeException invalid) {
       throw new IllegalStateException(
-          "the stores of pekko.remote.artery.ssl cannot be used: " + rootMessage(unfit), unfit);
+          "the stores of pekko.remote.artery.ssl cannot be used: " + rootMessage(invalid), invalid);
     }
   }
 
@@ -85,7 +82,7 @@ public final class Tls {
     return cause.getMessage() == null ? cause.toString() : cause.getMessage();
   }
 
-  /** Begins to watch the certificate that the provider shows. Blocks. */
+  /** Starts monitoring the expiry of the provider's certificate. Blocks. */
   public static CertificateExpiry watchExpiry(
       ExtendedActorSystem system, SSLEngineProvider provider) {
     return CertificateExpiry.watch(
@@ -115,19 +112,19 @@ public final class Tls {
         .get();
   }
 
-  /** The end of who connects to a host. Blocks. */
+  /** Creates the handler for an outgoing connection. Blocks. */
   public End client(String host, int port) {
     return new End(provider.createClientSSLEngine(host, port), host, true);
   }
 
-  /** The end of who is connected to, listening at a host. Blocks. */
+  /** Creates the handler for a connection accepted at the given local address. Blocks. */
   public End server(String host, int port) {
     SSLEngine engine = provider.createServerSSLEngine(host, port);
     engine.setNeedClientAuth(true);
     return new End(engine, host, false);
   }
 
-  /** One end of a connection. */
+  /** The TLS handler at one end of a connection. */
   public final class End extends SslHandler {
     private final String host;
     private final boolean client;
@@ -136,10 +133,10 @@ public final class Tls {
       super(engine, false, blocking);
       this.host = host;
       this.client = client;
-      setHandshakeTimeout(patienceNanos, TimeUnit.NANOSECONDS);
+      setHandshakeTimeout(handshakeTimeoutNanos, TimeUnit.NANOSECONDS);
     }
 
-    /** Why the provider refuses what both ends have agreed on; null if it does not. */
+    /** Lets the provider verify the established session. Returns the failure, or null. */
     public @Nullable Throwable refusal() {
       SSLSession session = engine().getSession();
       Option<Throwable> refusal =
@@ -149,10 +146,10 @@ public final class Tls {
       return refusal.isDefined() ? refusal.get() : null;
     }
 
-    /** Both ends could not agree; told once for each cause, as it is tried again and again. */
+    /** Logs a handshake failure caused by a certificate. Each cause is logged once, because connections are retried continually. */
     public void tellOfRefusal(Throwable refusal) {
       String cause = String.valueOf(refusal.getMessage());
-      if (isForCertificate(refusal) && told.size() < MOST_TOLD && told.add(cause)) {
+      if (isForCertificate(refusal) && loggedCauses.size() < MAX_LOGGED_CAUSES && loggedCauses.add(cause)) {
         LOG.warn(
             "a process is not let in, or does not let this one in, for its certificate: {}. All"
                 + " need certificates that have not expired, of an authority that the others trust:"
@@ -162,29 +159,27 @@ public final class Tls {
     }
 
     /**
-     * Why the other end cannot be the process at this Artery address; null if it can. It shows a
-     * certificate for its host, or the one that this process shows too.
+     * Checks that the peer's certificate names the host of this Artery address, or the same hosts as the local certificate. Returns the reason for a mismatch, or null.
      */
     public @Nullable String objection(String process) {
       SSLSession session = engine().getSession();
       try {
         CertificateNames other = names(session.getPeerCertificates());
         if (other.equals(names(session.getLocalCertificates()))) {
-          tellOfOne(other);
+          logSharedCertificate(other);
           return null;
         }
         return other.include(hostOf(process))
             ? null
             : "its certificate is for " + other.hosts() + ", not for the host of " + process;
-      } catch (SSLPeerUnverifiedException | CertificateParsingException unfit) {
-        return "its certificate cannot be read: " + unfit.getMessage();
+      } catch (SSLPeerUnverifiedException | CertificateParsingException invalid) {
+        return "its certificate cannot be read: " + invalid.getMessage();
       }
     }
   }
 
   /**
-   * A peer that stops, or is late, in the middle of it fails it too. One that stops says so in the
-   * clear, where the other end awaits what is encrypted.
+   * Returns whether a certificate caused a handshake failure. This excludes timeouts and peers that close mid-handshake. Such a peer sends a plaintext alert where encrypted data is expected, which appears as a padding error.
    */
   static boolean isForCertificate(Throwable refusal) {
     return refusal instanceof SSLPeerUnverifiedException
@@ -193,8 +188,8 @@ public final class Tls {
             && !(refusal.getCause() instanceof BadPaddingException));
   }
 
-  private void tellOfOne(CertificateNames names) {
-    if (toldOfOne.compareAndSet(false, true)) {
+  private void logSharedCertificate(CertificateNames names) {
+    if (hasLoggedSharedCertificate.compareAndSet(false, true)) {
       LOG.info(
           "other processes show a certificate for {}, as this one does: any holder of it can say"
               + " that it is any of them. With one for each host they are told apart.",

@@ -26,13 +26,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Two actor systems, of which one reaches the other through a relay that sees its connections. */
+/** Connects two actor systems through a TCP relay, so that the test can observe Artery's connections. */
 @Tag("slow")
 @Tag("pekko-internals")
 class ArteryStreamsTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
-  /** The second failure of a stream would end the actor system. */
+  /** With these settings, a second stream failure would terminate the actor system. */
   private static final Config REMOTING =
       ConfigFactory.parseString(
           """

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** What comes in parts is whole or lost, whatever becomes of the parts. */
+/** Tests that a split message is either reassembled correctly or dropped. */
 class IncompleteMessagesTest {
   private static final int PATIENCE = 100;
 
@@ -24,7 +24,7 @@ class IncompleteMessagesTest {
   }
 
   @Test
-  void parts_are_put_in_their_order_whatever_order_they_come_in() {
+  void reordered_and_duplicate_parts_are_reassembled_correctly() {
     Random random = new Random(1);
     for (int run = 0; run < 100; run++) {
       List<Part> parts = new ArrayList<>();
@@ -49,14 +49,14 @@ class IncompleteMessagesTest {
   }
 
   @Test
-  void parts_of_two_starts_of_a_sender_are_never_joined() {
+  void parts_with_different_ids_or_senders_are_never_joined() {
     assertThat(messages.add(part(1, 0, 2, 1), 0)).isNull();
     assertThat(messages.add(part(2, 1, 2, 2), 0)).isNull();
     assertThat(messages.add(new Part("pekko://b", 1, 1, 2, new byte[1]), 0)).isNull();
   }
 
   @Test
-  void a_message_whose_next_part_takes_too_long_is_forgotten() {
+  void a_message_is_dropped_when_its_next_part_is_overdue() {
     assertThat(messages.add(part(1, 0, 3, 1), 0)).isNull();
     assertThat(messages.add(part(1, 1, 3, 1), PATIENCE)).isNull();
     messages.forget(2 * PATIENCE);
@@ -67,7 +67,7 @@ class IncompleteMessagesTest {
   }
 
   @Test
-  void where_too_much_is_incomplete_the_oldest_is_lost() {
+  void the_oldest_message_is_dropped_when_the_buffer_is_full() {
     for (int message = 1; message <= 3; message++) {
       assertThat(messages.add(part(message, 0, 2, new int[8]), 0)).isNull();
     }
@@ -77,7 +77,7 @@ class IncompleteMessagesTest {
   }
 
   @Test
-  void parts_that_contradict_each_other_are_never_joined() {
+  void a_part_with_a_different_part_count_is_ignored() {
     assertThat(messages.add(part(1, 0, 2, 1), 0)).isNull();
     assertThat(messages.add(part(1, 2, 3, 1), 0)).isNull();
     assertThat(messages.add(part(1, 1, 2, 2), 0)).isEqualTo(ByteBuffer.wrap(new byte[] {1, 2}));

@@ -20,7 +20,7 @@ class PeerSilenceTest {
   }
 
   @Test
-  void two_tries_that_time_out_are_no_cut() {
+  void two_failed_attempts_do_not_count_as_a_partition() {
     silence(4, false);
     assertThat(silence(60, true)).doesNotContain(Step.RECONNECT);
   }
@@ -39,13 +39,13 @@ class PeerSilenceTest {
   }
 
   @Test
-  void connections_are_replaced_once_when_a_cut_has_healed() {
+  void connections_are_replaced_once_when_a_partition_has_healed() {
     assertThat(silence(60, false)).containsOnlyOnce(Step.PROBE).doesNotContain(Step.RECONNECT);
     assertThat(silence(60, true)).startsWith(Step.RECONNECT).containsOnlyOnce(Step.RECONNECT);
   }
 
   @Test
-  void a_congested_network_is_no_cut_but_a_later_cut_is_noticed() {
+  void congestion_causes_no_reconnect_but_a_later_partition_does() {
     silence(10, false);
     peer.answered();
     silence(10, false);
@@ -56,7 +56,7 @@ class PeerSilenceTest {
   }
 
   @Test
-  void a_try_that_began_before_the_cut_healed_is_no_sign_of_congestion() {
+  void an_attempt_started_before_the_partition_healed_does_not_indicate_congestion() {
     silence(60, false);
     assertThat(peer.tick()).isEqualTo(Step.TRY_PORT);
     peer.answered();
@@ -65,7 +65,7 @@ class PeerSilenceTest {
   }
 
   @Test
-  void they_are_replaced_even_if_one_of_them_has_recovered() {
+  void connections_are_replaced_even_if_one_of_them_has_recovered() {
     silence(60, false);
     peer.answered();
     assertThat(silence(1, true)).containsExactly(Step.RECONNECT);

@@ -52,7 +52,7 @@ class HostResolverTest {
     Files.writeString(temp.resolve("resolv.conf"), "search pods.example shop.example\n");
   }
 
-  /** Knows a few names, of which one can move. */
+  /** A minimal DNS server whose records the test can change. */
   private static final class NameServer implements AutoCloseable {
     final Map<String, String> addresses = new ConcurrentHashMap<>();
     private final DatagramSocket socket;
@@ -78,7 +78,7 @@ class HostResolverTest {
       }
     }
 
-    /** RFC 1035, 4.1: the question again, and one record or none. */
+    /** Builds a response that repeats the question and has at most one record (RFC 1035, 4.1). */
     private byte[] answer(byte[] asked) throws IOException {
       ByteBuffer query = ByteBuffer.wrap(asked);
       short id = query.getShort();
@@ -121,7 +121,7 @@ class HostResolverTest {
   }
 
   @Test
-  void who_moves_is_found_at_once() throws IOException {
+  void a_changed_address_is_resolved_immediately() throws IOException {
     try (NameServer server = new NameServer()) {
       HostResolver names = names(server);
       server.addresses.put("b.shop.example", "127.0.0.2");
@@ -138,7 +138,7 @@ class HostResolverTest {
   }
 
   @Test
-  void a_name_with_fewer_dots_than_ndots_is_tried_below_the_search_domains_first()
+  void a_name_with_fewer_dots_than_ndots_is_tried_with_the_search_domains_first()
       throws IOException {
     try (NameServer server = new NameServer()) {
       server.addresses.put("shop-0.shop", "127.0.0.2");
@@ -165,7 +165,7 @@ class HostResolverTest {
           search . x ;y,# options ndots:5            | a   | a a.x
           nameserver 127.0.0.1                       | a   | a
           """)
-  void names_are_tried_in_the_order_of_the_system(String lines, String name, String order)
+  void names_are_tried_in_the_same_order_as_by_the_system_resolver(String lines, String name, String order)
       throws IOException {
     Path file = Files.writeString(temp.resolve("resolv.conf"), lines.replace(',', '\n'));
     assertThat(SearchDomains.read(file, Map.of()).candidates(name))
@@ -173,7 +173,7 @@ class HostResolverTest {
   }
 
   @Test
-  void the_variables_of_the_resolver_override_its_file() {
+  void environment_variables_override_resolv_conf() {
     Map<String, String> environment = Map.of("LOCALDOMAIN", "x y", "RES_OPTIONS", "ndots:99");
     assertThat(SearchDomains.read(temp.resolve("resolv.conf"), environment))
         .isEqualTo(new SearchDomains(List.of("x", "y"), 15));
@@ -195,7 +195,7 @@ class HostResolverTest {
 
   @Test
   @EnabledIf("hasManyLoopbackAddresses")
-  void a_connection_leads_to_where_the_name_does_now() throws IOException {
+  void each_connection_uses_the_current_address_of_the_host() throws IOException {
     NioEventLoopGroup group = new NioEventLoopGroup(1);
     try (NameServer server = new NameServer();
         ServerSocket before = listen("127.0.0.2", 0);
@@ -205,7 +205,7 @@ class HostResolverTest {
       for (ServerSocket home : List.of(before, after)) {
         server.addresses.put("b.shop.example", home.getInetAddress().getHostAddress());
         Connection connection = sockets.connect("b.shop.example", home.getLocalPort(), NOBODY);
-        home.accept().close(); // it arrives here
+        home.accept().close(); // times out if the old address was used
         sockets.execute(connection::close);
       }
     } finally {
@@ -214,7 +214,7 @@ class HostResolverTest {
   }
 
   @Test
-  void an_address_is_not_looked_up_and_the_jvm_knows_the_rest() throws IOException {
+  void ip_literals_need_no_lookup_and_unknown_names_fall_back_to_the_jvm() throws IOException {
     try (NameServer server = new NameServer()) {
       assertThat(names(server).lookUp("127.0.0.9").getHostAddress()).isEqualTo("127.0.0.9");
       assertThat(names(server).lookUp("[::1]").getAddress()).hasSize(16);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** The test's own thread is the watched one: it is blocked while it leaves its tasks alone. */
+/** The watchdog monitors the test's thread, which appears blocked until it runs the queued task. */
 final class WatchdogTest {
   private final Logger logger = (Logger) LoggerFactory.getLogger(Watchdog.class);
   private final ListAppender<ILoggingEvent> log = new ListAppender<>();

@@ -11,7 +11,7 @@ class CertificateNamesTest {
           Set.of("a.shop.example", "*.pods.example", "10.0.0.1", "fd00:0:0:0:0:0:0:1"));
 
   @Test
-  void a_host_is_named_by_its_name_or_its_address_however_that_is_written() {
+  void host_names_match_ignoring_case_and_ip_addresses_match_in_any_notation() {
     assertThat(names.include("A.shop.example")).isTrue();
     assertThat(names.include("10.0.0.1")).isTrue();
     assertThat(names.include("fd00::1")).isTrue();
@@ -22,7 +22,7 @@ class CertificateNamesTest {
   }
 
   @Test
-  void a_star_stands_for_one_label() {
+  void a_wildcard_matches_exactly_one_label() {
     assertThat(names.include("x.pods.example")).isTrue();
     assertThat(names.include("x.y.pods.example")).isFalse();
     assertThat(names.include("pods.example")).isFalse();

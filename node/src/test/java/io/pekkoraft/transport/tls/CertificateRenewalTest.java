@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** Key stores that are replaced, and certificates that expire, on a clock that the test sets. */
+/** Tests the reloading of key stores and the expiry warnings, with a controlled clock. */
 @Tag("slow")
 class CertificateRenewalTest {
   private static final String PASSWORD = "changeme";
@@ -128,7 +128,7 @@ class CertificateRenewalTest {
   }
 
   @Test
-  void a_renewed_certificate_is_shown_as_soon_as_it_is_valid() throws IOException {
+  void a_renewed_certificate_is_used_as_soon_as_it_is_valid() throws IOException {
     KeyStores stores = stores();
     day(360);
     install("week");
@@ -161,7 +161,7 @@ class CertificateRenewalTest {
   }
 
   @Test
-  void a_store_that_is_cut_short_or_missing_or_has_no_key_is_reported_once_and_ignored()
+  void a_truncated_missing_or_empty_key_store_is_reported_once_and_ignored()
       throws Exception {
     KeyStores stores = stores();
     Path keys = temp.resolve("keys");
@@ -224,7 +224,7 @@ class CertificateRenewalTest {
   }
 
   @Test
-  void of_a_chain_the_certificate_that_expires_first_counts() throws IOException {
+  void the_earliest_expiry_in_a_chain_counts() throws IOException {
     X509Certificate year = ShownCertificates.of(provider()).get(0);
     install("week");
     CertificateExpiry expiry = expiry(List.of(ShownCertificates.of(provider()).get(0), year));

@@ -7,11 +7,11 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.Test;
 
-/** Why two processes could not agree on TLS. */
+/** Tests the classification of failed TLS handshakes. */
 class TlsRefusalTest {
 
   @Test
-  void only_what_certificates_cause_is_said_to_be_for_them() {
+  void timeouts_and_aborted_handshakes_are_not_blamed_on_certificates() {
     assertThat(
             Tls.isForCertificate(
                 new SSLHandshakeException("Received fatal alert: certificate_unknown")))
