@@ -178,7 +178,7 @@ public final class Host implements Extension {
   }
 
   private void awaitFreeName(ActorRef<?> actor, CompletableFuture<Done> free) {
-    if (!hasItsName(actor)) {
+    if (!isNameTaken(actor)) {
       free.complete(Done.done());
       return;
     }
@@ -192,7 +192,7 @@ public final class Host implements Extension {
   }
 
   /** Returns whether the actor's name is still taken. A watcher may learn that an actor has stopped before the parent frees the name. */
-  boolean hasItsName(ActorRef<?> actor) {
+  boolean isNameTaken(ActorRef<?> actor) {
     return Adapter.toClassic(system) instanceof ExtendedActorSystem extended
         && extended.provider().resolveActorRef(actor.path()).equals(Adapter.toClassic(actor));
   }

@@ -123,7 +123,7 @@ final class MemberCleanup {
                 .onMessage(
                     NodeEnded.class,
                     nodeEnded -> {
-                      if (!host.hasItsName(nodeEnded.node())) {
+                      if (!host.isNameTaken(nodeEnded.node())) {
                         return Behaviors.stopped();
                       }
                       timers.startSingleTimer(nodeEnded, POLL_INTERVAL);

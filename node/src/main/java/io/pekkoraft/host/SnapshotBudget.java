@@ -104,14 +104,14 @@ final class SnapshotBudget {
   }
 
   /** Returns whether the limit under load currently applies. */
-  boolean givesWay(long nowNanos) {
+  boolean isThrottling(long nowNanos) {
     boolean hurries = hurriedUntilNanos - nowNanos > 0 || stopping.get() > 0;
     return loadedUntilNanos - nowNanos > 0 && !hurries;
   }
 
   /** Reserves bandwidth for writing, and returns the delay in nanoseconds. */
   long toWrite(int bytes, long nowNanos) {
-    return givesWay(nowNanos) ? Math.max(0, underLoad.take(bytes, nowNanos) - AHEAD_NANOS) : 0;
+    return isThrottling(nowNanos) ? Math.max(0, underLoad.take(bytes, nowNanos) - AHEAD_NANOS) : 0;
   }
 
   /** Reserves bandwidth for sending, and returns the delay in nanoseconds. */

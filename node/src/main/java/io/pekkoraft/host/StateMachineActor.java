@@ -51,7 +51,7 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
     @Nullable NodeCommand perform(Applier applier);
 
     /** Returns whether a fast state machine would finish this task before another thread could wake. */
-    default boolean isLittle() {
+    default boolean isSmall() {
       return false;
     }
   }
@@ -63,7 +63,7 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
     }
 
     @Override
-    public boolean isLittle() {
+    public boolean isSmall() {
       return entries.size() <= SMALL_BATCH;
     }
   }
@@ -75,7 +75,7 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
     }
 
     @Override
-    public boolean isLittle() {
+    public boolean isSmall() {
       return reads.size() <= SMALL_BATCH;
     }
   }

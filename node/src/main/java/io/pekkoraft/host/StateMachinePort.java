@@ -133,7 +133,7 @@ final class StateMachinePort {
 
   /** The first entry always goes to the actor, because applying it also serializes the initial state. */
   private boolean runsDirectly(StateMachineActor.Command command) {
-    return quick && command.isLittle() && unfinished.get() == 0 && applier.appliedIndex() > 0;
+    return quick && command.isSmall() && unfinished.get() == 0 && applier.appliedIndex() > 0;
   }
 
   private void perform(StateMachineActor.Command command) {

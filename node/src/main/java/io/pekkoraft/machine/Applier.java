@@ -329,7 +329,7 @@ public final class Applier {
    */
   public List<ClientRequest> carryOut() {
     return stopped == null && stateIndex() == appliedIndex
-        ? effectRunner.goOn(own.effects().waiting(), machine::carryOut)
+        ? effectRunner.poll(own.effects().waiting(), machine::carryOut)
         : List.of();
   }
 

@@ -39,7 +39,7 @@ public final class EffectRunner {
    * @param machine starts an effect
    * @return the requests that record completed effects in the log
    */
-  public List<ClientRequest> goOn(
+  public List<ClientRequest> poll(
       Collection<Effect> waiting, Function<Effect, CompletionStage<?>> machine) {
     Map<String, Attempt> present = new HashMap<>();
     List<ClientRequest> done = new ArrayList<>();

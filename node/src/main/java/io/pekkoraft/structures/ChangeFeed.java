@@ -33,7 +33,7 @@ final class ChangeFeed {
   private volatile long polledEpoch;
 
   /** The read loops of waiting requests and of registered keys. */
-  private final Set<Following> readLoops = ConcurrentHashMap.newKeySet();
+  private final Set<ReadLoop> readLoops = ConcurrentHashMap.newKeySet();
 
   private volatile boolean hasPollFailed;
   private volatile long lastKeepAliveIndex;
@@ -55,7 +55,7 @@ final class ChangeFeed {
   }
 
   /** Runs the loop's read now, and again whenever a key or lock with this prefix may have changed. */
-  void follow(Following one, String prefix) {
+  void follow(ReadLoop one, String prefix) {
     readLoops.add(one);
     one.begin(changes, prefix, () -> readLoops.remove(one));
     keepPolling();

@@ -54,7 +54,7 @@ final class Claims {
   /** The highest fencing token issued so far. */
   long lastToken;
 
-  private final Ends<Claimant> ends = new Ends<>();
+  private final ExpiryIndex<Claimant> ends = new ExpiryIndex<>();
   private final Consumer<String> changed;
   private int count;
   private long heapBytes;
@@ -121,7 +121,7 @@ final class Claims {
     Lock entered = lock == null ? new Lock() : lock;
     locks.put(by.name, entered);
     entered.permits = asked.permits();
-    long until = Ends.after(nowNanos, Math.max(1, asked.waitNanos()));
+    long until = ExpiryIndex.after(nowNanos, Math.max(1, asked.waitNanos()));
     long timeToLive = asked.timeToLiveNanos();
     Claim queued = entered.queue.get(by);
     if (queued != null) {
@@ -137,7 +137,7 @@ final class Claims {
     Lock lock = locks.get(by.name);
     Claim held = lock == null ? null : lock.held.get(by);
     if (lock != null && held != null) {
-      long end = rules.renewed(held.endNanos, Ends.after(nowNanos, timeToLiveNanos));
+      long end = rules.renewed(held.endNanos, ExpiryIndex.after(nowNanos, timeToLiveNanos));
       set(lock.held, by, new Claim(held.token, timeToLiveNanos, end, held.proposedMicros));
     }
     return state(by, rules.holdersNamed());
@@ -175,7 +175,7 @@ final class Claims {
       Map.Entry<Claimant, Claim> first = lock.queue.entrySet().iterator().next();
       Claim waited = first.getValue();
       lastToken = FencingTokens.next(lastToken, index, waited.proposedMicros);
-      long end = Ends.after(nowNanos, waited.timeToLiveNanos);
+      long end = ExpiryIndex.after(nowNanos, waited.timeToLiveNanos);
       Claimant by = first.getKey();
       set(lock.queue, by, null);
       set(lock.held, by, new Claim(lastToken, waited.timeToLiveNanos, end, waited.proposedMicros));

@@ -44,7 +44,7 @@ final class Entries {
 
   private final ForgottenChanges forgottenOfMaps = new ForgottenChanges();
 
-  private final Ends<String> ends = new Ends<>();
+  private final ExpiryIndex<String> ends = new ExpiryIndex<>();
   private final Consumer<String> changed;
   private long bytes;
   private int eventCount;
@@ -137,7 +137,7 @@ final class Entries {
 
   private static @Nullable Entry after(
       Change change, @Nullable Entry before, long index, long nowNanos, long session) {
-    long end = Ends.after(nowNanos, change.timeToLiveNanos());
+    long end = ExpiryIndex.after(nowNanos, change.timeToLiveNanos());
     return switch (change.kind()) {
       case PUT -> {
         if (change.ofSession() && session == 0) {
@@ -151,7 +151,7 @@ final class Entries {
       case ADD -> {
         byte[] sum = digits(change, before);
         yield before == null
-            ? new Entry(sum, index, 0, Ends.NEVER)
+            ? new Entry(sum, index, 0, ExpiryIndex.NEVER)
             : new Entry(sum, index, before.session, before.endNanos);
       }
     };
@@ -200,7 +200,7 @@ final class Entries {
   }
 
   private static long heapBytes(String key, Entry entry) {
-    return heapBytes(key, entry.value, entry.session != 0 || entry.endNanos != Ends.NEVER);
+    return heapBytes(key, entry.value, entry.session != 0 || entry.endNanos != ExpiryIndex.NEVER);
   }
 
   private static long heapBytes(String key, byte[] value, boolean ends) {

@@ -79,7 +79,7 @@ final class HoldingRequest {
   }
 
   /** Proposes the command that acquires the lock or key, unless the request has ended. */
-  CompletionStage<RaftStructures.Said> propose(Command command, Duration timeout) {
+  CompletionStage<RaftStructures.Proposal> propose(Command command, Duration timeout) {
     return structures.propose(command, timeout, this::isOver);
   }
 

@@ -217,7 +217,7 @@ public final class RaftLock {
               .thenAccept(this::onAcquireResult);
     }
 
-    private void onAcquireResult(RaftStructures.Said proposal) {
+    private void onAcquireResult(RaftStructures.Proposal proposal) {
       TypedOutcome<Answer> answered = structures.result(proposal.outcome());
       if (!(answered instanceof TypedOutcome.Answered<Answer> done)) {
         request.refuse(((TypedOutcome.Unanswered<Answer>) answered).why());
@@ -239,7 +239,7 @@ public final class RaftLock {
 
     private void await(SessionLease lease, TypedOutcome.Answered<Answer> queued) {
       long session = queued.answer().numbers().get(1);
-      Following turn = new Following(() -> look(lease, session, queued.index()));
+      ReadLoop turn = new ReadLoop(() -> look(lease, session, queued.index()));
       var unused =
           lease
               .keep(this, () -> request.reject(SESSION_ENDED), structures.timeToLive())
@@ -252,7 +252,7 @@ public final class RaftLock {
                   });
     }
 
-    private void follow(Following turn, SessionLease lease) {
+    private void follow(ReadLoop turn, SessionLease lease) {
       request.whenOver(
           () -> {
             turn.end();

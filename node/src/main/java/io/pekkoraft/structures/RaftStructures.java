@@ -252,7 +252,7 @@ public final class RaftStructures implements AutoCloseable {
   // --- internal support for the structures
 
   /** The outcome of a command, and the session that sent it. */
-  record Said(SessionLease lease, Outcome outcome) {}
+  record Proposal(SessionLease lease, Outcome outcome) {}
 
   private synchronized SessionLease lease() {
     SessionLease present = lease;
@@ -317,39 +317,39 @@ public final class RaftStructures implements AutoCloseable {
   }
 
   /** Proposes a command in the current session, and retries in a new one if that session has ended. */
-  CompletionStage<Said> propose(Command command, Duration timeout) {
+  CompletionStage<Proposal> propose(Command command, Duration timeout) {
     return propose(command, timeout, () -> false);
   }
 
   /**
    * @param isUnwanted cancels the command, and is checked after a session is chosen. A shutdown ends its requests before their session, so none of them is retried in a later session
    */
-  CompletionStage<Said> propose(Command command, Duration timeout, BooleanSupplier isUnwanted) {
+  CompletionStage<Proposal> propose(Command command, Duration timeout, BooleanSupplier isUnwanted) {
     SessionLease present = lease();
     if (isClosed() || isUnwanted.getAsBoolean()) {
-      return CompletableFuture.completedFuture(new Said(present, isClosed() ? CLOSED : UNWANTED));
+      return CompletableFuture.completedFuture(new Proposal(present, isClosed() ? CLOSED : UNWANTED));
     }
     byte[] bytes;
     try {
       bytes = Layout.command(command);
     } catch (IllegalArgumentException wrong) {
       Outcome refused = new Outcome.Rejected(String.valueOf(wrong.getMessage()));
-      return CompletableFuture.completedFuture(new Said(present, refused));
+      return CompletableFuture.completedFuture(new Proposal(present, refused));
     }
     long deadlineNanos = deadlineNanos(timeout);
     return retry(ResultType.COMMAND, until(deadlineNanos), left -> present.propose(bytes, left))
         .thenCompose(
             outcome -> {
               if (!Refusal.SESSION_ENDED.isCauseOf(outcome)) {
-                return CompletableFuture.completedFuture(new Said(present, outcome));
+                return CompletableFuture.completedFuture(new Proposal(present, outcome));
               }
               SessionLease next = lease();
               if (isClosed() || isUnwanted.getAsBoolean()) {
                 return CompletableFuture.completedFuture(
-                    new Said(present, isClosed() ? CLOSED : UNWANTED));
+                    new Proposal(present, isClosed() ? CLOSED : UNWANTED));
               }
               return next.propose(bytes, until(deadlineNanos))
-                  .thenApply(last -> new Said(next, last));
+                  .thenApply(last -> new Proposal(next, last));
             });
   }
 
@@ -452,7 +452,7 @@ public final class RaftStructures implements AutoCloseable {
   // --- waiting for changes
 
   /** See {@link ChangeFeed#follow}. */
-  void follow(Following one, String prefix) {
+  void follow(ReadLoop one, String prefix) {
     feed.follow(one, prefix);
   }
 

@@ -48,7 +48,7 @@ final class Registration {
             .thenAccept(
                 isTaken -> {
                   if (isTaken) {
-                    Following turn = new Following(this::putIfFree);
+                    ReadLoop turn = new ReadLoop(this::putIfFree);
                     request.whenOver(turn::end);
                     structures.follow(turn, key);
                   }
@@ -76,7 +76,7 @@ final class Registration {
         .thenApply(this::answered);
   }
 
-  private boolean answered(RaftStructures.Said proposal) {
+  private boolean answered(RaftStructures.Proposal proposal) {
     TypedOutcome<Answer> result = structures.result(proposal.outcome());
     if (!(result instanceof TypedOutcome.Answered<Answer> done)) {
       request.refuse(((TypedOutcome.Unanswered<Answer>) result).why());
@@ -124,7 +124,7 @@ final class Registration {
   private void hold(SessionLease lease, long revision) {
     Change remove = new Change(Change.Kind.REMOVE, key, NO_BYTES, 0, 0, false);
     RaftHolding holding = new RaftHolding(structures, lease, ifAt(revision, remove), revision);
-    Following guard = new Following(() -> loseIfChanged(holding));
+    ReadLoop guard = new ReadLoop(() -> loseIfChanged(holding));
     holding.whenOver(guard::end);
     request.grant(
         revision,

@@ -138,12 +138,12 @@ record Snapshot(Entries entries, Claims claims, long changed) {
   }
 
   private static void writeEnd(Output output, long endNanos) {
-    Fields.writeCounter(output, "end", endNanos == Ends.NEVER ? 0 : endNanos);
+    Fields.writeCounter(output, "end", endNanos == ExpiryIndex.NEVER ? 0 : endNanos);
   }
 
   private static long readEnd(Input input) {
     long end = Fields.readCounter(input, "end");
-    return end == 0 ? Ends.NEVER : end;
+    return end == 0 ? ExpiryIndex.NEVER : end;
   }
 
   /**

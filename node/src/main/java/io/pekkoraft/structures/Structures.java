@@ -223,7 +223,7 @@ public final class Structures implements StateMachine {
 
   private void startTimer(CommandContext context) {
     long next = nextEnd();
-    if (next == Ends.NEVER) {
+    if (next == ExpiryIndex.NEVER) {
       context.cancelTimer(TIMER);
     } else {
       context.startTimer(TIMER, Duration.ofNanos(next).minus(context.time()));

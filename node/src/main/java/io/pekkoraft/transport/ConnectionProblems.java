@@ -79,7 +79,7 @@ final class ConnectionProblems {
   }
 
   /** Clears any problem recorded for the process. */
-  void overcome(String process) {
+  void clear(String process) {
     problems.remove(process);
   }
 

@@ -153,7 +153,7 @@ final class Frames {
   }
 
   /** Describes the supported protocol versions, for error messages. */
-  static String onlySpoken() {
+  static String supportedVersions() {
     return "versions " + OLDEST_VERSION + " to " + VERSION + " are spoken here";
   }
 

@@ -112,7 +112,7 @@ final class MessageFrames {
       throw new MalformedBytesException(WRONG_TYPE);
     }
     M message = receiver.messages().cast(decoded);
-    if (maySay(process, actor, receiver.speaker(), message)) {
+    if (checkSender(process, actor, receiver.speaker(), message)) {
       receiver.actor().tell(message);
     }
   }
@@ -122,7 +122,7 @@ final class MessageFrames {
    *
    * @param actor the name of the receiving actor
    */
-  <M> boolean maySay(String process, String actor, Speaker<M> speaker, M message) {
+  <M> boolean checkSender(String process, String actor, Speaker<M> speaker, M message) {
     String expected = speaker.of(message);
     if (process.equals(expected)) {
       return true;

@@ -56,7 +56,7 @@ final class MonitoredConnection {
   }
 
   /** Records an acknowledgement from the peer. */
-  void heardAnswer() {
+  void recordAck() {
     unansweredSince = ANSWERED;
   }
 

@@ -32,19 +32,19 @@ final class OverArtery {
   /**
    * Wraps a behaviour so that it drops messages of the given type from unexpected processes.
    *
-   * @param maySay tests the sender's Artery address and the message
+   * @param checkSender tests the sender's Artery address and the message
    */
   static <T, M extends T> Behavior<T> checked(
-      Behavior<T> behavior, Class<M> messages, BiPredicate<String, M> maySay) {
-    return Behaviors.intercept(() -> new Check<T, M>(messages, maySay), behavior).unsafeCast();
+      Behavior<T> behavior, Class<M> messages, BiPredicate<String, M> checkSender) {
+    return Behaviors.intercept(() -> new Check<T, M>(messages, checkSender), behavior).unsafeCast();
   }
 
   private static final class Check<T, M extends T> extends BehaviorInterceptor<M, T> {
-    private final BiPredicate<String, M> maySay;
+    private final BiPredicate<String, M> checkSender;
 
-    Check(Class<M> messages, BiPredicate<String, M> maySay) {
+    Check(Class<M> messages, BiPredicate<String, M> checkSender) {
       super(messages);
-      this.maySay = maySay;
+      this.checkSender = checkSender;
     }
 
     @Override
@@ -52,7 +52,7 @@ final class OverArtery {
         TypedActorContext<M> context, M message, ReceiveTarget<T> target) {
       Address from = Adapter.toClassic(context.asJava()).sender().path().address();
       boolean isOurs = !from.hasGlobalScope(); // local, or already checked by the TCP transport
-      return isOurs || maySay.test(from.toString(), message)
+      return isOurs || checkSender.test(from.toString(), message)
           ? target.apply(context, message)
           : Behaviors.same();
     }

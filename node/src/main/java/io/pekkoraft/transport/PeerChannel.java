@@ -192,7 +192,7 @@ final class PeerChannel {
 
   void received(MonitoredConnection monitored, ByteBuffer frame) {
     if (frame.get(frame.position()) == Frames.HEARD) {
-      monitored.heardAnswer();
+      monitored.recordAck();
       useIfSetAside(monitored);
     } else {
       heard(monitored);
@@ -299,7 +299,7 @@ final class PeerChannel {
 
     private void welcomed(Frames.Welcome welcome) {
       if (welcome.version() < Frames.OLDEST_VERSION || welcome.version() > Frames.VERSION) {
-        end(Frames.onlySpoken() + ", there " + welcome.version());
+        end(Frames.supportedVersions() + ", there " + welcome.version());
       } else if (connection != null) {
         attempt = null;
         slowHandshakes = 0;

@@ -173,7 +173,7 @@ final class Socket extends SimpleChannelInboundHandler<ByteBuf> implements Conne
         tlsHandler = end;
         listener.opened();
       } else {
-        end.tellOfRefusal(refusal);
+        end.logHandshakeFailure(refusal);
         fail("no TLS: " + refusal.getMessage());
       }
     }

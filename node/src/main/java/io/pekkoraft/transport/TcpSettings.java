@@ -18,7 +18,7 @@ public record TcpSettings(long patienceNanos, long maxWaitingBytes, int mostKnow
   /**
    * Returns the maximum handshake time, which allows for loading keys on a busy machine.
    */
-  long greetingNanos() {
+  long handshakeNanos() {
     return patienceNanos << MOST_DOUBLINGS;
   }
 }

@@ -409,7 +409,7 @@ public final class TcpTransport {
       return "not by the secret of this process";
     }
     if (hello.version() < Frames.OLDEST_VERSION) {
-      return Frames.onlySpoken() + ", not " + hello.version();
+      return Frames.supportedVersions() + ", not " + hello.version();
     }
     return closed ? "the process is ending" : connection.objection(hello.from());
   }

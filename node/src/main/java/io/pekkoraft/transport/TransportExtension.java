@@ -172,8 +172,8 @@ final class TransportExtension implements Transport, Extension {
       ListenAddressFile addressFile,
       @Nullable SSLEngineProvider engines) {
     ListenAddress before = addressFile.here();
-    Listening listening =
-        Listening.of(config.getConfig("lane"), own.getHost().orElseThrow(), arteryBindHost());
+    ListenSettings listening =
+        ListenSettings.of(config.getConfig("lane"), own.getHost().orElseThrow(), arteryBindHost());
     ServerSocketChannel bound = listening.bind(before);
     ListenAddress place =
         new ListenAddress(
@@ -184,7 +184,7 @@ final class TransportExtension implements Transport, Extension {
 
     long patience = settings.patienceNanos();
     Loop loop = Loop.of(Adapter.toClassic(system).eventStream());
-    Tls tls = engines == null ? null : new Tls(engines, blocking, settings.greetingNanos());
+    Tls tls = engines == null ? null : new Tls(engines, blocking, settings.handshakeNanos());
     Sockets sockets =
         new Sockets(loop.thread(), blocking, HostResolver.ofThisMachine(patience), tls, patience);
     TcpTransport tcp = open(sockets, settings, place, addressFile);
@@ -306,12 +306,12 @@ final class TransportExtension implements Transport, Extension {
     @Override
     public void reached(String process) {
       quarantines.forget(process);
-      problems.overcome(process);
+      problems.clear(process);
     }
 
     @Override
     public void forgotten(String process) {
-      problems.overcome(process);
+      problems.clear(process);
     }
   }
 
@@ -321,7 +321,7 @@ final class TransportExtension implements Transport, Extension {
     ActorRef<T> started =
         system.systemActorOf(
             OverArtery.checked(
-                behavior, heard, (from, m) -> messages.maySay(from, name, speaker, m)),
+                behavior, heard, (from, m) -> messages.checkSender(from, name, speaker, m)),
             name,
             props);
     messages.receive(name, started, heard, speaker);

@@ -86,7 +86,7 @@ class SnapshotPaceTest extends LoneMember {
   private static boolean isUnthrottled(ActorSystem<?> system) {
     long now = System.nanoTime();
     Host.of(system).snapshotBudget().load(now);
-    return !Host.of(system).snapshotBudget().givesWay(now);
+    return !Host.of(system).snapshotBudget().isThrottling(now);
   }
 
   private static boolean isThrottled(Thread writer) {
@@ -114,11 +114,11 @@ class SnapshotPaceTest extends LoneMember {
     ActorSystem<Void> system = start(SLOW);
     RaftGroup group = member(system);
     SnapshotBudget budget = Host.of(system).snapshotBudget();
-    await(() -> !budget.givesWay(System.nanoTime()));
+    await(() -> !budget.isThrottling(System.nanoTime()));
     long before = System.nanoTime();
     var unused =
         group.read(new byte[1], ReadConsistency.local(), TIMEOUT).toCompletableFuture().join();
-    assertThat(budget.givesWay(before)).isTrue();
+    assertThat(budget.isThrottling(before)).isTrue();
   }
 
   @Test

@@ -147,7 +147,7 @@ public final class Tls {
     }
 
     /** Logs a handshake failure caused by a certificate. Each cause is logged once, because connections are retried continually. */
-    public void tellOfRefusal(Throwable refusal) {
+    public void logHandshakeFailure(Throwable refusal) {
       String cause = String.valueOf(refusal.getMessage());
       if (isForCertificate(refusal) && loggedCauses.size() < MAX_LOGGED_CAUSES && loggedCauses.add(cause)) {
         LOG.warn(

@@ -10,7 +10,7 @@ import java.util.TreeSet;
 /**
  * Indexes keys or claims by expiry time and by session. The iteration order is the same on all members.
  */
-final class Ends<T extends Comparable<T>> {
+final class ExpiryIndex<T extends Comparable<T>> {
   /** A log time that is never reached. */
   static final long NEVER = Long.MAX_VALUE;
 

@@ -8,8 +8,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Repeats a read whenever the state may have changed. Only one read runs at a time, and wake-ups during a read cause one further read.
  */
-final class Following {
-  private static final Logger LOG = LoggerFactory.getLogger(Following.class);
+final class ReadLoop {
+  private static final Logger LOG = LoggerFactory.getLogger(ReadLoop.class);
 
   private final Supplier<CompletionStage<Boolean>> read;
   private Runnable end = () -> {};
@@ -20,7 +20,7 @@ final class Following {
   /**
    * @param read starts a read. Its stage must not fail, and yields true to request an immediate retry
    */
-  Following(Supplier<CompletionStage<Boolean>> read) {
+  ReadLoop(Supplier<CompletionStage<Boolean>> read) {
     this.read = read;
   }
 

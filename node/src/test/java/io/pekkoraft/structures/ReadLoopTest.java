@@ -8,13 +8,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-class FollowingTest {
+class ReadLoopTest {
 
   @Test
   void changes_during_a_read_cause_one_more_read() {
     List<CompletableFuture<Boolean>> reads = new ArrayList<>();
     Changes changes = new Changes();
-    new Following(
+    new ReadLoop(
             () -> {
               reads.add(new CompletableFuture<>());
               return reads.get(reads.size() - 1);

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param bindPort the port to bind to; 0 to use {@code port}
  * @param bindHostKey the setting that supplied {@code bindHost}
  */
-record Listening(String host, int port, String bindHost, int bindPort, String bindHostKey) {
+record ListenSettings(String host, int port, String bindHost, int bindPort, String bindHostKey) {
   private static final String SECTION = "pekko-raft.lane.";
 
   /**
@@ -24,11 +24,11 @@ record Listening(String host, int port, String bindHost, int bindPort, String bi
    * @param arteryHost Artery's canonical host
    * @param arteryBindHost Artery's bind host
    */
-  static Listening of(Config section, String arteryHost, String arteryBindHost) {
+  static ListenSettings of(Config section, String arteryHost, String arteryBindHost) {
     String host = section.getString("host");
     String bindHost = section.getString("bind-host");
     boolean isOwn = !bindHost.isEmpty() || host.isEmpty();
-    return new Listening(
+    return new ListenSettings(
         host.isEmpty() ? arteryHost : host,
         section.getInt("port"),
         !bindHost.isEmpty() ? bindHost : host.isEmpty() ? arteryBindHost : host,
