@@ -139,14 +139,14 @@ public final class Listeners implements NodeObserver {
     void tell(GroupEvent event) {
       waiting.add(event);
       if (waiting.size() > MOST_WAITING) {
-        LOG.error("{} is {} events behind, and is told nothing more", listener, MOST_WAITING);
+        LOG.error("listener {} was removed because it is {} events behind", listener, MOST_WAITING);
         remove(this);
       } else if (!isRunning) {
         try {
           isRunning = true;
           caller.execute(this);
         } catch (RejectedExecutionException ended) {
-          LOG.debug("the actor system has ended before {} could be told", listener, ended);
+          LOG.debug("the actor system terminated before {} was notified", listener, ended);
         }
       }
     }
@@ -158,7 +158,7 @@ public final class Listeners implements NodeObserver {
           listener.accept(event);
         } catch (Throwable e) {
           UserCode.rethrowIfFatal(e);
-          LOG.error("a listener threw when it was told {}", event, e);
+          LOG.error("a listener threw while handling {}", event, e);
         }
       }
     }

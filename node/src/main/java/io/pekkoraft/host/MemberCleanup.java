@@ -163,7 +163,7 @@ final class MemberCleanup {
     try {
       files.close();
     } catch (IOException e) {
-      LOG.warn("the directory of the snapshots could not be given up", e);
+      LOG.warn("the snapshot directory could not be released", e);
     }
   }
 }

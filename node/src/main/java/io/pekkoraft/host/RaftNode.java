@@ -139,7 +139,7 @@ public final class RaftNode {
     TimeAndChance time = TimeAndChance.of(system);
     if (!settings.witness() && settings.stateMachine().newestVersion() < 1) {
       throw new IllegalArgumentException(
-          "versions of state machines are counted from 1; this one says that it knows "
+          "StateMachine.newestVersion must be at least 1, but is "
               + settings.stateMachine().newestVersion());
     }
     RequestQueue requestQueue = host.newRequestQueue(settings);

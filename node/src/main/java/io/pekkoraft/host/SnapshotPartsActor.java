@@ -198,7 +198,7 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
       }
     } catch (SnapshotDamagedException e) {
       LOG.warn(
-          "a received snapshot is not what was announced and will be asked for again: {}",
+          "a received snapshot does not match its descriptor and will be fetched again: {}",
           e.getMessage());
       closeTransfer();
       node.tell(new NodeCommand.SnapshotPartStored(store.snapshot(), 0, false));
@@ -338,7 +338,7 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
       try {
         open.leave();
       } catch (IOException e) {
-        LOG.warn("cannot keep what is there of a snapshot; it will be fetched again", e);
+        LOG.warn("cannot keep a partly received snapshot; it will be fetched again", e);
       }
     }
     return this;
@@ -353,7 +353,7 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
       try {
         open.close();
       } catch (IOException e) {
-        LOG.warn("cannot remove a half received snapshot; the next one does", e);
+        LOG.warn("cannot remove a partly received snapshot; the next snapshot removes it", e);
       }
     }
   }

@@ -400,7 +400,7 @@ public final class Applier {
     }
     return stateIndex() > appliedIndex
         ? new NodeCommand.SnapshotNotTaken(
-            new SnapshotLaterException("the log has yet to reach the state"))
+            new SnapshotLaterException("the store is still ahead of the applied log"))
         : writing.write(appliedIndex, own, mayBeList, background);
   }
 

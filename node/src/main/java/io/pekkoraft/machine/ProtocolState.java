@@ -287,7 +287,7 @@ public final class ProtocolState {
     private void checkIsValid() {
       if (isOver) {
         throw new IllegalStateException(
-            "the context of entry " + entry.index() + " is valid only while that is applied");
+            "the context of entry " + entry.index() + " is valid only while that entry is applied");
       }
     }
   }

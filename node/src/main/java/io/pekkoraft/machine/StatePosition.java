@@ -44,14 +44,14 @@ record StatePosition(GroupIdentity group, long index, long hash, ProtocolState o
     int version = in.readInt();
     if (version != VERSION) {
       throw new IOException(
-          "the place in the state machine's store has format version %d, this library reads %d"
+          "the position in the state machine's store has format version %d, this library reads %d"
               .formatted(version, VERSION));
     }
     GroupIdentity group;
     try {
       group = new GroupIdentity(in.readUTF(), in.readUTF(), in.readLong());
     } catch (IllegalArgumentException wrong) {
-      throw new IOException("the state machine's store gave back another place", wrong);
+      throw new IOException("the state machine's store returned an invalid position", wrong);
     }
     return new StatePosition(group, in.readLong(), in.readLong(), SessionSnapshot.read(in).own());
   }

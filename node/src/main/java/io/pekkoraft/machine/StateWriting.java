@@ -56,7 +56,7 @@ final class StateWriting {
       long index, ProtocolState own, boolean mayBeList, Consumer<Supplier<NodeCommand>> background) {
     if (isWritingInBackground.get()) {
       return new NodeCommand.SnapshotNotTaken(
-          new SnapshotLaterException("one is still being written"));
+          new SnapshotLaterException("another snapshot is still being written"));
     }
     try {
       if (mayBeList

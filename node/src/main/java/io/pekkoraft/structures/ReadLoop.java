@@ -60,7 +60,7 @@ final class ReadLoop {
             .whenComplete(
                 (again, failure) -> {
                   if (failure != null) {
-                    LOG.error("a watcher has failed, and is told nothing more", failure);
+                    LOG.error("a watcher has failed and receives no more changes", failure);
                     end();
                   }
                 })

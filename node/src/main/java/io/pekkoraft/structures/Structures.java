@@ -267,7 +267,7 @@ public final class Structures implements StateMachine {
     try {
       return new Snapshot(entries, claims, changed).capture();
     } catch (IOException e) {
-      throw new UncheckedIOException("in memory nothing fails", e);
+      throw new UncheckedIOException("unexpected failure while writing to memory", e);
     }
   }
 

@@ -179,6 +179,6 @@ final class Watch<V> {
   private void tellEnd(Runnable tell) {
     var unused =
         UserCode.runInStage(
-            tell, thrown -> LOG.error("the watcher of '{}' threw at its end", watched, thrown));
+            tell, thrown -> LOG.error("the watcher of '{}' threw in forgotten() or failed()", watched, thrown));
   }
 }

@@ -60,7 +60,7 @@ final class FrameReader {
     lengthBytes++;
     if (lengthBytes == LENGTH_BYTES && (length < 1 || length > Frames.MAX_BYTES)) {
       throw new IllegalArgumentException(
-          "a frame of " + Integer.toUnsignedLong(length) + " bytes is none");
+          "invalid frame length: " + Integer.toUnsignedLong(length));
     }
   }
 

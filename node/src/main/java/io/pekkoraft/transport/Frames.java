@@ -177,7 +177,7 @@ final class Frames {
     String host = Fields.readText(input, "host", MAX_HOST_BYTES);
     long port = Fields.readCounter(input, "port");
     if (port > MAX_PORT) {
-      throw new MalformedBytesException("no port is " + port);
+      throw new MalformedBytesException("invalid port: " + port);
     }
     return new ListenAddress(host, (int) port, new Secret(input.readBytes(Secret.BYTES)));
   }

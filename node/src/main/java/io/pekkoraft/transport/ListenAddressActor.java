@@ -84,7 +84,7 @@ final class ListenAddressActor extends AbstractBehavior<Object> {
     try {
       OverArtery.recipient(getContext().getSystem(), process + "/system/" + NAME).tell(statement);
     } catch (IllegalArgumentException malformed) {
-      getContext().getLog().debug("'{}' is no address", process);
+      getContext().getLog().debug("'{}' is not a valid address", process);
     }
   }
 }

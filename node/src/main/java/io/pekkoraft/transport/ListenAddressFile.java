@@ -112,7 +112,7 @@ final class ListenAddressFile {
       try {
         LAYOUT.write(into, NAME, lines());
       } catch (IOException failed) {
-        LOG.warn("where the other processes listen cannot be remembered: {}", failed.toString());
+        LOG.warn("cannot store the listen addresses of other processes: {}", failed.toString());
       }
     }
   }
@@ -124,7 +124,7 @@ final class ListenAddressFile {
       return read;
     } catch (IOException | IllegalArgumentException damaged) {
       LOG.warn(
-          "{} in {} is not used, the other processes are asked over Artery where they listen: {}",
+          "{} in {} is unreadable, so listen addresses are requested over Artery: {}",
           NAME,
           directory.describe(),
           damaged.toString());

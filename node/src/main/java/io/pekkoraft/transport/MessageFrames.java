@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 final class MessageFrames {
   private static final Logger LOG = LoggerFactory.getLogger(MessageFrames.class);
-  private static final String WRONG_TYPE = "its kind is not for that actor";
+  private static final String WRONG_TYPE = "the actor does not accept this message type";
   private static final int MAX_WARNINGS = 100;
 
   private final Serialization serialization;
@@ -131,10 +131,10 @@ final class MessageFrames {
     speaker.saidBy(process, message);
     if (warned.size() < MAX_WARNINGS && warned.add(process + ' ' + actor)) {
       LOG.warn(
-          "{} says to {} what {} may say: such messages are dropped",
+          "dropping messages from {} to {}: the sender that they name {}",
           process,
           actor,
-          expected == null ? "no process" : "only the process at " + expected);
+          expected == null ? "has no known address" : "is at " + expected);
     }
     return false;
   }

@@ -93,7 +93,7 @@ final class PeerChannel {
     }
     if (monitored.waitingBytes() > transport.settings().maxWaitingBytes()) {
       transport.dropped(Transport.Drop.TOO_MUCH_WAITS);
-      LOG.debug("too much waits for {}: a message is dropped", process);
+      LOG.debug("the send queue for {} is full: a message is dropped", process);
     } else {
       monitored.send(transport.now(), outgoing);
     }

@@ -42,8 +42,8 @@ public final class RemotingCheck {
       throw new IllegalStateException(
           "a member of pekko-raft needs "
               + KEY
-              + " = off: with compression of actor references a restarted member can become deaf to"
-              + " its leader for good. Set it in the configuration of the actor system; it costs"
+              + " = off: with compression of actor references a restarted member can permanently lose"
+              + " its leader's messages. Set it in the configuration of the actor system; it costs"
               + " some bytes a message");
     }
   }
@@ -126,7 +126,7 @@ public final class RemotingCheck {
   private static void require(long frame, Largest message, @Nullable String group) {
     if (message.sum() > frame) {
       throw new IllegalStateException(
-          ("pekko-raft.%s allows messages of %d bytes with all that belongs to them, and what is"
+          ("pekko-raft.%s allows messages of %d bytes including headers, and any message"
                   + " larger than %d is dropped. Set %s at most; or, on all members, raise %s to %d"
                   + " at least, or add \"%s%s\" to %s")
               .formatted(

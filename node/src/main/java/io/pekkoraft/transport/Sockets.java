@@ -82,7 +82,7 @@ public final class Sockets implements Connections {
     try {
       end = tls.server(here.getHostString(), here.getPort());
     } catch (RuntimeException failure) {
-      LOG.warn("a connection is refused, as it cannot be protected: {}", failure.toString());
+      LOG.warn("rejected a connection because TLS could not be set up: {}", failure.toString());
       ChannelFuture unused = channel.close();
       return;
     }
@@ -109,7 +109,7 @@ public final class Sockets implements Connections {
     try {
       address = new InetSocketAddress(names.lookUp(host), port);
     } catch (java.net.UnknownHostException unknown) {
-      loop.execute(() -> socket.fail("no address is known of " + host));
+      loop.execute(() -> socket.fail("cannot resolve the host " + host));
       return;
     }
     if (tls != null) {

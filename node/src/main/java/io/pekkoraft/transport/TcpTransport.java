@@ -314,7 +314,7 @@ public final class TcpTransport {
       } else if (type == Frames.BATCH) {
         MessageBatch.forEach(frame, message -> deliver(process, message));
       } else if (type != Frames.QUESTION) {
-        throw new MalformedBytesException("no frame begins with " + type);
+        throw new MalformedBytesException("unknown frame type " + type);
       }
     } catch (MalformedBytesException malformed) {
       surroundings.dropped(Transport.Drop.MALFORMED);

@@ -79,7 +79,7 @@ class SnapshotPaceTest extends LoneMember {
   }
 
   private static void await(Callable<Boolean> condition) {
-    Waiting.await("the member has got there").until(condition);
+    Waiting.await("the expected state of the snapshot").until(condition);
   }
 
   /** Returns whether throttling is suspended even under load. */

@@ -95,7 +95,7 @@ class TransportExtensionTest {
   }
 
   private static void await(Callable<Boolean> condition) {
-    Waiting.await("the transport has got there").until(condition);
+    Waiting.await("the expected state of the transport").until(condition);
   }
 
   private static int freePort() throws IOException {

@@ -151,8 +151,8 @@ public final class Tls {
       String cause = String.valueOf(refusal.getMessage());
       if (isForCertificate(refusal) && loggedCauses.size() < MAX_LOGGED_CAUSES && loggedCauses.add(cause)) {
         LOG.warn(
-            "a process is not let in, or does not let this one in, for its certificate: {}. All"
-                + " need certificates that have not expired, of an authority that the others trust:"
+            "a TLS handshake failed because a certificate was rejected: {}. All processes"
+                + " need unexpired certificates from an authority that the others trust:"
                 + " pekko.remote.artery.ssl.",
             cause);
       }
@@ -191,8 +191,8 @@ public final class Tls {
   private void logSharedCertificate(CertificateNames names) {
     if (hasLoggedSharedCertificate.compareAndSet(false, true)) {
       LOG.info(
-          "other processes show a certificate for {}, as this one does: any holder of it can say"
-              + " that it is any of them. With one for each host they are told apart.",
+          "this process and others share a certificate for {}, so any holder can impersonate"
+              + " any of them. Use one certificate per host to prevent that.",
           names.hosts());
     }
   }
