@@ -143,7 +143,10 @@ final class ActorPorts implements NodePorts {
     journal.write(ticket, batch);
   }
 
-  /** Old snapshot files are deleted only after the new descriptor is stored, because recovery may need the previous snapshot until then. */
+  /**
+   * Old snapshot files are deleted only after the new descriptor is stored, because recovery may
+   * need the previous snapshot until then.
+   */
   @Override
   public void compact(SnapshotDescriptor snapshot, Kept kept) {
     snapshotParts.tell(new SnapshotPartsActor.Keep(kept.snapshots()));

@@ -6,7 +6,10 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.jspecify.annotations.Nullable;
 
-/** Runs tasks in order in a child actor. The child starts with the first task, so a state machine without background tasks has no overhead. The parent stops only after the running task has ended. */
+/**
+ * Runs tasks in order in a child actor. The child starts with the first task, so a state machine
+ * without background tasks has no overhead. The parent stops only after the running task has ended.
+ */
 final class BackgroundWorker {
   private final ActorContext<?> owner;
   private final String name;

@@ -4,7 +4,12 @@ import io.pekkoraft.machine.CheckedState;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Schedules the check of a {@link CheckedState} soon after the state has changed. The state may be mutable, so a check blocks commands. Each check is therefore followed by a pause of 1,000 times its duration. The pause is capped at 50 seconds, unless checks would then take more than 1% of the time. */
+/**
+ * Schedules the check of a {@link CheckedState} soon after the state has changed. The state may be
+ * mutable, so a check blocks commands. Each check is therefore followed by a pause of 1,000 times
+ * its duration. The pause is capped at 50 seconds, unless checks would then take more than 1% of
+ * the time.
+ */
 final class CheckSchedule {
   private static final long MIN_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(50);
@@ -23,7 +28,10 @@ final class CheckSchedule {
     this.dueNanos = monotonicNanos.getAsLong();
   }
 
-  /** Returns true if a check is due. The caller must then ask the state machine's actor to call {@link #run}. */
+  /**
+   * Returns true if a check is due. The caller must then ask the state machine's actor to call
+   * {@link #run}.
+   */
   boolean begins() {
     if (isUnderWay || !state.needsCheck() || monotonicNanos.getAsLong() - dueNanos < 0) {
       return false;

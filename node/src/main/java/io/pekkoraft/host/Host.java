@@ -24,7 +24,12 @@ import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
-/** The resources that all members in a process share: the transport, the event loop, the timer for request deadlines, the request credits, the heap for logs and flight records, and the bandwidth for snapshots. {@link RaftNode} builds a member from these parts. Each actor system has one instance. Thread-safe. */
+/**
+ * The resources that all members in a process share: the transport, the event loop, the timer for
+ * request deadlines, the request credits, the heap for logs and flight records, and the bandwidth
+ * for snapshots. {@link RaftNode} builds a member from these parts. Each actor system has one
+ * instance. Thread-safe.
+ */
 public final class Host implements Extension {
   private static final Id ID = new Id();
 
@@ -77,7 +82,8 @@ public final class Host implements Extension {
   }
 
   /**
-   * Creates the budget lazily, so that an invalid setting fails the start of a member rather than the loading of this extension.
+   * Creates the budget lazily, so that an invalid setting fails the start of a member rather than
+   * the loading of this extension.
    *
    * @throws com.typesafe.config.ConfigException naming the key that is out of range
    */
@@ -160,7 +166,10 @@ public final class Host implements Extension {
     return members.get();
   }
 
-  /** Returns the dispatcher that expires requests. The event loop cannot do that, because it may be blocked. */
+  /**
+   * Returns the dispatcher that expires requests. The event loop cannot do that, because it may be
+   * blocked.
+   */
   DispatcherSelector deadlineDispatcher() {
     return DispatcherSelector.fromConfig(Deadlines.DISPATCHER);
   }
@@ -191,7 +200,10 @@ public final class Host implements Extension {
     }
   }
 
-  /** Returns whether the actor's name is still taken. A watcher may learn that an actor has stopped before the parent frees the name. */
+  /**
+   * Returns whether the actor's name is still taken. A watcher may learn that an actor has stopped
+   * before the parent frees the name.
+   */
   boolean isNameTaken(ActorRef<?> actor) {
     return Adapter.toClassic(system) instanceof ExtendedActorSystem extended
         && extended.provider().resolveActorRef(actor.path()).equals(Adapter.toClassic(actor));

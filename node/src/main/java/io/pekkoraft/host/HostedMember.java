@@ -10,13 +10,18 @@ import org.apache.pekko.Done;
 /** The internal handle of a member that runs in this process. */
 public interface HostedMember extends RaftGroup {
 
-  /** Returns a stage that completes when the member's actors have stopped and released their names and files, so that the member can be restarted. Unlike {@link #stop}, it has no timeout. An actor completes the stage, so dependent actions must not block. */
+  /**
+   * Returns a stage that completes when the member's actors have stopped and released their names
+   * and files, so that the member can be restarted. Unlike {@link #stop}, it has no timeout. An
+   * actor completes the stage, so dependent actions must not block.
+   */
   CompletionStage<Done> ended();
 
   /**
    * Removes the files that earlier backups and transfers of a {@link
-   * io.pekkoraft.api.FileBackedState} have left at this member. Waits for transfers and backups that are still
-   * running, and fails with a {@link java.util.concurrent.TimeoutException} after {@code timeout}.
+   * io.pekkoraft.api.FileBackedState} have left at this member. Waits for transfers and backups
+   * that are still running, and fails with a {@link java.util.concurrent.TimeoutException} after
+   * {@code timeout}.
    *
    * @param idleCommand a command that changes nothing, and which may be proposed several times
    */
@@ -30,7 +35,8 @@ public interface HostedMember extends RaftGroup {
   CompletionStage<Done> dropLogThrough(long index, long laterIndex, Duration timeout);
 
   /**
-   * Suspends commands at this leader until {@link #releaseWrites} is called with the same id, for at most {@code longest}.
+   * Suspends commands at this leader until {@link #releaseWrites} is called with the same id, for
+   * at most {@code longest}.
    *
    * @return the index of the leader's last entry; the stage fails if this member is not the leader
    */
@@ -44,7 +50,8 @@ public interface HostedMember extends RaftGroup {
   /**
    * Opens a backup of this member's state, which the caller has to close.
    *
-   * @param leastIndex the index of an entry that the backup must include; 0 for a backup that is marked as possibly stale
+   * @param leastIndex the index of an entry that the backup must include; 0 for a backup that is
+   *     marked as possibly stale
    * @param begun receives the backup's last index as soon as that index is fixed
    */
   CompletionStage<InputStream> backupThrough(long leastIndex, LongConsumer begun, Duration timeout);

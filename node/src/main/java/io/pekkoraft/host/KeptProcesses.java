@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Tracks the addresses of the group's current members, to which this member keeps connections. The {@link AddressBook} also retains removed members, which must not be dialled forever. */
+/**
+ * Tracks the addresses of the group's current members, to which this member keeps connections. The
+ * {@link AddressBook} also retains removed members, which must not be dialled forever.
+ */
 final class KeptProcesses implements NodeObserver {
   private final AddressBook book;
   private volatile List<NodeId> members = List.of();
@@ -24,7 +27,10 @@ final class KeptProcesses implements NodeObserver {
     members = present.members().stream().map(Member::id).toList();
   }
 
-  /** Returns the members' addresses, or all known addresses until the configuration is known. Thread-safe. */
+  /**
+   * Returns the members' addresses, or all known addresses until the configuration is known.
+   * Thread-safe.
+   */
   Collection<String> addresses() {
     List<NodeId> present = members;
     Map<NodeId, String> known = book.addresses();

@@ -5,9 +5,14 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
-/** Caches a member's latest status, as a fallback for when its actor does not answer. Thread-safe. */
+/**
+ * Caches a member's latest status, as a fallback for when its actor does not answer. Thread-safe.
+ */
 final class LastStatus {
-  /** The time without an answer after which the member counts as failed. It is long because a restart would make an overload worse. */
+  /**
+   * The time without an answer after which the member counts as failed. It is long because a
+   * restart would make an overload worse.
+   */
   private static final long FAILURE_TIMEOUT_NANOS = Duration.ofSeconds(30).toNanos();
 
   private final LongSupplier clock;
@@ -31,7 +36,10 @@ final class LastStatus {
     answers = true;
   }
 
-  /** Returns the cached status without a leader. The role is FAILED if the actor has stopped or has not answered for a long time. */
+  /**
+   * Returns the cached status without a leader. The role is FAILED if the actor has stopped or has
+   * not answered for a long time.
+   */
   synchronized RaftStatus silent() {
     long now = clock.getAsLong();
     if (answers) {

@@ -26,7 +26,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Publishes a member's events to the application's listeners. Each listener has its own queue and receives the events in order, so a slow listener delays neither the member nor other listeners. Thread-safe. */
+/**
+ * Publishes a member's events to the application's listeners. Each listener has its own queue and
+ * receives the events in order, so a slow listener delays neither the member nor other listeners.
+ * Thread-safe.
+ */
 public final class Listeners implements NodeObserver {
   private static final Logger LOG = LoggerFactory.getLogger(Listeners.class);
   private static final String DISPATCHER = "pekko-raft.listener-dispatcher";
@@ -190,7 +194,10 @@ public final class Listeners implements NodeObserver {
     updateLeader(null, leader.term());
   }
 
-  /** Clears the known leader, unless this member becomes leader or returns to following in the same term. */
+  /**
+   * Clears the known leader, unless this member becomes leader or returns to following in the same
+   * term.
+   */
   @Override
   public synchronized void roleChanged(Role from, Role to, long term, String reason) {
     if (to != Role.LEADER && (to != Role.FOLLOWER || from == Role.LEADER || term > leader.term())) {

@@ -64,7 +64,10 @@ final class LocalRaftGroup implements HostedMember {
   /** Caps the timeouts of leadership transfers and snapshots, to avoid overflow. */
   private static final Duration MAX_TIMEOUT = Duration.ofHours(1);
 
-  /** A requested snapshot is throttled in favour of client requests for the first quarter of its timeout. */
+  /**
+   * A requested snapshot is throttled in favour of client requests for the first quarter of its
+   * timeout.
+   */
   private static final int THROTTLED_SHARE = 4;
 
   private enum Purpose {
@@ -177,7 +180,8 @@ final class LocalRaftGroup implements HostedMember {
   public CompletionStage<TransferOutcome> transferLeadership(
       @Nullable NodeId to, Duration timeout) {
     CompletableFuture<TransferOutcome> answer = new CompletableFuture<>();
-    Duration atMost = timeout.compareTo(MAX_TIMEOUT) < 0 ? RequestQueue.bounded(timeout) : MAX_TIMEOUT;
+    Duration atMost =
+        timeout.compareTo(MAX_TIMEOUT) < 0 ? RequestQueue.bounded(timeout) : MAX_TIMEOUT;
     long deadline = time.monotonicNanos() + atMost.toNanos();
     node.tell(new NodeCommand.TransferLeadership(to, deadline, answer::complete));
     stop.ifEndedBefore(answer, () -> answer.complete(new TransferOutcome.Aborted(STOPPED)));
@@ -310,7 +314,8 @@ final class LocalRaftGroup implements HostedMember {
       LongConsumer begun,
       Duration timeout) {
     CompletableFuture<SnapshotDescriptor> answer = new CompletableFuture<>();
-    Duration atMost = timeout.compareTo(MAX_TIMEOUT) < 0 ? RequestQueue.bounded(timeout) : MAX_TIMEOUT;
+    Duration atMost =
+        timeout.compareTo(MAX_TIMEOUT) < 0 ? RequestQueue.bounded(timeout) : MAX_TIMEOUT;
     Consumer<String> refused =
         why -> answer.completeExceptionally(new IOException("no snapshot: " + why));
     NodeCommand.TakeSnapshot request =

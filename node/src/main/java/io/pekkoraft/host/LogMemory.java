@@ -4,7 +4,12 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The heap that the logs of all groups in a process share: {@code pekko-raft.total-retained-log-bytes}. Each log is guaranteed an equal share, so no member waits for another, and may also use memory that the others leave free. When the total is exceeded, members above their share get a lower limit and trim their logs. Thread-safe. */
+/**
+ * The heap that the logs of all groups in a process share: {@code
+ * pekko-raft.total-retained-log-bytes}. Each log is guaranteed an equal share, so no member waits
+ * for another, and may also use memory that the others leave free. When the total is exceeded,
+ * members above their share get a lower limit and trim their logs. Thread-safe.
+ */
 final class LogMemory {
   private static final String TOTAL = "pekko-raft.total-retained-log-bytes";
   private static final String OF_GROUP = "pekko-raft.retained-log-bytes";

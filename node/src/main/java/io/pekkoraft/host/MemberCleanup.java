@@ -26,7 +26,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Expires a member's overdue requests, and cleans up when the member's actor stops or fails to start. The cleanup ends the leadership, answers pending and future requests, and releases the snapshot directory and the member's share of the {@link Host}. */
+/**
+ * Expires a member's overdue requests, and cleans up when the member's actor stops or fails to
+ * start. The cleanup ends the leadership, answers pending and future requests, and releases the
+ * snapshot directory and the member's share of the {@link Host}.
+ */
 final class MemberCleanup {
   private static final Logger LOG = LoggerFactory.getLogger(MemberCleanup.class);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(1);
@@ -75,7 +79,11 @@ final class MemberCleanup {
     return leadership;
   }
 
-  /** Returns a future that an actor completes when the cleanup is done and the member's actor name is free, so that the member can be restarted. It also completes when the actor system terminates. */
+  /**
+   * Returns a future that an actor completes when the cleanup is done and the member's actor name
+   * is free, so that the member can be restarted. It also completes when the actor system
+   * terminates.
+   */
   CompletableFuture<Done> ended() {
     return ended;
   }

@@ -34,7 +34,10 @@ record MemberForClients(RequestQueue requestQueue, ActorRef<NodeCommand> node, A
     node.tell(new NodeCommand.GetStatus(status -> replyTo.accept(view(status))));
   }
 
-  /** A failed or removed member still lists the other members, because it may be the client's only contact. */
+  /**
+   * A failed or removed member still lists the other members, because it may be the client's only
+   * contact.
+   */
   private ClientMessage.View view(RaftStatus status) {
     NodeId leader = status.leader();
     Configuration members = status.configuration();

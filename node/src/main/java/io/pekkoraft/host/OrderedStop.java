@@ -12,7 +12,10 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
-/** Stops a member gracefully. It transfers the leadership while still accepting requests, then drains the pending requests, and finally stops the actor. Thread-safe. */
+/**
+ * Stops a member gracefully. It transfers the leadership while still accepting requests, then
+ * drains the pending requests, and finally stops the actor. Thread-safe.
+ */
 final class OrderedStop {
   private final ActorSystem<?> system;
   private final RequestQueue requestQueue;
@@ -39,7 +42,10 @@ final class OrderedStop {
     return ended.copy();
   }
 
-  /** Allows half of the timeout for the transfer, a quarter for draining, and the rest for stopping the actors. */
+  /**
+   * Allows half of the timeout for the transfer, a quarter for draining, and the rest for stopping
+   * the actors.
+   */
   synchronized CompletionStage<Done> begin(RaftGroup group, Duration timeout) {
     CompletionStage<Done> present = answer;
     if (present == null) {

@@ -13,7 +13,9 @@ import org.apache.pekko.annotation.InternalApi;
  * Lets many groups take turns at one kind of work, such as elections, as fast as the process can do
  * it. If they all began at once, each would time out and try again, and none might ever finish.
  *
- * <p>Groups get their turns in order and in batches. The pause after a batch grows with the queueing delay of the worker threads, because a fixed rate that suits a warm JVM would overload a cold one. Thread-safe.
+ * <p>Groups get their turns in order and in batches. The pause after a batch grows with the
+ * queueing delay of the worker threads, because a fixed rate that suits a warm JVM would overload a
+ * cold one. Thread-safe.
  */
 @InternalApi
 public final class Pacer {

@@ -9,7 +9,10 @@ import java.util.Map;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
-/** Resolves the actors of a group's other members at their current addresses. Thread-safe. Unless an address has changed, a lookup costs two volatile reads and one map access. */
+/**
+ * Resolves the actors of a group's other members at their current addresses. Thread-safe. Unless an
+ * address has changed, a lookup costs two volatile reads and one map access.
+ */
 final class Peers {
   private final Transport transport;
   private final AddressBook book;

@@ -66,19 +66,26 @@ public final class RaftNode {
 
   private RaftNode() {}
 
-  /** Returns the name of a member's actor below {@code /system}. All members of a group use the same name. */
+  /**
+   * Returns the name of a member's actor below {@code /system}. All members of a group use the same
+   * name.
+   */
   public static String actorName(GroupIdentity group) {
     return MemberActors.name(group.group());
   }
 
   /**
-   * Starts a member without waiting for its recovery. During recovery, and whenever there is no leader, requests are rejected with a reason. If this method throws, nothing is left running.
+   * Starts a member without waiting for its recovery. During recovery, and whenever there is no
+   * leader, requests are rejected with a reason. If this method throws, nothing is left running.
    *
-   * @param system the actor system, whose Artery address must be this member's address in {@code settings.members()}
+   * @param system the actor system, whose Artery address must be this member's address in {@code
+   *     settings.members()}
    * @return the member's handle
-   * @throws IllegalStateException if the system's serialization or remoting would lose messages; the exception names the settings to change
+   * @throws IllegalStateException if the system's serialization or remoting would lose messages;
+   *     the exception names the settings to change
    * @throws UncheckedIOException if the snapshot directory cannot be used
-   * @throws org.apache.pekko.actor.InvalidActorNameException if a member of the group already runs in this actor system
+   * @throws org.apache.pekko.actor.InvalidActorNameException if a member of the group already runs
+   *     in this actor system
    */
   public static RaftGroup start(ActorSystem<?> system, RaftNodeSettings settings) {
     return start(system, settings, new AddressBook(addresses(settings.members())));
@@ -97,7 +104,8 @@ public final class RaftNode {
   /**
    * Like {@link #start(ActorSystem, RaftNodeSettings, AddressBook)}, with a failure callback.
    *
-   * @param onFailure receives the reason if the member fails. It is called at most once, in the member's actor, and must not throw
+   * @param onFailure receives the reason if the member fails. It is called at most once, in the
+   *     member's actor, and must not throw
    */
   public static RaftGroup start(
       ActorSystem<?> system,
@@ -393,7 +401,10 @@ public final class RaftNode {
     return new Recovering(new Subsystems(identity, roles, ports));
   }
 
-  /** Fails the member if the child actor stops, so that the member does not appear healthy without it. A failure that the child has reported arrives before this one. */
+  /**
+   * Fails the member if the child actor stops, so that the member does not appear healthy without
+   * it. A failure that the child has reported arrives before this one.
+   */
   private static void failWith(ActorContext<NodeCommand> context, ActorRef<?> helper) {
     context.watchWith(
         helper, new NodeCommand.StorageFailed(new ActorStoppedException(helper.path().name())));

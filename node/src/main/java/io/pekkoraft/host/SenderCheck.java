@@ -8,7 +8,11 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
-/** Checks that a peer's messages come from its known address. Messages from another address are reported to the member's actor, so that a process running on a copied data directory can be told to stop. */
+/**
+ * Checks that a peer's messages come from its known address. Messages from another address are
+ * reported to the member's actor, so that a process running on a copied data directory can be told
+ * to stop.
+ */
 final class SenderCheck implements Transport.Speaker<Envelope> {
   private final ActorSystem<?> system;
   private final AddressBook book;

@@ -94,7 +94,9 @@ public final class SettingsReader {
     return after == null || isExcepted ? 0 : after.toNanos();
   }
 
-  /** Returns whether groups sleep only in a process with many members; see {@link SleepPermission}. */
+  /**
+   * Returns whether groups sleep only in a process with many members; see {@link SleepPermission}.
+   */
   static boolean sleepsAutomatically(Config full) {
     String key = PREFIX + "sleep.after";
     return full.hasPath(key) && "auto".equals(full.getAnyRef(key));
@@ -131,7 +133,10 @@ public final class SettingsReader {
     }
   }
 
-  /** The default is lowered to {@code max-uncommitted-bytes}, so that users need not lower both settings. */
+  /**
+   * The default is lowered to {@code max-uncommitted-bytes}, so that users need not lower both
+   * settings.
+   */
   private static int maxCommandBytes(Config config) {
     int bytes = bytes(config, PREFIX + "max-command-bytes");
     long uncommitted = config.getBytes(PREFIX + "max-uncommitted-bytes");

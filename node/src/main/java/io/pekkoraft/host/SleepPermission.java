@@ -11,7 +11,10 @@ import org.apache.pekko.actor.typed.ActorSystem;
 /**
  * Decides whether a member may sleep, and after how much idle time. Thread-safe.
  *
- * <p>With {@code sleep.after = auto}, sleep is enabled once the process has had many members. The application has not opted in, and may rely on the lease of an idle leader. So once the application checks the lease, the member keeps its group awake. The first check blocks until the group has woken.
+ * <p>With {@code sleep.after = auto}, sleep is enabled once the process has had many members. The
+ * application has not opted in, and may rely on the lease of an idle leader. So once the
+ * application checks the lease, the member keeps its group awake. The first check blocks until the
+ * group has woken.
  *
  * <p>The permission is never revoked, because other members may already have relied on it.
  */
@@ -76,7 +79,10 @@ final class SleepPermission {
     return waitedNanos;
   }
 
-  /** Waits until at least half of the lease remains, which lasts until the next acknowledgements. Gives up after one lease duration, when the lease would have expired even without sleep. */
+  /**
+   * Waits until at least half of the lease remains, which lasts until the next acknowledgements.
+   * Gives up after one lease duration, when the lease would have expired even without sleep.
+   */
   private long awaitRenewal(Leadership own) {
     long askedNanos = time.monotonicNanos();
     while (!own.isOver()

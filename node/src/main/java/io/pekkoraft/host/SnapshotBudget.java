@@ -5,7 +5,11 @@ import com.typesafe.config.ConfigException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Limits the total snapshot bandwidth of all groups in this process, according to {@code pekko-raft.snapshot-bytes-per-second} and {@code snapshot-bytes-per-second-under-load}. Thread-safe. */
+/**
+ * Limits the total snapshot bandwidth of all groups in this process, according to {@code
+ * pekko-raft.snapshot-bytes-per-second} and {@code snapshot-bytes-per-second-under-load}.
+ * Thread-safe.
+ */
 final class SnapshotBudget {
   private static final String LIMIT = "pekko-raft.snapshot-bytes-per-second";
   private static final String UNDER_LOAD = LIMIT + "-under-load";
@@ -16,7 +20,10 @@ final class SnapshotBudget {
   /** The burst allowed under load, so that a single small snapshot is not delayed. */
   static final long AHEAD_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  /** The minimum rate under load. It keeps waits short, because {@link #hurry} does not interrupt a wait. */
+  /**
+   * The minimum rate under load. It keeps waits short, because {@link #hurry} does not interrupt a
+   * wait.
+   */
   private static final long LEAST_UNDER_LOAD = 1 << 20;
 
   /** A rate limiter for bytes. */
@@ -31,7 +38,10 @@ final class SnapshotBudget {
       this.freeNanos = nowNanos;
     }
 
-    /** Reserves bandwidth, and returns how many nanoseconds the caller must wait for earlier reservations. */
+    /**
+     * Reserves bandwidth, and returns how many nanoseconds the caller must wait for earlier
+     * reservations.
+     */
     synchronized long take(int bytes, long nowNanos) {
       if (bytesPerSecond == 0) {
         return 0;
@@ -86,14 +96,20 @@ final class SnapshotBudget {
     loadedUntilNanos = nowNanos + LOAD_NANOS;
   }
 
-  /** Suspends the limit under load for an urgent snapshot. This applies to all snapshots, because the urgent one may be queued behind others. */
+  /**
+   * Suspends the limit under load for an urgent snapshot. This applies to all snapshots, because
+   * the urgent one may be queued behind others.
+   */
   synchronized void hurry(long untilNanos) {
     if (untilNanos - hurriedUntilNanos > 0) {
       hurriedUntilNanos = untilNanos;
     }
   }
 
-  /** Suspends the limit under load while a member stops, because its snapshot writer needs a thread that throttled writers may occupy. */
+  /**
+   * Suspends the limit under load while a member stops, because its snapshot writer needs a thread
+   * that throttled writers may occupy.
+   */
   void memberStops() {
     stopping.incrementAndGet();
   }

@@ -14,7 +14,11 @@ import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 
-/** Runs one call of {@link HostedMember#removeSnapshotFiles}. A member deletes old snapshots when it has stored a newer one, so each round writes an entry, commits the store, and checks whether the files are gone. */
+/**
+ * Runs one call of {@link HostedMember#removeSnapshotFiles}. A member deletes old snapshots when it
+ * has stored a newer one, so each round writes an entry, commits the store, and checks whether the
+ * files are gone.
+ */
 final class SnapshotFileRemoval {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(200);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
@@ -25,7 +29,9 @@ final class SnapshotFileRemoval {
   private final LongFunction<CompletionStage<?>> commit;
   private final CompletableFuture<Done> result = new CompletableFuture<>();
 
-  /** The index of the first entry that a round wrote, or 0. All earlier snapshots must be removed. */
+  /**
+   * The index of the first entry that a round wrote, or 0. All earlier snapshots must be removed.
+   */
   private volatile long firstIndex;
 
   /**

@@ -10,7 +10,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
-/** Throttles the writing of a member's snapshots to the {@link SnapshotBudget}, and aborts it when the member stops. */
+/**
+ * Throttles the writing of a member's snapshots to the {@link SnapshotBudget}, and aborts it when
+ * the member stops.
+ */
 final class SnapshotPace {
   /** The number of bytes reserved from the budget at a time. */
   static final int STEP = 128 * 1024;
@@ -64,7 +67,10 @@ final class SnapshotPace {
     private final OutputStream out;
     private int left = STEP;
 
-    /** The end of the last wait. It is tracked here because a virtual clock does not advance during the wait. */
+    /**
+     * The end of the last wait. It is tracked here because a virtual clock does not advance during
+     * the wait.
+     */
     private long waitedUntilNanos = monotonicNanos.getAsLong();
 
     PacedStream(OutputStream out) {

@@ -83,7 +83,10 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
   /** One reader for each follower that is receiving a snapshot. */
   private final Map<NodeId, SnapshotPartReader> readers = new HashMap<>();
 
-  /** The parts received during the pause. Their rejections are delayed, because the sender would retry immediately. */
+  /**
+   * The parts received during the pause. Their rejections are delayed, because the sender would
+   * retry immediately.
+   */
   private final List<SnapshotDescriptor> refused = new ArrayList<>();
 
   private boolean hasWarnedOfRoom;
@@ -138,7 +141,10 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
         .build();
   }
 
-  /** Reports an unreadable part as empty. The leader then restarts the transfer with its current snapshot. */
+  /**
+   * Reports an unreadable part as empty. The leader then restarts the transfer with its current
+   * snapshot.
+   */
   private Behavior<Command> onRead(Read read) {
     byte[] bytes;
     try {
@@ -169,7 +175,8 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
     for (Waiting first = waiting.peekFirst(); first != null; first = waiting.peekFirst()) {
       long leftNanos = first.untilNanos() - monotonicNanos.getAsLong();
       if (leftNanos > 0) {
-        getContext().scheduleOnce(Duration.ofNanos(leftNanos), getContext().getSelf(), SendDue.INSTANCE);
+        getContext()
+            .scheduleOnce(Duration.ofNanos(leftNanos), getContext().getSelf(), SendDue.INSTANCE);
         return this;
       }
       node.tell(first.part());
@@ -237,7 +244,10 @@ final class SnapshotPartsActor extends AbstractBehavior<SnapshotPartsActor.Comma
     return this;
   }
 
-  /** Compares content and log position, but not the file name. The same state at a later index needs its own file, which must survive the deletion of earlier snapshots. */
+  /**
+   * Compares content and log position, but not the file name. The same state at a later index needs
+   * its own file, which must survive the deletion of earlier snapshots.
+   */
   private static boolean isSame(SnapshotDescriptor one, SnapshotDescriptor other) {
     return one.contentHash().equals(other.contentHash()) && one.position().equals(other.position());
   }

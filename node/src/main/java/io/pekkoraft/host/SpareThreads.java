@@ -7,9 +7,17 @@ import org.apache.pekko.dispatch.Dispatcher;
 import org.apache.pekko.dispatch.ExecutorServiceDelegate;
 import org.jspecify.annotations.Nullable;
 
-/** Adds threads to the pool of the state machines while all of its threads are blocked, so that stuck groups do not stop the others. A pool that completes tasks does not grow, so its configured size still limits busy groups. A single-threaded pool never grows, because the application may rely on its state machines not running concurrently. */
+/**
+ * Adds threads to the pool of the state machines while all of its threads are blocked, so that
+ * stuck groups do not stop the others. A pool that completes tasks does not grow, so its configured
+ * size still limits busy groups. A single-threaded pool never grows, because the application may
+ * rely on its state machines not running concurrently.
+ */
 final class SpareThreads {
-  /** The pool counts as blocked after this many consecutive checks with queued tasks and no completed task. */
+  /**
+   * The pool counts as blocked after this many consecutive checks with queued tasks and no
+   * completed task.
+   */
   static final int PATIENCE = 5;
 
   private static final int MAX_THREADS = 1024;

@@ -8,11 +8,16 @@ import io.pekkoraft.spread.LeaderSpreader;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
-/** Registers a member with the {@link LeaderSpreader}, if the group's policy lets the spreader choose the leader. */
+/**
+ * Registers a member with the {@link LeaderSpreader}, if the group's policy lets the spreader
+ * choose the leader.
+ */
 final class Spreading {
   private Spreading() {}
 
-  /** Returns the given observer, combined with the spreader's observer if the member was registered. */
+  /**
+   * Returns the given observer, combined with the spreader's observer if the member was registered.
+   */
   static NodeObserver join(
       ActorContext<NodeCommand> member,
       RaftNodeSettings settings,

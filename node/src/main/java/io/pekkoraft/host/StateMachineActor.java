@@ -36,7 +36,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the state machine: applies committed entries in order, answers their requests, and writes and restores snapshots. It has its own dispatcher, because the state machine may be slow or block on the disk. {@link StateMachinePort} sends the commands, and does not run the state machine itself while any are pending. */
+/**
+ * Runs the state machine: applies committed entries in order, answers their requests, and writes
+ * and restores snapshots. It has its own dispatcher, because the state machine may be slow or block
+ * on the disk. {@link StateMachinePort} sends the commands, and does not run the state machine
+ * itself while any are pending.
+ */
 final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command> {
 
   /** For larger batches, the cost of waking another thread is negligible. */
@@ -50,7 +55,9 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
      */
     @Nullable NodeCommand perform(Applier applier);
 
-    /** Returns whether a fast state machine would finish this task before another thread could wake. */
+    /**
+     * Returns whether a fast state machine would finish this task before another thread could wake.
+     */
     default boolean isSmall() {
       return false;
     }
@@ -96,7 +103,10 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
     }
   }
 
-  /** Runs effects. This never happens on the member's thread, because the application's code may block. */
+  /**
+   * Runs effects. This never happens on the member's thread, because the application's code may
+   * block.
+   */
   record CarryOut() implements Command {
     @Override
     public @Nullable NodeCommand perform(Applier applier) {
@@ -220,7 +230,8 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
   }
 
   /**
-   * @param unfinished decremented after each command; at zero, the sender may use the applier directly
+   * @param unfinished decremented after each command; at zero, the sender may use the applier
+   *     directly
    */
   static Behavior<Command> create(
       Applier applier,
@@ -263,7 +274,9 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
         .build();
   }
 
-  /** Aborts any snapshot being written, which could otherwise delay the member's stop by minutes. */
+  /**
+   * Aborts any snapshot being written, which could otherwise delay the member's stop by minutes.
+   */
   private Behavior<Command> onStop() {
     pace.stop();
     return this;
@@ -317,7 +330,10 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
     return this;
   }
 
-  /** Answers reads for one time slice, and then yields to queued commands. This is safe because a read may see a newer state than it requires. */
+  /**
+   * Answers reads for one time slice, and then yields to queued commands. This is safe because a
+   * read may see a newer state than it requires.
+   */
   private void read(long turnNanos) {
     while (!reads.isEmpty()) {
       ReadRequest next = reads.element().poll();
@@ -351,7 +367,11 @@ final class StateMachineActor extends AbstractBehavior<StateMachineActor.Command
     }
   }
 
-  /** Reports to the member, and rethrows only fatal errors for Pekko to handle. Other errors, such as a failed assertion, must not stop this actor, or the member could lead without applying entries. */
+  /**
+   * Reports to the member, and rethrows only fatal errors for Pekko to handle. Other errors, such
+   * as a failed assertion, must not stop this actor, or the member could lead without applying
+   * entries.
+   */
   private void tell(@Nullable NodeCommand report) {
     if (report != null) {
       node.tell(report);

@@ -17,11 +17,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Dispatches a member's tasks to its state machine. Small tasks for a fast state machine run directly on the member's thread, provided that the {@link StateMachineActor} is idle. All other tasks go to that actor. Tasks therefore run in order, and on one thread at a time. */
+/**
+ * Dispatches a member's tasks to its state machine. Small tasks for a fast state machine run
+ * directly on the member's thread, provided that the {@link StateMachineActor} is idle. All other
+ * tasks go to that actor. Tasks therefore run in order, and on one thread at a time.
+ */
 final class StateMachinePort {
   private static final Logger LOG = LoggerFactory.getLogger(StateMachinePort.class);
 
-  /** The expected duration of a direct task. Slower tasks accumulate lateness and faster ones reduce it, so an occasional pause is tolerated. */
+  /**
+   * The expected duration of a direct task. Slower tasks accumulate lateness and faster ones reduce
+   * it, so an occasional pause is tolerated.
+   */
   private static final long USUAL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
   private static final long MAX_LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -131,7 +138,10 @@ final class StateMachinePort {
     actor.tell(command);
   }
 
-  /** The first entry always goes to the actor, because applying it also serializes the initial state. */
+  /**
+   * The first entry always goes to the actor, because applying it also serializes the initial
+   * state.
+   */
   private boolean runsDirectly(StateMachineActor.Command command) {
     return quick && command.isSmall() && unfinished.get() == 0 && applier.appliedIndex() > 0;
   }

@@ -15,7 +15,8 @@ record WakeSlots(long electionTimeoutNanos, IntSupplier members) {
   private static final int TIMEOUTS_BETWEEN_SLOTS = 4;
 
   /**
-   * Returns the delay until a leader's next heartbeat: the requested delay, shortened by at most a tenth.
+   * Returns the delay until a leader's next heartbeat: the requested delay, shortened by at most a
+   * tenth.
    */
   long align(long nowNanos, long afterNanos) {
     long slotNanos = TIMEOUTS_BETWEEN_SLOTS * electionTimeoutNanos;

@@ -76,7 +76,9 @@ public final class Applier {
     this.store = durable == null ? null : new OwnStore(durable, machine, group);
   }
 
-  /** Returns the index of the last applied entry. A state machine's own store may be further ahead. */
+  /**
+   * Returns the index of the last applied entry. A state machine's own store may be further ahead.
+   */
   public long appliedIndex() {
     return appliedIndex;
   }
@@ -86,7 +88,10 @@ public final class Applier {
     return Math.max(appliedIndex, store == null ? 0 : store.index());
   }
 
-  /** Returns the last index that the state machine's store has committed, or {@link #NO_STORE} or {@link #UNKNOWN}. Thread-safe, so that the value is available even if the state machine hangs. */
+  /**
+   * Returns the last index that the state machine's store has committed, or {@link #NO_STORE} or
+   * {@link #UNKNOWN}. Thread-safe, so that the value is available even if the state machine hangs.
+   */
   public long storedIndex() {
     return store == null ? NO_STORE : store.usableIndex();
   }
@@ -112,7 +117,8 @@ public final class Applier {
   }
 
   /**
-   * Applies committed entries and answers their requests. An entry has no effect if a skip entry in the same batch names it.
+   * Applies committed entries and answers their requests. An entry has no effect if a skip entry in
+   * the same batch names it.
    *
    * @return the message for the member, or null if there is none
    */
@@ -223,7 +229,10 @@ public final class Applier {
     return found;
   }
 
-  /** Advances past an entry that the store already includes. Its request dates from before this start, or from a lost log. */
+  /**
+   * Advances past an entry that the store already includes. Its request dates from before this
+   * start, or from a lost log.
+   */
   private void advancePastStored(LogEntry entry, @Nullable ClientRequest request) {
     appliedIndex = entry.index();
     appliedHash = entry.hash();
@@ -256,7 +265,7 @@ public final class Applier {
         appliedIndex = index;
         appliedHash = snapshot.chainHash();
         stopped = null;
-        // Commit under this group's identity now: the entry that verified the store may be compacted.
+        // Commit under this group's identity now: the matching entry may be compacted later.
         NodeCommand marked = from.isOfThisGroup() ? null : commit(from);
         return marked instanceof NodeCommand.StateMachineFailed ? marked : applied(NO_RESULTS);
       }
@@ -391,7 +400,10 @@ public final class Applier {
     return store != null ? commit(store) : writing.write(appliedIndex, own, false, background);
   }
 
-  /** Like {@link #takeSnapshot}, but also exports the state machine's own store to a file for another member. */
+  /**
+   * Like {@link #takeSnapshot}, but also exports the state machine's own store to a file for
+   * another member.
+   */
   public @Nullable NodeCommand takeSnapshotToSend(
       boolean mayBeList, Consumer<Supplier<NodeCommand>> background) {
     NodeCommand taken = commitOrWrite(background);

@@ -9,12 +9,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers {@link SlowQueries} on another thread. Each read sees the state at one moment after
- * it was handed over, and reports the index of that state, so it is as consistent as any other
- * read. Used by the thread of the {@link Applier}.
+ * Answers {@link SlowQueries} on another thread. Each read sees the state at one moment after it
+ * was handed over, and reports the index of that state, so it is as consistent as any other read.
+ * Used by the thread of the {@link Applier}.
  */
 public final class BackgroundReads {
-  /** Limits the open views of the store, because each retains old values. Further reads are queued. */
+  /**
+   * Limits the open views of the store, because each retains old values. Further reads are queued.
+   */
   private static final int MAX_VIEWS = 32;
 
   private final Applier applier;

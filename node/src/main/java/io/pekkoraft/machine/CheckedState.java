@@ -9,6 +9,8 @@ public interface CheckedState {
   /** Called between two commands, by the thread that runs the state machine. */
   void check();
 
-  /** Returns the problem that the last check found and its remedy, or an empty string. Thread-safe. */
+  /**
+   * Returns the problem that the last check found and its remedy, or an empty string. Thread-safe.
+   */
   String finding();
 }

@@ -13,7 +13,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Runs effects while this member is the leader. Each effect is retried until it succeeds, and an entry that records the success is then proposed until it is applied. The leader drives this by polling. Used only by the thread that runs the state machine. */
+/**
+ * Runs effects while this member is the leader. Each effect is retried until it succeeds, and an
+ * entry that records the success is then proposed until it is applied. The leader drives this by
+ * polling. Used only by the thread that runs the state machine.
+ */
 public final class EffectRunner {
   static final int MOST_AT_ONCE = 64;
 
@@ -53,7 +57,8 @@ public final class EffectRunner {
         begin(attempt, effect, machine);
       } else if (attempt.phase == Phase.FAILED && --attempt.pause <= 0) {
         begin(attempt, effect, machine);
-      } else if (attempt.phase == Phase.DONE && (attempt.doneRequest == null || attempt.doneRequest.isDone())) {
+      } else if (attempt.phase == Phase.DONE
+          && (attempt.doneRequest == null || attempt.doneRequest.isDone())) {
         attempt.doneRequest =
             new InternalRequest(new SessionRequest.EffectDone(effect.index(), effect.number()));
         done.add(attempt.doneRequest);

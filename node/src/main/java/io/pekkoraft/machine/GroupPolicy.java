@@ -5,15 +5,22 @@ import io.pekkoraft.rules.AutopilotSettings;
 import java.time.Duration;
 
 /**
- * Decides which component changes a group's members and chooses its leader, and whether the group may sleep or be paced.
+ * Decides which component changes a group's members and chooses its leader, and whether the group
+ * may sleep or be paced.
  *
- * <p>The settings of the autopilot and of leader spreading apply to a whole process. The policy filters them for each group, so that each decision has one owner and components do not undo each other's work. An operator may still change any group, and a leader that cannot work always steps down.
+ * <p>The settings of the autopilot and of leader spreading apply to a whole process. The policy
+ * filters them for each group, so that each decision has one owner and components do not undo each
+ * other's work. An operator may still change any group, and a leader that cannot work always steps
+ * down.
  */
 public enum GroupPolicy {
   /** A group of the application. The autopilot manages its members. */
   APPLICATION,
 
-  /** The coordination group. The autopilot manages its members. It is exempt from leader spreading, because all leases depend on its leader. */
+  /**
+   * The coordination group. The autopilot manages its members. It is exempt from leader spreading,
+   * because all leases depend on its leader.
+   */
   COORDINATION,
 
   /** A journal partition that all members store. The autopilot manages its members. */
@@ -76,7 +83,10 @@ public enum GroupPolicy {
     return this != APPLICATION;
   }
 
-  /** Returns whether the group's starts and elections are paced together with other groups of its process. */
+  /**
+   * Returns whether the group's starts and elections are paced together with other groups of its
+   * process.
+   */
   public boolean takesTurns() {
     return this == APPLICATION;
   }

@@ -24,7 +24,11 @@ record NamedEpoch(long epoch, long term) {
     return epoch != 0;
   }
 
-  /** Returns the origin (a part of the id) for effects created in the given term, or 0 if the epoch of that term is not recorded yet. The origin includes the term, because a recovery may commit an entry that the lost group had replaced in a later term. */
+  /**
+   * Returns the origin (a part of the id) for effects created in the given term, or 0 if the epoch
+   * of that term is not recorded yet. The origin includes the term, because a recovery may commit
+   * an entry that the lost group had replaced in a later term.
+   */
   long origin(long entryTerm) {
     boolean isNamed = exists() && entryTerm / GroupIdentity.TERMS == term / GroupIdentity.TERMS;
     return isNamed ? epoch + entryTerm * TERM_SPREAD : 0;

@@ -14,7 +14,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Wraps a state machine's {@link DurableState}. Tracks the log position of the store's last commit, and checks that the commit belongs to this group and this log. Used by the thread of the {@link Applier}. */
+/**
+ * Wraps a state machine's {@link DurableState}. Tracks the log position of the store's last commit,
+ * and checks that the commit belongs to this group and this log. Used by the thread of the {@link
+ * Applier}.
+ */
 final class OwnStore {
   private final DurableState state;
   private final MachineAdapter machine;
@@ -43,7 +47,10 @@ final class OwnStore {
     return stored == null ? 0 : stored.index();
   }
 
-  /** A thread-safe variant of {@link #index}. Returns {@link Applier#UNKNOWN} if the store is not open or is unusable. */
+  /**
+   * A thread-safe variant of {@link #index}. Returns {@link Applier#UNKNOWN} if the store is not
+   * open or is unusable.
+   */
   long usableIndex() {
     return usableIndex;
   }
@@ -69,12 +76,14 @@ final class OwnStore {
   }
 
   /**
-   * Rolls the state back to the last commit. A store from another incarnation of the group is accepted only if that commit matches the given index and hash of the committed log.
+   * Rolls the state back to the last commit. A store from another incarnation of the group is
+   * accepted only if that commit matches the given index and hash of the committed log.
    */
   StatePosition rollBack(long index, long hash) throws IOException {
     finishBackgroundCommit();
     byte[] position = rollBackUndamaged();
-    StatePosition found = position == null ? StatePosition.before(group) : StatePosition.read(position);
+    StatePosition found =
+        position == null ? StatePosition.before(group) : StatePosition.read(position);
     if (!found.group().hasSameNames(group)) {
       throw new IOException(
           "the state machine's store belongs to the group %s, not to %s: give each member of each"
@@ -190,7 +199,8 @@ final class OwnStore {
   }
 
   /**
-   * Returns the store's damage, if any, in place of the thrown exception, so that the operator is not told to skip a valid command.
+   * Returns the store's damage, if any, in place of the thrown exception, so that the operator is
+   * not told to skip a valid command.
    */
   Throwable explain(Throwable thrown) {
     StateLostException lost = UserCode.isFatal(thrown) ? null : damage();

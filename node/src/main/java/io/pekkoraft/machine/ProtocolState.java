@@ -41,7 +41,13 @@ public final class ProtocolState {
   private NamedEpoch named;
 
   public ProtocolState() {
-    this(0, new SessionTable(), new TimerTable(), new EffectTable(), INITIAL_MACHINE_VERSION, NamedEpoch.NONE);
+    this(
+        0,
+        new SessionTable(),
+        new TimerTable(),
+        new EffectTable(),
+        INITIAL_MACHINE_VERSION,
+        NamedEpoch.NONE);
   }
 
   private ProtocolState(
@@ -64,7 +70,11 @@ public final class ProtocolState {
     return logTimeNanos;
   }
 
-  /** Returns the log time by which the leader must append a timestamp, or {@link SessionTable#NEVER} if nothing can expire. Time since the last timestamp is lost when the leader fails, so long timers get intermediate timestamps, each after a tenth of their remaining time. */
+  /**
+   * Returns the log time by which the leader must append a timestamp, or {@link SessionTable#NEVER}
+   * if nothing can expire. Time since the last timestamp is lost when the leader fails, so long
+   * timers get intermediate timestamps, each after a tenth of their remaining time.
+   */
   public long dueNanos() {
     long timer = timers.dueNanos();
     long betweenNanos = Math.max(MIN_TICK_INTERVAL_NANOS, (timer - logTimeNanos) / 10);
@@ -91,7 +101,10 @@ public final class ProtocolState {
     return named.epoch();
   }
 
-  /** Returns whether the state needs the current epoch to be recorded in the log. It is recorded only on demand, because older releases cannot apply that entry. */
+  /**
+   * Returns whether the state needs the current epoch to be recorded in the log. It is recorded
+   * only on demand, because older releases cannot apply that entry.
+   */
   boolean needsEpoch() {
     return !effects.isEmpty() || (!named.exists() && sessions.hasRefused());
   }
@@ -126,7 +139,8 @@ public final class ProtocolState {
   }
 
   /**
-   * Applies an entry of the kind {@code SESSION}. Exceptions from the state machine propagate, and leave this object invalid.
+   * Applies an entry of the kind {@code SESSION}. Exceptions from the state machine propagate, and
+   * leave this object invalid.
    *
    * @param isSkipped if true, the state machine receives no callbacks for this entry
    * @return the answer to the caller
@@ -302,7 +316,10 @@ public final class ProtocolState {
     writeAfterKeys(out);
   }
 
-  /** Captures the output of {@link #write}, so that any thread can write it later. Keys are not copied. */
+  /**
+   * Captures the output of {@link #write}, so that any thread can write it later. Keys are not
+   * copied.
+   */
   SnapshotFileAccess.Content capture() throws IOException {
     ByteArrayOutputStream before = new ByteArrayOutputStream();
     ByteArrayOutputStream after = new ByteArrayOutputStream();
@@ -360,7 +377,9 @@ public final class ProtocolState {
     return timers.isEmpty() ? VERSION_WITHOUT_TIMERS : VERSION_WITHOUT_EFFECTS;
   }
 
-  /** Reads exactly the output of {@link #write}, whose first eight bytes the caller has consumed. */
+  /**
+   * Reads exactly the output of {@link #write}, whose first eight bytes the caller has consumed.
+   */
   static ProtocolState read(InputStream from) throws IOException {
     DataInputStream in = new DataInputStream(from);
     int version = in.readInt();

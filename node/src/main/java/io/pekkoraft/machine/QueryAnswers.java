@@ -26,7 +26,10 @@ final class QueryAnswers {
     return store instanceof SlowQueries slow ? slow : null;
   }
 
-  /** Answers from the current state. If {@code stopped} is not null, rejects the reads with that reason. */
+  /**
+   * Answers from the current state. If {@code stopped} is not null, rejects the reads with that
+   * reason.
+   */
   void answer(List<ReadRequest> reads, long index, @Nullable String stopped) {
     for (ReadRequest read : reads) {
       byte[] query = read.command();

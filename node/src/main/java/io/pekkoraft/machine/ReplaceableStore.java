@@ -4,12 +4,14 @@ import io.pekkoraft.api.DurableState;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** A store that detects damage to its files. The member then requests a snapshot from another member, and moves the store aside once the snapshot is on disk. The member stops applying entries when a command hits the damage or a snapshot is offered. */
+/**
+ * A store that detects damage to its files. The member then requests a snapshot from another
+ * member, and moves the store aside once the snapshot is on disk. The member stops applying entries
+ * when a command hits the damage or a snapshot is offered.
+ */
 public interface ReplaceableStore extends DurableState {
 
-  /**
-   * Returns the damage found so far, or null. A full disk is not damage. Thread-safe.
-   */
+  /** Returns the damage found so far, or null. A full disk is not damage. Thread-safe. */
   @Nullable IOException damage();
 
   /** Moves the files aside and deletes none, so that the next rollback finds an empty store. */

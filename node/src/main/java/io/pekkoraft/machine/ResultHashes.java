@@ -74,7 +74,10 @@ public final class ResultHashes {
         : hashes[(int) (index % KEPT)];
   }
 
-  /** Returns the cumulative hashes of a range, so that a diverged member can find the first difference. */
+  /**
+   * Returns the cumulative hashes of a range, so that a diverged member can find the first
+   * difference.
+   */
   public List<Integer> since(long agreed, long through) {
     List<Integer> run = new ArrayList<>();
     for (long index = Math.max(agreed, through - KEPT) + 1; index <= through; index++) {

@@ -21,9 +21,12 @@ import org.jspecify.annotations.Nullable;
  * effect twice (thesis 6.3). The limits are constants or come from the log, because members with
  * different limits would refuse different commands.
  *
- * <p>Until the log sets a limit for idempotency keys, each key counts as a session with one answer, as in 0.3.0. After that, keys have a separate budget and count with their size in the {@link KeyTable}.
+ * <p>Until the log sets a limit for idempotency keys, each key counts as a session with one answer,
+ * as in 0.3.0. After that, keys have a separate budget and count with their size in the {@link
+ * KeyTable}.
  *
- * <p>{@link VaryingResults} do not count towards the limits, because their sizes differ between members. Each member bounds them locally, and keeps a placeholder for a result that does not fit.
+ * <p>{@link VaryingResults} do not count towards the limits, because their sizes differ between
+ * members. Each member bounds them locally, and keeps a placeholder for a result that does not fit.
  */
 public final class SessionTable {
   /** A log time that is never reached. */
@@ -35,11 +38,15 @@ public final class SessionTable {
   /** The maximum size of a session's answers. A single answer may exceed it. */
   public static final long MAX_SESSION_BYTES = 4L << 20;
 
-  /** The limit for all sessions and their answers. It includes keys until they have their own limit. */
+  /**
+   * The limit for all sessions and their answers. It includes keys until they have their own limit.
+   */
   public static final long MAX_BYTES = KeyRoom.FIRST_LIMIT_BYTES;
 
   /**
-   * Extra capacity above {@link #MAX_BYTES} that only sessions may use, once the log has recorded an epoch. A second reserve of this size is kept for the lowest unanswered command of each session.
+   * Extra capacity above {@link #MAX_BYTES} that only sessions may use, once the log has recorded
+   * an epoch. A second reserve of this size is kept for the lowest unanswered command of each
+   * session.
    */
   static final long RESERVED_BYTES = 8L << 20;
 
@@ -187,7 +194,8 @@ public final class SessionTable {
   /**
    * Applies a request. The caller must first expire all sessions and keys that are due.
    *
-   * @param hasReserves false until the log has recorded an epoch, because all releases must apply earlier entries identically
+   * @param hasReserves false until the log has recorded an epoch, because all releases must apply
+   *     earlier entries identically
    * @param varying null if equal results have equal sizes on all members
    * @return the answer to the caller
    */
@@ -296,7 +304,10 @@ public final class SessionTable {
     return hasKeyLimit() ? keys.resultBytes() : resultBytes + keys.resultBytes();
   }
 
-  /** Returns the answer to store: a placeholder if a varying result does not fit, otherwise the original. */
+  /**
+   * Returns the answer to store: a placeholder if a varying result does not fit, otherwise the
+   * original.
+   */
   private static Answer kept(Answer answer, long leftBytes, @Nullable VaryingResults varying) {
     byte[] result = answer.result();
     return varying == null || result == null || result.length <= leftBytes
@@ -338,7 +349,8 @@ public final class SessionTable {
   }
 
   /**
-   * A client acknowledges answers in order, so its lowest unanswered command is admitted even if the session is full. Otherwise the space could never be freed.
+   * A client acknowledges answers in order, so its lowest unanswered command is admitted even if
+   * the session is full. Otherwise the space could never be freed.
    */
   private boolean hasRoom(
       Session session, long number, long reserve, @Nullable VaryingResults varying) {

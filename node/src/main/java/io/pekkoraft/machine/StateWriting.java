@@ -26,7 +26,10 @@ import org.slf4j.LoggerFactory;
 final class StateWriting {
   private static final Logger LOG = LoggerFactory.getLogger(StateWriting.class);
 
-  /** A file list embeds the protocol state and is limited to 256 MiB, so larger session tables need a stream. */
+  /**
+   * A file list embeds the protocol state and is limited to 256 MiB, so larger session tables need
+   * a stream.
+   */
   private static final long MAX_SESSION_BYTES_IN_LIST = 192L << 20;
 
   /** A call into the application's code for writing its state. */
@@ -53,7 +56,10 @@ final class StateWriting {
    * @return the message for the member, or null if the background task will return it
    */
   @Nullable NodeCommand write(
-      long index, ProtocolState own, boolean mayBeList, Consumer<Supplier<NodeCommand>> background) {
+      long index,
+      ProtocolState own,
+      boolean mayBeList,
+      Consumer<Supplier<NodeCommand>> background) {
     if (isWritingInBackground.get()) {
       return new NodeCommand.SnapshotNotTaken(
           new SnapshotLaterException("another snapshot is still being written"));
@@ -90,7 +96,10 @@ final class StateWriting {
 
   /** Returns false if the state machine wants its snapshot written as a stream. */
   private boolean beginList(
-      FileBackedState store, long index, ProtocolState own, Consumer<Supplier<NodeCommand>> background)
+      FileBackedState store,
+      long index,
+      ProtocolState own,
+      Consumer<Supplier<NodeCommand>> background)
       throws IOException {
     ByteArrayOutputStream protocolState = new ByteArrayOutputStream();
     SessionSnapshot.write(own, protocolState, out -> {});
@@ -113,7 +122,10 @@ final class StateWriting {
     }
   }
 
-  /** Serializes the initial state. Returns null on failure, in which case only a restart can restore that state. */
+  /**
+   * Serializes the initial state. Returns null on failure, in which case only a restart can restore
+   * that state.
+   */
   byte @Nullable [] inMemory(ProtocolState own) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try {
@@ -129,7 +141,8 @@ final class StateWriting {
   }
 
   /** Runs on another thread, so it must not access state that commands change. */
-  private NodeCommand writeInBackground(long index, @Nullable Content capturedProtocolState, CapturedState captured) {
+  private NodeCommand writeInBackground(
+      long index, @Nullable Content capturedProtocolState, CapturedState captured) {
     try {
       return written(
           index,
@@ -168,13 +181,16 @@ final class StateWriting {
         });
   }
 
-  /** Captures the protocol state now, so that it matches the captured state of the state machine. */
+  /**
+   * Captures the protocol state now, so that it matches the captured state of the state machine.
+   */
   private static @Nullable Content captured(ProtocolState own) throws IOException {
     return own.isNew() ? null : own.capture();
   }
 
   /**
-   * @throws IOException if the step fails. Other non-fatal exceptions are wrapped, because they leave the state unchanged
+   * @throws IOException if the step fails. Other non-fatal exceptions are wrapped, because they
+   *     leave the state unchanged
    */
   static <T> @Nullable T guarded(Step<T> step) throws IOException {
     try {

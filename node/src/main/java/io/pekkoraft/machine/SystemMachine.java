@@ -9,7 +9,8 @@ public interface SystemMachine extends StateMachine {
   GroupPolicy policy();
 
   /**
-   * Returns the newest version that a leader may activate now, provided that all members support it. Thread-safe.
+   * Returns the newest version that a leader may activate now, provided that all members support
+   * it. Thread-safe.
    */
   default int allowedVersion() {
     return Integer.MAX_VALUE;

@@ -34,7 +34,10 @@ final class TimerTable {
   private final TreeSet<Timer> byDue =
       new TreeSet<>(Comparator.comparingLong(Timer::dueNanos).thenComparingLong(Timer::number));
 
-  /** The durations of timers started by entries without a timestamp. They begin at the next timestamp, so that they cannot fire early. */
+  /**
+   * The durations of timers started by entries without a timestamp. They begin at the next
+   * timestamp, so that they cannot fire early.
+   */
   private final Map<String, Long> awaitingTimestamp = new LinkedHashMap<>();
 
   private long nextNumber;
@@ -43,7 +46,10 @@ final class TimerTable {
     return running.isEmpty() && awaitingTimestamp.isEmpty();
   }
 
-  /** Returns the next due time, 0 if a timer awaits a timestamp, or {@code NEVER} if there are no timers. */
+  /**
+   * Returns the next due time, 0 if a timer awaits a timestamp, or {@code NEVER} if there are no
+   * timers.
+   */
   long dueNanos() {
     if (!awaitingTimestamp.isEmpty()) {
       return 0;

@@ -35,7 +35,8 @@ public final class UnprovenStoreException extends IOException {
   }
 
   /**
-   * Returns the store's position as a descriptor if the committed log contains its last entry, otherwise null.
+   * Returns the store's position as a descriptor if the committed log contains its last entry,
+   * otherwise null.
    *
    * @param from the index after which the member has to apply the log
    */
@@ -51,8 +52,8 @@ public final class UnprovenStoreException extends IOException {
   }
 
   /**
-   * Returns whether the store's last entry may still be committed. An entry of the current term was written by
-   * this incarnation, so no later entry can be in the store.
+   * Returns whether the store's last entry may still be committed. An entry of the current term was
+   * written by this incarnation, so no later entry can be in the store.
    */
   public boolean mayBeProvenLater(NodeState state) {
     long committed = state.commitIndex();

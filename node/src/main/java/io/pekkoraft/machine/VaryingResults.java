@@ -8,11 +8,15 @@ package io.pekkoraft.machine;
  */
 public interface VaryingResults {
 
-  /** Returns a digest that is equal for equal results. An entry without a command has an empty result. */
+  /**
+   * Returns a digest that is equal for equal results. An entry without a command has an empty
+   * result.
+   */
   long digestOf(byte[] result);
 
   /**
-   * Returns a short placeholder with the same digest, which is stored if the result does not fit. It tells a retrying client that its command was applied.
+   * Returns a short placeholder with the same digest, which is stored if the result does not fit.
+   * It tells a retrying client that its command was applied.
    */
   byte[] placeholderFor(byte[] result);
 }

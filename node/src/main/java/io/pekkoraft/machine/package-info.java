@@ -1,6 +1,7 @@
 /**
- * The code that runs on the state machine's thread: applying commands, the replicated tables of sessions,
- * timers and effects, and writing snapshots. Start at {@link io.pekkoraft.machine.Applier}.
+ * The code that runs on the state machine's thread: applying commands, the replicated tables of
+ * sessions, timers and effects, and writing snapshots. Start at {@link
+ * io.pekkoraft.machine.Applier}.
  */
 @InternalApi
 @NullMarked

@@ -7,7 +7,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The reply of {@link Structures} to a {@link Command} or a {@link Query}.
  *
- * @param numbers depends on the request. An update returns one number per change: the new value of a counter, or 1 if the key existed. A lock returns the token, the session and the number of waiters. A page of entries or events returns 1 if more follow, and then the last revision covered
+ * @param numbers depends on the request. An update returns one number per change: the new value of
+ *     a counter, or 1 if the key existed. A lock returns the token, the session and the number of
+ *     waiters. A page of entries or events returns 1 if more follow, and then the last revision
+ *     covered
  * @param items the entries (also those of a failed condition), the events, or the holders of a lock
  * @param reason the human-readable reason for a rejection
  */

@@ -16,7 +16,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wakes the watches and lock waiters of one {@link RaftStructures}, and runs their reads. If the process has a member, its state machine signals changes. Otherwise the feed polls the leader, because any other member may be partitioned from the group.
+ * Wakes the watches and lock waiters of one {@link RaftStructures}, and runs their reads. If the
+ * process has a member, its state machine signals changes. Otherwise the feed polls the leader,
+ * because any other member may be partitioned from the group.
  */
 final class ChangeFeed {
   /** The polling interval of a process without a member. */
@@ -54,7 +56,9 @@ final class ChangeFeed {
     return origin;
   }
 
-  /** Runs the loop's read now, and again whenever a key or lock with this prefix may have changed. */
+  /**
+   * Runs the loop's read now, and again whenever a key or lock with this prefix may have changed.
+   */
   void follow(ReadLoop one, String prefix) {
     readLoops.add(one);
     one.begin(changes, prefix, () -> readLoops.remove(one));
@@ -75,7 +79,8 @@ final class ChangeFeed {
   /**
    * Reads a state that includes the last known change and the entry at {@code notBefore}.
    *
-   * @return the outcome. A failure is delayed to pace retries, and is never delivered if the actor system has terminated
+   * @return the outcome. A failure is delayed to pace retries, and is never delivered if the actor
+   *     system has terminated
    */
   CompletionStage<TypedOutcome<Answer>> look(Query query, long notBefore) {
     ReadConsistency consistency =
@@ -100,7 +105,10 @@ final class ChangeFeed {
   }
 
   /**
-   * Ends the session if the member has stopped applying entries. Called after each committed keep-alive. A follower with a failed or blocked state machine still forwards commands, so the session would otherwise survive while its waiters and key holders miss all changes. The member is probed only if it lags or a poll has failed.
+   * Ends the session if the member has stopped applying entries. Called after each committed
+   * keep-alive. A follower with a failed or blocked state machine still forwards commands, so the
+   * session would otherwise survive while its waiters and key holders miss all changes. The member
+   * is probed only if it lags or a poll has failed.
    */
   void endIfMemberStopped(SessionLease lease, long keepAliveIndex) {
     long applied = changes.applied();
@@ -165,7 +173,10 @@ final class ChangeFeed {
                 });
   }
 
-  /** Also wakes the waiters in a new epoch, where the index of the last change may be lower or unchanged. */
+  /**
+   * Also wakes the waiters in a new epoch, where the index of the last change may be lower or
+   * unchanged.
+   */
   private void polled(long changed) {
     long epoch = origin.client().epoch();
     if (changed != changes.index() || epoch != polledEpoch) {

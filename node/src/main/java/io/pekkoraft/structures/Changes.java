@@ -44,7 +44,10 @@ public final class Changes {
     return () -> interests.remove(ticket);
   }
 
-  /** Returns a future that completes with true at the next change. To stop waiting, complete or cancel it. */
+  /**
+   * Returns a future that completes with true at the next change. To stop waiting, complete or
+   * cancel it.
+   */
   public CompletableFuture<Boolean> next(String prefix) {
     CompletableFuture<Boolean> next = new CompletableFuture<>();
     Runnable remove = add(prefix, () -> next.complete(true));

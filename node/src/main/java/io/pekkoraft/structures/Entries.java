@@ -17,7 +17,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sorted key-value store behind maps, counters and references. Each key has a revision, which is the log index of its last change. A bounded history of changes is kept for watches.
+ * The sorted key-value store behind maps, counters and references. Each key has a revision, which
+ * is the log index of its last change. A bounded history of changes is kept for watches.
  */
 final class Entries {
   private static final long OVERHEAD_BYTES = 200;
@@ -36,7 +37,9 @@ final class Entries {
 
   final CapturableMap<String, Entry> entries = new CapturableMap<>(Entries::heapBytes);
 
-  /** The history of changes, by revision. The changes of one revision are in their original order. */
+  /**
+   * The history of changes, by revision. The changes of one revision are in their original order.
+   */
   final NavigableMap<Long, List<Item>> events = new TreeMap<>();
 
   /** The history is incomplete up to this revision. */
@@ -112,7 +115,10 @@ final class Entries {
     return new Answer(Status.DONE, numbers, List.of(), "");
   }
 
-  /** Limits the size of the returned values, because a short command can refer to a large value a thousand times. */
+  /**
+   * Limits the size of the returned values, because a short command can refer to a large value a
+   * thousand times.
+   */
   private Answer notMet(List<Condition> conditions, boolean withValues) {
     List<Item> present = new ArrayList<>();
     long valueBytes = 0;
@@ -225,7 +231,10 @@ final class Entries {
     };
   }
 
-  /** Returns the stored array if its content is equal, so that a restore does not keep two copies in the heap. */
+  /**
+   * Returns the stored array if its content is equal, so that a restore does not keep two copies in
+   * the heap.
+   */
   byte[] shared(String key, byte[] value) {
     Entry present = entries.get(key);
     return present != null && Arrays.equals(present.value, value) ? present.value : value;
@@ -233,7 +242,9 @@ final class Entries {
 
   // --- history of changes
 
-  /** Marks the history of all maps as incomplete. Snapshots do not record which maps lost events. */
+  /**
+   * Marks the history of all maps as incomplete. Snapshots do not record which maps lost events.
+   */
   void forgetUpTo(long revision) {
     forgotten = revision;
     forgottenOfMaps.allUpTo(revision);

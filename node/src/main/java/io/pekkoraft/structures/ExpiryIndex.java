@@ -8,7 +8,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Indexes keys or claims by expiry time and by session. The iteration order is the same on all members.
+ * Indexes keys or claims by expiry time and by session. The iteration order is the same on all
+ * members.
  */
 final class ExpiryIndex<T extends Comparable<T>> {
   /** A log time that is never reached. */
@@ -60,7 +61,10 @@ final class ExpiryIndex<T extends Comparable<T>> {
     return List.copyOf(bySession.getOrDefault(session, new TreeSet<>()));
   }
 
-  /** Returns the expiry time, capped so that a snapshot can store it. A time to live of 0 means no expiry. */
+  /**
+   * Returns the expiry time, capped so that a snapshot can store it. A time to live of 0 means no
+   * expiry.
+   */
   static long after(long nowNanos, long timeToLiveNanos) {
     return timeToLiveNanos == 0 ? NEVER : Math.min(nowNanos + timeToLiveNanos, LATEST);
   }

@@ -5,7 +5,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Records, for each map, the revision up to which its changes have been dropped from the history. This keeps a busy map from ending the watches of a quiet one. Advancing idle watchers would not be enough, because one burst of writes can replace the whole history between two reads.
+ * Records, for each map, the revision up to which its changes have been dropped from the history.
+ * This keeps a busy map from ending the watches of a quiet one. Advancing idle watchers would not
+ * be enough, because one burst of writes can replace the whole history between two reads.
  *
  * <p>Only queries use this, and snapshots do not contain it. A member that has restored a snapshot
  * assumes that every map had changes among the dropped ones.
@@ -37,7 +39,9 @@ final class ForgottenChanges {
     }
   }
 
-  /** Returns whether the history is complete after the given revision, for keys with this prefix. */
+  /**
+   * Returns whether the history is complete after the given revision, for keys with this prefix.
+   */
   boolean isNoneAfter(String prefix, long revision) {
     String map = mapOf(prefix);
     return !map.isEmpty() && revision >= byMap.getOrDefault(map, ofOtherMaps);

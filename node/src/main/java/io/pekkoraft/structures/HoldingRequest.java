@@ -29,7 +29,8 @@ final class HoldingRequest {
 
   /**
    * @param atDeadline supplies the outcome if the request times out
-   * @return the caller's stage. It must not be copied, because a copy would not pass a cancellation on
+   * @return the caller's stage. It must not be copied, because a copy would not pass a cancellation
+   *     on
    */
   CompletionStage<TypedOutcome<RaftHolding>> begin(Duration timeout, Supplier<Outcome> atDeadline) {
     return begin(timeout, atDeadline, result -> result);

@@ -23,7 +23,8 @@ import java.util.function.Function;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Encodes commands, queries and answers, as described in {@code docs/format.md}. Commands are stored in logs, so every released format must stay readable.
+ * Encodes commands, queries and answers, as described in {@code docs/format.md}. Commands are
+ * stored in logs, so every released format must stay readable.
  */
 @InternalApi
 public final class Layout {
@@ -79,7 +80,8 @@ public final class Layout {
   }
 
   /**
-   * @throws io.pekkoraft.layout.UnsupportedVersionException if the command has an unknown format version
+   * @throws io.pekkoraft.layout.UnsupportedVersionException if the command has an unknown format
+   *     version
    * @throws MalformedBytesException if the bytes are not a command
    */
   public static Command command(byte[] bytes) {

@@ -38,10 +38,10 @@ public final class LeaderLatch implements AutoCloseable {
   private static final Duration WAIT = Duration.ofMinutes(10);
 
   /**
-   * Is notified when this process gains or loses the leadership. Its methods are called one at a time,
-   * on any thread, and may block. The latch does not join the queue again before {@link #lost} has
-   * returned. If {@link #elected} throws, the latch calls {@link #lost}, gives the leadership up,
-   * and joins the queue again after a pause.
+   * Is notified when this process gains or loses the leadership. Its methods are called one at a
+   * time, on any thread, and may block. The latch does not join the queue again before {@link
+   * #lost} has returned. If {@link #elected} throws, the latch calls {@link #lost}, gives the
+   * leadership up, and joins the queue again after a pause.
    */
   public interface Listener {
 

@@ -13,7 +13,12 @@ import java.util.function.Function;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
 
-/** Runs one call of {@link RaftLock#withLock}: acquires the lock, runs the work, and releases the lock. If the lock is lost meanwhile, the outcome is {@code Indeterminate}, because the work may have overlapped with another holder. The work is not interrupted, since only a fencing token can stop a write that is already in flight. */
+/**
+ * Runs one call of {@link RaftLock#withLock}: acquires the lock, runs the work, and releases the
+ * lock. If the lock is lost meanwhile, the outcome is {@code Indeterminate}, because the work may
+ * have overlapped with another holder. The work is not interrupted, since only a fencing token can
+ * stop a write that is already in flight.
+ */
 final class LockedWork<T> {
   private final RaftStructures structures;
   private final RaftLock lock;
@@ -61,7 +66,9 @@ final class LockedWork<T> {
     UserCode.runInStage(() -> start(granted), thrown -> ended(granted, null, thrown));
   }
 
-  /** Makes an indeterminate outcome definite: the work has not run, even if the lock was granted. */
+  /**
+   * Makes an indeterminate outcome definite: the work has not run, even if the lock was granted.
+   */
   private Outcome notStarted(Outcome why) {
     if (!(why instanceof Outcome.Indeterminate unknown)) {
       return why;

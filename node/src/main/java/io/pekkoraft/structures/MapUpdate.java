@@ -8,7 +8,8 @@ import org.apache.pekko.annotation.DoNotInherit;
 
 /**
  * One element of {@link RaftMap#watch(String)}: a page of the entries, or the next changes. A
- * consumer that {@linkplain #applyTo applies} each update in turn has a copy of the watched keys. An update never splits the changes of an atomic step.
+ * consumer that {@linkplain #applyTo applies} each update in turn has a copy of the watched keys.
+ * An update never splits the changes of an atomic step.
  */
 @StableApi
 @DoNotInherit

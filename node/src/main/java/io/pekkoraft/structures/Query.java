@@ -6,8 +6,10 @@ import org.apache.pekko.annotation.InternalApi;
  * A read-only request to {@link Structures}.
  *
  * @param text a key, a key prefix, or the name of a lock
- * @param after for {@code ENTRIES}, the key after which to begin; for {@code LOCK}, the owner whose status is requested
- * @param number for {@code EVENTS}, the revision after which to begin; for {@code LOCK}, the owner's session
+ * @param after for {@code ENTRIES}, the key after which to begin; for {@code LOCK}, the owner whose
+ *     status is requested
+ * @param number for {@code EVENTS}, the revision after which to begin; for {@code LOCK}, the
+ *     owner's session
  */
 @InternalApi
 public record Query(Kind kind, String text, String after, long number) {

@@ -74,19 +74,25 @@ public final class RaftHolding {
   }
 
   /**
-   * Keeps a shutdown from releasing the grant until {@code end} completes. The caller must check {@link #isHeld} afterwards, because the shutdown may already have revoked the grant.
+   * Keeps a shutdown from releasing the grant until {@code end} completes. The caller must check
+   * {@link #isHeld} afterwards, because the shutdown may already have revoked the grant.
    */
   synchronized void useUntil(CompletableFuture<?> end) {
     use = use.isDone() ? end : CompletableFuture.allOf(use, end);
   }
 
-  /** Like {@link #useUntil}, but a shutdown also gives the work time to finish before it declares the grant lost. */
+  /**
+   * Like {@link #useUntil}, but a shutdown also gives the work time to finish before it declares
+   * the grant lost.
+   */
   void workUntil(CompletableFuture<?> end) {
     work = end;
     useUntil(end);
   }
 
-  /** Returns a future that completes when the grant is released, or is lost and no longer in use. */
+  /**
+   * Returns a future that completes when the grant is released, or is lost and no longer in use.
+   */
   CompletableFuture<Object> vacated() {
     return CompletableFuture.anyOf(givenBack, lost.thenCompose(done -> endOfUse()));
   }

@@ -56,9 +56,7 @@ public final class RaftLock {
     return name;
   }
 
-  /**
-   * Returns a view of this lock with a different default timeout. This object is not changed.
-   */
+  /** Returns a view of this lock with a different default timeout. This object is not changed. */
   public RaftLock withTimeout(Duration timeout) {
     return new RaftLock(structures, name, permits, timeout);
   }
@@ -221,7 +219,7 @@ public final class RaftLock {
       TypedOutcome<Answer> answered = structures.result(proposal.outcome());
       if (!(answered instanceof TypedOutcome.Answered<Answer> done)) {
         request.refuse(((TypedOutcome.Unanswered<Answer>) answered).why());
-        // Release only if the lock may have been granted, because releases pile up during an outage.
+        // Release only if the lock may have been granted: releases pile up during an outage.
         if (proposal.outcome() instanceof Outcome.Indeterminate) {
           giveBackIfRefused(proposal.lease());
           // Release again later, because the first release may overtake the acquisition.
@@ -282,7 +280,9 @@ public final class RaftLock {
               });
     }
 
-    /** The group removes a waiter either because its wait timed out or because its session ended. */
+    /**
+     * The group removes a waiter either because its wait timed out or because its session ended.
+     */
     private void leftQueue(SessionLease lease, long index) {
       if (lease.isProven() && lease.epoch() == structures.epoch()) {
         busyIndex = index;

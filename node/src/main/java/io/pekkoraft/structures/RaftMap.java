@@ -63,9 +63,7 @@ public final class RaftMap<V> {
     this.defaultTimeout = Objects.requireNonNull(defaultTimeout, "timeout");
   }
 
-  /**
-   * Returns a view of this map with a different default timeout. This object is not changed.
-   */
+  /** Returns a view of this map with a different default timeout. This object is not changed. */
   public RaftMap<V> withTimeout(Duration timeout) {
     return new RaftMap<>(structures, name, values, timeout);
   }
@@ -357,8 +355,8 @@ public final class RaftMap<V> {
      * arrive in one call.
      *
      * @param changes the changed entries. A removed key has the value null
-     * @param revision the last revision that these changes cover. To resume later, store this number
-     *     once all changes are handled, and not the revision of a single entry
+     * @param revision the last revision that these changes cover. To resume later, store this
+     *     number once all changes are handled, and not the revision of a single entry
      * @return a stage that completes when the changes are handled. No method is called until then.
      *     If the stage fails, the watch ends
      */
@@ -393,8 +391,8 @@ public final class RaftMap<V> {
    * Delivers every change of the keys with a prefix to a callback, or ends with an error. Most
    * programs are simpler with the stream {@link #watch(String)}, which lists the entries first.
    *
-   * <p>The revision is assumed to belong to the current epoch. For a revision that
-   * was stored or comes from another process, use {@link #watch(String, long, long, Watcher)}.
+   * <p>The revision is assumed to belong to the current epoch. For a revision that was stored or
+   * comes from another process, use {@link #watch(String, long, long, Watcher)}.
    *
    * @param keyPrefix empty for all
    * @param after the revision after which to begin, usually {@link Entries#revision}

@@ -227,7 +227,8 @@ public final class RaftStructures implements AutoCloseable {
   }
 
   /**
-   * Releases all locks and registered keys, and rejects requests for new ones. Maps and counters keep working, in a new session.
+   * Releases all locks and registered keys, and rejects requests for new ones. Maps and counters
+   * keep working, in a new session.
    *
    * @param patience completes when the time for work under {@code withLock} to finish is over
    * @param grace completes when the time for holders to release their grants themselves is over
@@ -316,18 +317,22 @@ public final class RaftStructures implements AutoCloseable {
     return owner + "#" + owners.incrementAndGet();
   }
 
-  /** Proposes a command in the current session, and retries in a new one if that session has ended. */
+  /**
+   * Proposes a command in the current session, and retries in a new one if that session has ended.
+   */
   CompletionStage<Proposal> propose(Command command, Duration timeout) {
     return propose(command, timeout, () -> false);
   }
 
   /**
-   * @param isUnwanted cancels the command, and is checked after a session is chosen. A shutdown ends its requests before their session, so none of them is retried in a later session
+   * @param isUnwanted cancels the command, and is checked after a session is chosen. A shutdown
+   *     ends its requests before their session, so none of them is retried in a later session
    */
   CompletionStage<Proposal> propose(Command command, Duration timeout, BooleanSupplier isUnwanted) {
     SessionLease present = lease();
     if (isClosed() || isUnwanted.getAsBoolean()) {
-      return CompletableFuture.completedFuture(new Proposal(present, isClosed() ? CLOSED : UNWANTED));
+      return CompletableFuture.completedFuture(
+          new Proposal(present, isClosed() ? CLOSED : UNWANTED));
     }
     byte[] bytes;
     try {

@@ -6,7 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Repeats a read whenever the state may have changed. Only one read runs at a time, and wake-ups during a read cause one further read.
+ * Repeats a read whenever the state may have changed. Only one read runs at a time, and wake-ups
+ * during a read cause one further read.
  */
 final class ReadLoop {
   private static final Logger LOG = LoggerFactory.getLogger(ReadLoop.class);
@@ -18,7 +19,8 @@ final class ReadLoop {
   private boolean isOver;
 
   /**
-   * @param read starts a read. Its stage must not fail, and yields true to request an immediate retry
+   * @param read starts a read. Its stage must not fail, and yields true to request an immediate
+   *     retry
    */
   ReadLoop(Supplier<CompletionStage<Boolean>> read) {
     this.read = read;

@@ -12,7 +12,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Runs one call of {@link RaftMap#register}. It waits until no other session holds the key, because taking the key over would leave two holders for a while. It then puts the key and watches it, so that the holder learns of a change or removal.
+ * Runs one call of {@link RaftMap#register}. It waits until no other session holds the key, because
+ * taking the key over would leave two holders for a while. It then puts the key and watches it, so
+ * that the holder learns of a change or removal.
  */
 final class Registration {
   private static final byte[] NO_BYTES = {};
@@ -24,7 +26,10 @@ final class Registration {
   private final Duration timeout;
   private final long deadlineNanos;
 
-  /** The index at which the key was last found taken. The next two fields identify this process's session at that time. */
+  /**
+   * The index at which the key was last found taken. The next two fields identify this process's
+   * session at that time.
+   */
   private volatile long takenIndex;
 
   private volatile long session;
@@ -57,7 +62,8 @@ final class Registration {
   }
 
   /**
-   * Puts the key if it has the given revision. Waits for the answer beyond the caller's deadline, because removing a key that was put too late requires its new revision.
+   * Puts the key if it has the given revision. Waits for the answer beyond the caller's deadline,
+   * because removing a key that was put too late requires its new revision.
    *
    * @return a stage that yields true if the key had a different revision
    */
@@ -81,7 +87,9 @@ final class Registration {
     if (!(result instanceof TypedOutcome.Answered<Answer> done)) {
       request.refuse(((TypedOutcome.Unanswered<Answer>) result).why());
       if (proposal.outcome() instanceof Outcome.Indeterminate) {
-        proposal.lease().end(); // without its revision, the key can only be removed with its session
+        proposal
+            .lease()
+            .end(); // without its revision, the key can only be removed with its session
       }
       return false;
     }

@@ -1,13 +1,17 @@
 package io.pekkoraft.structures;
 
 /**
- * The behaviour that differs between the versions of {@link Structures}. A version never changes once it is
- * released, because logs are replayed by the version that was in force when they were written.
+ * The behaviour that differs between the versions of {@link Structures}. A version never changes
+ * once it is released, because logs are replayed by the version that was in force when they were
+ * written.
  */
 record Rules(int version) {
   static final int NEWEST = 2;
 
-  /** Returns whether the answer to a failed step includes the values of its keys, in addition to their revisions. */
+  /**
+   * Returns whether the answer to a failed step includes the values of its keys, in addition to
+   * their revisions.
+   */
   boolean answersWithValues(int conditions, long session) {
     return version < 2 || (conditions == 1 && session != 0); // RaftMap.update needs the value
   }
@@ -23,7 +27,8 @@ record Rules(int version) {
   }
 
   /**
-   * Returns the time that applies after an owner repeats a request. Requests can be reordered, and the owner relies on the longest one, so since version 2 a request never shortens the time.
+   * Returns the time that applies after an owner repeats a request. Requests can be reordered, and
+   * the owner relies on the longest one, so since version 2 a request never shortens the time.
    */
   long renewed(long beforeNanos, long askedNanos) {
     return version < 2 ? askedNanos : Math.max(beforeNanos, askedNanos);

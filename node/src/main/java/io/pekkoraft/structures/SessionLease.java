@@ -18,13 +18,19 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 
 /**
- * The client's lease on a session, which protects the session's locks and keys. Each committed command renews the lease for the session's time to live, measured on the local clock from when the command was sent. The group does not reassign the locks and keys while the lease is valid. Their holders are notified when it expires.
+ * The client's lease on a session, which protects the session's locks and keys. Each committed
+ * command renews the lease for the session's time to live, measured on the local clock from when
+ * the command was sent. The group does not reassign the locks and keys while the lease is valid.
+ * Their holders are notified when it expires.
  */
 final class SessionLease {
   /** The number of keep-alives per time to live, while the session has holders or waiters. */
   private static final int KEEP_ALIVES = 4;
 
-  /** The fraction of the guaranteed time that the lease uses. The rest is a margin for notifying holders. */
+  /**
+   * The fraction of the guaranteed time that the lease uses. The rest is a margin for notifying
+   * holders.
+   */
   private static final double RELIED_ON = 0.975;
 
   private static final byte[] NOTHING = Layout.command(Command.Update.NOTHING);
@@ -108,7 +114,8 @@ final class SessionLease {
   }
 
   /**
-   * Retries a release until it is committed or the session ends. Otherwise the lock or key would stay taken for as long as this process lives.
+   * Retries a release until it is committed or the session ends. Otherwise the lock or key would
+   * stay taken for as long as this process lives.
    *
    * @param release an idempotent command
    */
@@ -124,7 +131,8 @@ final class SessionLease {
   }
 
   /**
-   * Renews the lease. If it has lapsed while in use, ends the session instead, because a holder may have seen {@code isHeld() == false} and stopped.
+   * Renews the lease. If it has lapsed while in use, ends the session instead, because a holder may
+   * have seen {@code isHeld() == false} and stopped.
    */
   private void prove(long sentNanos) {
     synchronized (this) {
@@ -166,9 +174,7 @@ final class SessionLease {
     return true;
   }
 
-  /**
-   * Like {@link #add}, but first renews the lease if it expired before the grant arrived.
-   */
+  /** Like {@link #add}, but first renews the lease if it expired before the grant arrived. */
   CompletionStage<Boolean> keep(Object dependent, Runnable lost, Duration timeout) {
     if (add(dependent, lost) || isOver) {
       return CompletableFuture.completedFuture(!isOver);
@@ -180,7 +186,10 @@ final class SessionLease {
     dependents.remove(dependent);
   }
 
-  /** Sends keep-alives and detects the expiry of the lease. Runs periodically while there are holders or waiters. */
+  /**
+   * Sends keep-alives and detects the expiry of the lease. Runs periodically while there are
+   * holders or waiters.
+   */
   private void watch() {
     long leftNanos;
     boolean isDue;
@@ -199,7 +208,8 @@ final class SessionLease {
       return;
     }
     if (isDue) {
-      var unused = propose(NOTHING, Duration.ofNanos(pauseNanos)).thenAccept(this::keepAliveAnswered);
+      var unused =
+          propose(NOTHING, Duration.ofNanos(pauseNanos)).thenAccept(this::keepAliveAnswered);
     }
     watchWithin(leftNanos);
   }
@@ -227,7 +237,9 @@ final class SessionLease {
     }
   }
 
-  /** Notifies all holders and waiters, and closes the session so that the group releases its grants. */
+  /**
+   * Notifies all holders and waiters, and closes the session so that the group releases its grants.
+   */
   void end() {
     List<Runnable> lost;
     synchronized (this) {

@@ -192,7 +192,9 @@ public final class Structures implements StateMachine {
         });
   }
 
-  /** Applies a change. Overdue keys and claims are expired first, because the timer may fire late. */
+  /**
+   * Applies a change. Overdue keys and claims are expired first, because the timer may fire late.
+   */
   private Answer step(CommandContext context, Supplier<Answer> change) {
     long dueBefore = nextEnd();
     entries.expire(context.index(), context.time().toNanos());

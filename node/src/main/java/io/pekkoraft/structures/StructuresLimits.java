@@ -32,11 +32,17 @@ final class StructuresLimits {
   static final int MAX_ANSWER_BYTES = 4 << 20;
 
   /**
-   * The maximum size of the values in the answer to a failed step. Only version 1 can reach it. That version was released without a limit, but an unbounded answer could stop all members, again at each replay. Members compare their answers, so the limit is as high as a small heap allows.
+   * The maximum size of the values in the answer to a failed step. Only version 1 can reach it.
+   * That version was released without a limit, but an unbounded answer could stop all members,
+   * again at each replay. Members compare their answers, so the limit is as high as a small heap
+   * allows.
    */
   static final int MAX_UNMET_VALUE_BYTES = 16 << 20;
 
-  /** The maximum number of holders in the answer to a command, since version 2. It is low because sessions store these answers. */
+  /**
+   * The maximum number of holders in the answer to a command, since version 2. It is low because
+   * sessions store these answers.
+   */
   static final int MAX_HOLDERS_NAMED = 10;
 
   private StructuresLimits() {}

@@ -27,7 +27,9 @@ import org.jspecify.annotations.Nullable;
  * The position of one running stream of {@link MapUpdate}s. It reads only when the stream asks, one
  * read at a time, so a slow consumer costs no memory.
  *
- * <p>The group keeps no old states, so each page of entries may be read at a different revision. After the last page, the cursor delivers the changes made since the first page, except those that a page already included. The consumer's copy is exact from the revision of the last page on.
+ * <p>The group keeps no old states, so each page of entries may be read at a different revision.
+ * After the last page, the cursor delivers the changes made since the first page, except those that
+ * a page already included. The consumer's copy is exact from the revision of the last page on.
  */
 final class UpdateCursor<V> {
   private enum Phase {
@@ -43,7 +45,10 @@ final class UpdateCursor<V> {
   private final String watched;
   private final Function<Item, RaftEntry<V>> decode;
 
-  /** The deadline for the group's first answer. Until then, an unavailable group does not fail the stream. */
+  /**
+   * The deadline for the group's first answer. Until then, an unavailable group does not fail the
+   * stream.
+   */
   private final long firstAnswerDueNanos;
 
   /** The revision of each page but the last, by the page's last key. */

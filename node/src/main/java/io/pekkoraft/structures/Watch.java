@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * One watch of a map. It decodes the changes from its {@link WatchReader} and calls the watcher sequentially, on an executor whose threads may block.
+ * One watch of a map. It decodes the changes from its {@link WatchReader} and calls the watcher
+ * sequentially, on an executor whose threads may block.
  */
 final class Watch<V> {
   private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
@@ -135,7 +136,7 @@ final class Watch<V> {
       then.run();
       return;
     }
-    // thenCompose turns a null result and any throwable, even OutOfMemoryError, into a failed stage.
+    // thenCompose turns null and any throwable, even OutOfMemoryError, into a failed stage.
     CompletionStage<?> handled =
         CompletableFuture.completedFuture(List.copyOf(changes))
             .thenCompose(copy -> watcher.changed(copy, revision));
@@ -179,6 +180,8 @@ final class Watch<V> {
   private void tellEnd(Runnable tell) {
     var unused =
         UserCode.runInStage(
-            tell, thrown -> LOG.error("the watcher of '{}' threw in forgotten() or failed()", watched, thrown));
+            tell,
+            thrown ->
+                LOG.error("the watcher of '{}' threw in forgotten() or failed()", watched, thrown));
   }
 }

@@ -77,7 +77,9 @@ public final class WatchFailure {
   }
 
   /**
-   * Returns the revision up to which the watcher has handled all changes. A watch that starts after it, in any process, misses nothing. Changes that the watcher failed to handle are delivered again.
+   * Returns the revision up to which the watcher has handled all changes. A watch that starts after
+   * it, in any process, misses nothing. Changes that the watcher failed to handle are delivered
+   * again.
    */
   public long revision() {
     return revision;

@@ -21,7 +21,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Reads the changes of one watch, for the Java and HTTP APIs. It also polls while nothing changes, to keep the watch's revision recent and to detect a stale member or a new epoch. Any thread may call {@link #next}, but calls must not overlap.
+ * Reads the changes of one watch, for the Java and HTTP APIs. It also polls while nothing changes,
+ * to keep the watch's revision recent and to detect a stale member or a new epoch. Any thread may
+ * call {@link #next}, but calls must not overlap.
  */
 @InternalApi
 public final class WatchReader {
@@ -57,7 +59,8 @@ public final class WatchReader {
   /**
    * The source of the changes.
    *
-   * @param isHere whether the local state machine both answers {@code client} and signals {@code changes}
+   * @param isHere whether the local state machine both answers {@code client} and signals {@code
+   *     changes}
    * @param changes given a prefix, completes with true when a key with that prefix may have changed
    * @param executor completes the results
    */
@@ -111,7 +114,10 @@ public final class WatchReader {
     return inEpoch.epoch();
   }
 
-  /** Returns the read consistency, which makes reads fail at a member that has lost contact with the leader. */
+  /**
+   * Returns the read consistency, which makes reads fail at a member that has lost contact with the
+   * leader.
+   */
   public ReadConsistency consistency() {
     return recent;
   }

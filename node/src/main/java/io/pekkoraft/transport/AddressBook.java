@@ -10,7 +10,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The current addresses of the members' actor systems, as {@code pekko://system@host:port}. An address does not identify a member: each message names its recipient, and any other member drops it. Thread-safe.
+ * The current addresses of the members' actor systems, as {@code pekko://system@host:port}. An
+ * address does not identify a member: each message names its recipient, and any other member drops
+ * it. Thread-safe.
  */
 public final class AddressBook {
   private volatile Map<NodeId, String> addresses;
@@ -32,7 +34,9 @@ public final class AddressBook {
     return addresses.get(member);
   }
 
-  /** Returns the configuration with the missing addresses of joined members filled in, where known. */
+  /**
+   * Returns the configuration with the missing addresses of joined members filled in, where known.
+   */
   public Configuration completed(Configuration members) {
     return members.withAddresses(
         member -> {
@@ -43,7 +47,10 @@ public final class AddressBook {
         });
   }
 
-  /** Returns the members at an address. There can be several if a stale entry names a reused address. */
+  /**
+   * Returns the members at an address. There can be several if a stale entry names a reused
+   * address.
+   */
   public List<NodeId> membersAt(String address) {
     return addresses.entrySet().stream()
         .filter(entry -> entry.getValue().equals(address))

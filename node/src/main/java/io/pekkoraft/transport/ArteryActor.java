@@ -10,7 +10,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A remote actor that is reached over Artery. A message that may exceed Artery's frame size is split and sent to the remote {@link PartsActor}.
+ * A remote actor that is reached over Artery. A message that may exceed Artery's frame size is
+ * split and sent to the remote {@link PartsActor}.
  */
 final class ArteryActor implements Recipient {
   /** The allowance for the headers of Artery and of the message. */

@@ -17,16 +17,15 @@ public interface Connection {
     send(outgoing.head(), outgoing.body().toArray());
   }
 
-  /**
-   * Sets the negotiated protocol version. Until this call, only the oldest version may be used.
-   */
+  /** Sets the negotiated protocol version. Until this call, only the oldest version may be used. */
   default void useVersion(int version) {}
 
   /** Returns the number of bytes queued for sending. */
   long waitingBytes();
 
   /**
-   * Checks the peer's authenticated identity against this Artery address. Returns the reason for a mismatch, or null if the peer is acceptable.
+   * Checks the peer's authenticated identity against this Artery address. Returns the reason for a
+   * mismatch, or null if the peer is acceptable.
    */
   default @Nullable String objection(String process) {
     return null;
@@ -51,7 +50,8 @@ public interface Connection {
     void arriving();
 
     /**
-     * A frame has arrived. If this method throws, the connection ends and {@link #closed} is called.
+     * A frame has arrived. If this method throws, the connection ends and {@link #closed} is
+     * called.
      *
      * @param frame valid until this returns
      */

@@ -7,7 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports processes that are reachable over Artery but not over a direct connection. A process that does not answer at all is considered down, and is not reported.
+ * Reports processes that are reachable over Artery but not over a direct connection. A process that
+ * does not answer at all is considered down, and is not reported.
  */
 final class ConnectionProblems {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionProblems.class);
@@ -83,7 +84,10 @@ final class ConnectionProblems {
     problems.remove(process);
   }
 
-  /** Returns why messages to the process go over Artery, or an empty string if no problem is reported. */
+  /**
+   * Returns why messages to the process go over Artery, or an empty string if no problem is
+   * reported.
+   */
   String describe(String process) {
     Problem problem = problems.get(process);
     return problem != null && problem.isReported() ? problem.reason() : "";

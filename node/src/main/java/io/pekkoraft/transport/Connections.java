@@ -3,7 +3,8 @@ package io.pekkoraft.transport;
 import java.util.concurrent.Executor;
 
 /**
- * The network and the timer that a {@link TcpTransport} uses. All callbacks run sequentially, on the thread of {@link #execute}.
+ * The network and the timer that a {@link TcpTransport} uses. All callbacks run sequentially, on
+ * the thread of {@link #execute}.
  */
 public interface Connections extends Executor {
 
@@ -17,8 +18,6 @@ public interface Connections extends Executor {
   /** Returns whether the current thread is the transport's thread. */
   boolean isHere();
 
-  /**
-   * Runs a task repeatedly with a fixed delay. Runs missed during a process pause are skipped.
-   */
+  /** Runs a task repeatedly with a fixed delay. Runs missed during a process pause are skipped. */
   void every(long intervalNanos, Runnable task);
 }

@@ -12,7 +12,8 @@ public final class ConnectionsSetup extends Setup {
 
   /**
    * @param port the port that is advertised together with the actor system's host
-   * @param listen receives the transport's acceptor, which returns a listener for each incoming connection
+   * @param listen receives the transport's acceptor, which returns a listener for each incoming
+   *     connection
    */
   public ConnectionsSetup(
       Connections connections,

@@ -6,7 +6,8 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 
 /**
- * Splits incoming bytes into frames, each of which has a four-byte length prefix. A fragmented frame is assembled in a reused array, so its bytes are copied once. Not thread-safe.
+ * Splits incoming bytes into frames, each of which has a four-byte length prefix. A fragmented
+ * frame is assembled in a reused array, so its bytes are copied once. Not thread-safe.
  */
 final class FrameReader {
   static final int LENGTH_BYTES = 4;
@@ -59,8 +60,7 @@ final class FrameReader {
     length = length << Byte.SIZE | bytes.readUnsignedByte();
     lengthBytes++;
     if (lengthBytes == LENGTH_BYTES && (length < 1 || length > Frames.MAX_BYTES)) {
-      throw new IllegalArgumentException(
-          "invalid frame length: " + Integer.toUnsignedLong(length));
+      throw new IllegalArgumentException("invalid frame length: " + Integer.toUnsignedLong(length));
     }
   }
 

@@ -11,7 +11,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 
 /**
- * Exchanges listen addresses with other processes over Artery. Each process runs one such actor, at the same path.
+ * Exchanges listen addresses with other processes over Artery. Each process runs one such actor, at
+ * the same path.
  */
 final class ListenAddressActor extends AbstractBehavior<Object> {
   /** The dot prevents a clash with the actor name of any member. */

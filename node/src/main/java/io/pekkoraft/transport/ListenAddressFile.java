@@ -23,7 +23,8 @@ import org.slf4j.LoggerFactory;
  * pekko://shop@10.0.0.2:2551 = 10.0.0.2 40002 91ab...
  * </pre>
  *
- * <p>The file lets a restarted process connect without Artery. It is only a cache: if a connection fails, the address is requested again.
+ * <p>The file lets a restarted process connect without Artery. It is only a cache: if a connection
+ * fails, the address is requested again.
  */
 final class ListenAddressFile {
   private static final Logger LOG = LoggerFactory.getLogger(ListenAddressFile.class);

@@ -39,7 +39,8 @@ record ListenSettings(String host, int port, String bindHost, int bindPort, Stri
   /**
    * Binds a server socket.
    *
-   * @param before the address before the last restart, whose port is preferred if none is configured
+   * @param before the address before the last restart, whose port is preferred if none is
+   *     configured
    * @throws IllegalStateException if binding fails; the message names the setting
    */
   ServerSocketChannel bind(@Nullable ListenAddress before) {
@@ -68,7 +69,9 @@ record ListenSettings(String host, int port, String bindHost, int bindPort, Stri
     }
   }
 
-  /** Names the port setting if another port on this host can be bound, otherwise the host setting. */
+  /**
+   * Names the port setting if another port on this host can be bound, otherwise the host setting.
+   */
   private IllegalStateException refusal(int wanted, IOException cause) {
     boolean isHostValid;
     try {

@@ -10,7 +10,10 @@ public final class MemberActors {
 
   private MemberActors() {}
 
-  /** Returns the name of a member's actor below {@code /system}. The name is part of the wire format. */
+  /**
+   * Returns the name of a member's actor below {@code /system}. The name is part of the wire
+   * format.
+   */
   public static String name(String group) {
     return NAME_PREFIX + group;
   }

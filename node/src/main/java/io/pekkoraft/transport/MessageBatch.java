@@ -7,7 +7,8 @@ import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
 /**
- * Combines small messages for one process, such as the heartbeats of many groups, into one frame. The frame consists of a type byte, followed by length-prefixed message frames.
+ * Combines small messages for one process, such as the heartbeats of many groups, into one frame.
+ * The frame consists of a type byte, followed by length-prefixed message frames.
  */
 final class MessageBatch {
   /** A larger message gets a frame of its own. */
@@ -34,7 +35,8 @@ final class MessageBatch {
   }
 
   /**
-   * Returns the length-prefixed frame, which the caller must release. A single message is returned without the batch header.
+   * Returns the length-prefixed frame, which the caller must release. A single message is returned
+   * without the batch header.
    */
   ByteBuf finish() {
     return messages == 1

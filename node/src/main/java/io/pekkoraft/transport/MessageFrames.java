@@ -21,7 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Converts actor messages to frames and delivers received ones, using the same serializers as Artery. Thread-safe.
+ * Converts actor messages to frames and delivers received ones, using the same serializers as
+ * Artery. Thread-safe.
  */
 final class MessageFrames {
   private static final Logger LOG = LoggerFactory.getLogger(MessageFrames.class);
@@ -32,7 +33,8 @@ final class MessageFrames {
   private final Map<String, Receiver<?>> receivers = new ConcurrentHashMap<>();
 
   /**
-   * The pairs of process and actor for which a sender mismatch was logged. Bounded to avoid flooding the log output.
+   * The pairs of process and actor for which a sender mismatch was logged. Bounded to avoid
+   * flooding the log output.
    */
   private final Set<String> warned = ConcurrentHashMap.newKeySet();
 
@@ -118,7 +120,8 @@ final class MessageFrames {
   }
 
   /**
-   * Returns whether the message comes from the process of the sender that it names. Logs a mismatch.
+   * Returns whether the message comes from the process of the sender that it names. Logs a
+   * mismatch.
    *
    * @param actor the name of the receiving actor
    */

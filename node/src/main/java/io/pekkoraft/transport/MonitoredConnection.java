@@ -1,12 +1,16 @@
 package io.pekkoraft.transport;
 
 /**
- * An established connection with failure detection. Each end acknowledges received data by the next tick, either with its own message or with an explicit acknowledgement. Longer silence indicates that one direction is broken. All times are in ticks of {@link TcpTransport#now}.
+ * An established connection with failure detection. Each end acknowledges received data by the next
+ * tick, either with its own message or with an explicit acknowledgement. Longer silence indicates
+ * that one direction is broken. All times are in ticks of {@link TcpTransport#now}.
  */
 final class MonitoredConnection {
   private static final long ANSWERED = -1;
 
-  /** The time after which an unused connection is abandoned. It equals the longest election round. */
+  /**
+   * The time after which an unused connection is abandoned. It equals the longest election round.
+   */
   private static final int ABANDON_TICKS = 8 * TcpTransport.PATIENCE;
 
   private final Connection connection;
@@ -76,7 +80,10 @@ final class MonitoredConnection {
     }
   }
 
-  /** Returns whether an acknowledgement is overdue or the connection has been unused for an election timeout. */
+  /**
+   * Returns whether an acknowledgement is overdue or the connection has been unused for an election
+   * timeout.
+   */
   boolean isSilent(long now) {
     return (unansweredSince != ANSWERED && now - unansweredSince > TcpTransport.PATIENCE)
         || now - usedAt > TcpTransport.PATIENCE;

@@ -9,9 +9,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Manages the connections to one peer for one kind of traffic. There is normally one bidirectional connection, which either end may have opened.
+ * Manages the connections to one peer for one kind of traffic. There is normally one bidirectional
+ * connection, which either end may have opened.
  *
- * <p>If the connection is silent for an election timeout, a new one is opened to replace it, and undelivered messages are lost. If the new connection fails too, messages go over Artery. The old connection then stays open for eight election timeouts, and is reused if it answers. Otherwise a congested network, on which new connections time out, would be left without direct connections.
+ * <p>If the connection is silent for an election timeout, a new one is opened to replace it, and
+ * undelivered messages are lost. If the new connection fails too, messages go over Artery. The old
+ * connection then stays open for eight election timeouts, and is reused if it answers. Otherwise a
+ * congested network, on which new connections time out, would be left without direct connections.
  */
 final class PeerChannel {
   private static final Logger LOG = LoggerFactory.getLogger(PeerChannel.class);
@@ -38,7 +42,9 @@ final class PeerChannel {
   private @Nullable Attempt attempt;
   private long nextAttempt;
 
-  /** Consecutive attempts that connected but timed out in the handshake. Each doubles the timeout. */
+  /**
+   * Consecutive attempts that connected but timed out in the handshake. Each doubles the timeout.
+   */
   private int slowHandshakes;
 
   PeerChannel(TcpTransport transport, String process, Traffic traffic) {
@@ -221,7 +227,8 @@ final class PeerChannel {
     }
     Attempt begun = attempt;
     if (begun != null && now - begun.since > begun.timeoutTicks()) {
-      slowHandshakes = Math.min(slowHandshakes + (begun.isAccepted ? 1 : 0), TcpSettings.MOST_DOUBLINGS);
+      slowHandshakes =
+          Math.min(slowHandshakes + (begun.isAccepted ? 1 : 0), TcpSettings.MOST_DOUBLINGS);
       begun.end("no answer in time");
     }
     MonitoredConnection monitored = current;

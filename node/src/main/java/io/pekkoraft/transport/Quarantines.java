@@ -120,7 +120,9 @@ final class Quarantines {
   }
 
   /**
-   * Probes for a restarted process. Artery silently quarantines a process that has shut down gracefully, and then drops all messages to its address except those to an actor selection. Such a message lets Artery discover the restarted process, which may never send first.
+   * Probes for a restarted process. Artery silently quarantines a process that has shut down
+   * gracefully, and then drops all messages to its address except those to an actor selection. Such
+   * a message lets Artery discover the restarted process, which may never send first.
    */
   void lookForSuccessor(String process) {
     ActorRef<Object> replyTo = listener;
@@ -142,7 +144,10 @@ final class Quarantines {
         && artery.association(address).associationState().isQuarantined();
   }
 
-  /** Clears a quarantine when a direct connection opens: the process has restarted, or Artery is not needed. */
+  /**
+   * Clears a quarantine when a direct connection opens: the process has restarted, or Artery is not
+   * needed.
+   */
   synchronized void forget(String process) {
     byProcess.remove(process);
   }

@@ -8,7 +8,9 @@ import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 import scala.Option;
 
 /**
- * Wraps Pekko's {@code ConfigSSLEngineProvider}, so that new connections pick up a replaced key store or trust store. Pekko's {@code RotatingKeysSSLEngineProvider} is not used because it needs different files, RSA keys, and a name that all certificates share.
+ * Wraps Pekko's {@code ConfigSSLEngineProvider}, so that new connections pick up a replaced key
+ * store or trust store. Pekko's {@code RotatingKeysSSLEngineProvider} is not used because it needs
+ * different files, RSA keys, and a name that all certificates share.
  *
  * <p>Configurations name this class in {@code pekko.remote.artery.ssl.ssl-engine-provider}.
  */

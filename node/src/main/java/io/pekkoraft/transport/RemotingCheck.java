@@ -9,7 +9,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Validates Artery's settings before a member starts.
  *
- * <p>Compression of actor references must be off. If a message reaches a restarting system before the member's actor exists, its path resolves to an empty reference. Compression can cache and advertise that reference, and all later messages from the sender then go to dead letters.
+ * <p>Compression of actor references must be off. If a message reaches a restarting system before
+ * the member's actor exists, its path resolves to an empty reference. Compression can cache and
+ * advertise that reference, and all later messages from the sender then go to dead letters.
  */
 public final class RemotingCheck {
   private static final String KEY = "pekko.remote.artery.advanced.compression.actor-refs.max";
@@ -42,9 +44,9 @@ public final class RemotingCheck {
       throw new IllegalStateException(
           "a member of pekko-raft needs "
               + KEY
-              + " = off: with compression of actor references a restarted member can permanently lose"
-              + " its leader's messages. Set it in the configuration of the actor system; it costs"
-              + " some bytes a message");
+              + " = off: with compression of actor references a restarted member can permanently"
+              + " lose its leader's messages. Set it in the configuration of the actor system; it"
+              + " costs some bytes a message");
     }
   }
 
@@ -53,9 +55,12 @@ public final class RemotingCheck {
   }
 
   /**
-   * Checks that the largest messages between members fit the limit of {@link Transport} or a frame of Artery. Larger messages are dropped, so an oversized entry would be retried forever and block all commits.
+   * Checks that the largest messages between members fit the limit of {@link Transport} or a frame
+   * of Artery. Larger messages are dropped, so an oversized entry would be retried forever and
+   * block all commits.
    *
-   * @param group the group's name. If it is null, the large frame size is assumed if any group is configured to use it
+   * @param group the group's name. If it is null, the large frame size is assumed if any group is
+   *     configured to use it
    * @throws IllegalStateException if a message may be too large; names the settings to change
    */
   public static void checkSizes(
@@ -76,7 +81,8 @@ public final class RemotingCheck {
   }
 
   private static List<Largest> largest(NodeSettings settings) {
-    long appendOverhead = MESSAGE_OVERHEAD_BYTES + (long) ENTRY_OVERHEAD_BYTES * settings.maxAppendEntries();
+    long appendOverhead =
+        MESSAGE_OVERHEAD_BYTES + (long) ENTRY_OVERHEAD_BYTES * settings.maxAppendEntries();
     return List.of(
         new Largest("max-append-bytes", settings.maxAppendBytes(), appendOverhead),
         new Largest("max-command-bytes", settings.maxCommandBytes(), MESSAGE_OVERHEAD_BYTES),
@@ -96,7 +102,8 @@ public final class RemotingCheck {
   }
 
   /**
-   * Matches a path as Artery does. {@code *} matches one path element, or a suffix of any element but the first. A final {@code **} matches all descendants.
+   * Matches a path as Artery does. {@code *} matches one path element, or a suffix of any element
+   * but the first. A final {@code **} matches all descendants.
    */
   private static boolean covers(String destination, String path) {
     String[] wanted = destination.split("/", -1);

@@ -16,10 +16,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A TCP connection that carries frames with a four-byte length prefix. Small messages sent in the same turn of the event loop share a frame; a message is never delayed to fill a batch. Used only on the channel's event loop.
+ * A TCP connection that carries frames with a four-byte length prefix. Small messages sent in the
+ * same turn of the event loop share a frame; a message is never delayed to fill a batch. Used only
+ * on the channel's event loop.
  */
 final class Socket extends SimpleChannelInboundHandler<ByteBuf> implements Connection {
-  /** Large enough to be rarely filled, because a full buffer triggers another read that is usually empty. */
+  /**
+   * Large enough to be rarely filled, because a full buffer triggers another read that is usually
+   * empty.
+   */
   private static final int SMALLEST_READ_BYTES = 32 << 10;
 
   /** A frame that arrives in one read is not copied. */

@@ -45,7 +45,8 @@ public final class Sockets implements Connections {
     this.loop = loop;
     this.blocking = blocking;
     this.tls = tls;
-    this.connectTimeoutMillis = (int) Math.max(1, TimeUnit.NANOSECONDS.toMillis(connectTimeoutNanos));
+    this.connectTimeoutMillis =
+        (int) Math.max(1, TimeUnit.NANOSECONDS.toMillis(connectTimeoutNanos));
     this.names = names;
   }
 

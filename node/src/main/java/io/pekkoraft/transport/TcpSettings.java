@@ -15,9 +15,7 @@ public record TcpSettings(long patienceNanos, long maxWaitingBytes, int mostKnow
     return patienceNanos / TcpTransport.PATIENCE;
   }
 
-  /**
-   * Returns the maximum handshake time, which allows for loading keys on a busy machine.
-   */
+  /** Returns the maximum handshake time, which allows for loading keys on a busy machine. */
   long handshakeNanos() {
     return patienceNanos << MOST_DOUBLINGS;
   }

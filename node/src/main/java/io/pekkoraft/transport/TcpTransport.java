@@ -15,12 +15,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Manages the direct connections to other processes. Methods must be called on the thread of its {@link Connections}, unless they are marked as thread-safe.
+ * Manages the direct connections to other processes. Methods must be called on the thread of its
+ * {@link Connections}, unless they are marked as thread-safe.
  *
- * <p>A process is identified by its Artery address. Its listen address and secret are learnt over Artery, or from its handshake when it connects.
+ * <p>A process is identified by its Artery address. Its listen address and secret are learnt over
+ * Artery, or from its handshake when it connects.
  */
 public final class TcpTransport {
-  /** The timeout for acknowledgements and for connecting, in ticks. It equals one election timeout. */
+  /**
+   * The timeout for acknowledgements and for connecting, in ticks. It equals one election timeout.
+   */
   static final int PATIENCE = 8;
 
   private static final Logger LOG = LoggerFactory.getLogger(TcpTransport.class);
@@ -139,13 +143,16 @@ public final class TcpTransport {
   }
 
   /**
-   * Returns the time in ticks. Ticks stop while this process is paused, so a local pause does not make peers appear silent.
+   * Returns the time in ticks. Ticks stop while this process is paused, so a local pause does not
+   * make peers appear silent.
    */
   long now() {
     return now;
   }
 
-  /** Returns whether this process adopts the peer's choice of connection if both have opened one. */
+  /**
+   * Returns whether this process adopts the peer's choice of connection if both have opened one.
+   */
   boolean follows(String process) {
     return self.compareTo(process) > 0;
   }
@@ -162,7 +169,8 @@ public final class TcpTransport {
   }
 
   /**
-   * Returns whether a process responds on its connection for urgent messages. A restart of that process always makes the result false for a moment. Thread-safe.
+   * Returns whether a process responds on its connection for urgent messages. A restart of that
+   * process always makes the result false for a moment. Thread-safe.
    */
   public boolean answers(String process) {
     Neighbour known = neighbours.get(process);
@@ -186,13 +194,17 @@ public final class TcpTransport {
     neighbour(process).channel(traffic).open();
   }
 
-  /** Sends a message. Returns false if no connection can carry it, so that the caller must use Artery. */
+  /**
+   * Sends a message. Returns false if no connection can carry it, so that the caller must use
+   * Artery.
+   */
   public boolean send(String process, OutgoingMessage outgoing) {
     return send(process, Traffic.of(outgoing.message()), outgoing);
   }
 
   /**
-   * Falls back to the connection for the other kind of traffic, because Artery may be stalled for a long time after a network partition.
+   * Falls back to the connection for the other kind of traffic, because Artery may be stalled for a
+   * long time after a network partition.
    */
   boolean send(String process, Traffic traffic, OutgoingMessage outgoing) {
     Neighbour neighbour = neighbour(process);
@@ -234,7 +246,10 @@ public final class TcpTransport {
     surroundings.forEachKept(this::keep);
   }
 
-  /** Connects in advance, so that the first message after a network partition does not depend on Artery, which may be stalled. */
+  /**
+   * Connects in advance, so that the first message after a network partition does not depend on
+   * Artery, which may be stalled.
+   */
   private void keep(String process) {
     Neighbour neighbour = neighbour(process);
     neighbour.urgent.open();

@@ -13,7 +13,8 @@ import org.apache.pekko.actor.typed.Props;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends pekko-raft's own messages to other processes. Messages may be lost, duplicated or reordered. Sending never blocks. Thread-safe.
+ * Sends pekko-raft's own messages to other processes. Messages may be lost, duplicated or
+ * reordered. Sending never blocks. Thread-safe.
  */
 public interface Transport {
 
@@ -36,7 +37,8 @@ public interface Transport {
   }
 
   /**
-   * Starts listening for other processes, if not listening yet. Call this before sending messages. Blocks.
+   * Starts listening for other processes, if not listening yet. Call this before sending messages.
+   * Blocks.
    *
    * @param directory stores the listen addresses; null if they are not stored
    * @throws IllegalStateException if listening fails; the message names the setting
@@ -58,7 +60,8 @@ public interface Transport {
    * Starts an actor below {@code /system}, and registers it to receive remote messages.
    *
    * @param messages the type of its remote messages; local messages may have other types
-   * @param speaker identifies each message's expected process; messages from other processes are dropped
+   * @param speaker identifies each message's expected process; messages from other processes are
+   *     dropped
    */
   <T, M extends T> ActorRef<T> start(
       Behavior<T> behavior, String name, Props props, Class<M> messages, Speaker<M> speaker);
@@ -66,7 +69,10 @@ public interface Transport {
   /** Determines the process from which a message must come. */
   interface Speaker<M> {
 
-    /** Returns the Artery address of the sender that the message names, or null to reject the message. Called by any thread. */
+    /**
+     * Returns the Artery address of the sender that the message names, or null to reject the
+     * message. Called by any thread.
+     */
     @Nullable String of(M message);
 
     /** Called, by any thread, when a message is dropped because it came from the wrong process. */
@@ -74,7 +80,8 @@ public interface Transport {
   }
 
   /**
-   * Keeps connections to some processes even without traffic, and reports when a process closes its connection, for example because it died.
+   * Keeps connections to some processes even without traffic, and reports when a process closes its
+   * connection, for example because it died.
    *
    * @param processes polled for the Artery addresses, which may include the local one
    * @param closed called with the address; must not block
@@ -97,18 +104,20 @@ public interface Transport {
       Runnable contactChanged);
 
   /**
-   * Returns whether the process at this Artery address is connected and has responded within an election timeout. The transport pings idle connections.
+   * Returns whether the process at this Artery address is connected and has responded within an
+   * election timeout. The transport pings idle connections.
    */
   boolean answers(String process);
 
   /**
-   * Returns the boot id of the process at this Artery address, or 0 unless that process
-   * {@link #answers}.
+   * Returns the boot id of the process at this Artery address, or 0 unless that process {@link
+   * #answers}.
    */
   long bootId(String process);
 
   /**
-   * Returns whether the process at this Artery address has closed its connection, and its host has refused a new one. This indicates a crash; a pause or packet loss never causes it.
+   * Returns whether the process at this Artery address has closed its connection, and its host has
+   * refused a new one. This indicates a crash; a pause or packet loss never causes it.
    */
   boolean refuses(String process);
 
@@ -133,7 +142,9 @@ public interface Transport {
    */
   double certificateSecondsLeft();
 
-  /** Returns a human-readable explanation of how messages reach the process at this Artery address. */
+  /**
+   * Returns a human-readable explanation of how messages reach the process at this Artery address.
+   */
   String describe(String process);
 
   /**
@@ -143,7 +154,8 @@ public interface Transport {
   String describeQuarantine(String process);
 
   /**
-   * Suppresses the warning about the quarantine of a downed process, which Pekko Cluster imposes when it removes the process.
+   * Suppresses the warning about the quarantine of a downed process, which Pekko Cluster imposes
+   * when it removes the process.
    */
   void expectQuarantine(long uid);
 

@@ -38,7 +38,8 @@ import org.apache.pekko.remote.artery.tcp.SSLEngineProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link Transport} of an actor system. It uses direct TCP connections, and falls back to Artery for processes that are not connected.
+ * The {@link Transport} of an actor system. It uses direct TCP connections, and falls back to
+ * Artery for processes that are not connected.
  */
 final class TransportExtension implements Transport, Extension {
   static final Id ID = new Id();
@@ -144,7 +145,8 @@ final class TransportExtension implements Transport, Extension {
   private TcpTransport open(
       Config config, @Nullable Storage directory, @Nullable SSLEngineProvider engines) {
     TcpSettings settings =
-        new TcpSettings(config.getDuration("election-timeout").toNanos(), 64 << 20, MAX_KNOWN_PROCESSES);
+        new TcpSettings(
+            config.getDuration("election-timeout").toNanos(), 64 << 20, MAX_KNOWN_PROCESSES);
     Executor blocking =
         system
             .dispatchers()
@@ -208,7 +210,8 @@ final class TransportExtension implements Transport, Extension {
       ListenAddressFile addressFile) {
     TcpCallbacks callbacks = new TcpCallbacks(addressFile);
     TcpTransport tcp =
-        new TcpTransport(connections, settings, callbacks, own.toString(), world.newBootId(), place);
+        new TcpTransport(
+            connections, settings, callbacks, own.toString(), world.newBootId(), place);
     connections.execute(() -> addressFile.others().forEach(tcp::learn));
     callbacks.addressActor =
         start(

@@ -13,11 +13,13 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The registrations made with {@link Transport#watch}. Any thread may add or remove one, but only the transport's thread iterates over them.
+ * The registrations made with {@link Transport#watch}. Any thread may add or remove one, but only
+ * the transport's thread iterates over them.
  */
 final class Watchers {
   /**
-   * The number of watchers polled per tick, so that a tick's cost does not grow with the number of groups.
+   * The number of watchers polled per tick, so that a tick's cost does not grow with the number of
+   * groups.
    */
   static final int ASKED_AT_ONCE = 16;
 
@@ -50,7 +52,8 @@ final class Watchers {
   }
 
   /**
-   * Visits each watched process at least once. With many watchers, a change may take several calls to appear.
+   * Visits each watched process at least once. With many watchers, a change may take several calls
+   * to appear.
    */
   void forEachProcess(Consumer<String> action) {
     if (!round.hasNext()) {

@@ -78,7 +78,8 @@ abstract class LoneMember {
   }
 
   /**
-   * Returns the real time, except when the member times its state machine. Otherwise a pause on a busy host could permanently move a quick state machine to its own thread.
+   * Returns the real time, except when the member times its state machine. Otherwise a pause on a
+   * busy host could permanently move a quick state machine to its own thread.
    */
   private long nanos() {
     boolean measuresApplying =

@@ -272,8 +272,7 @@ class RaftNodeTest extends LoneMember {
   }
 
   @Test
-  void a_durable_state_resumes_from_its_last_commit_without_snapshot_files()
-      throws IOException {
+  void a_durable_state_resumes_from_its_last_commit_without_snapshot_files() throws IOException {
     Database database = new Database();
     RaftGroup group = led(node(new StoredSum(database)));
     long sum = 0;

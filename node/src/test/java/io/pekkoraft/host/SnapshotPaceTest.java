@@ -149,8 +149,7 @@ class SnapshotPaceTest extends LoneMember {
   }
 
   @Test
-  void all_bytes_are_written_with_mixed_write_sizes_and_a_frozen_clock()
-      throws IOException {
+  void all_bytes_are_written_with_mixed_write_sizes_and_a_frozen_clock() throws IOException {
     byte[] state = new byte[20 * STEP];
     new SplittableRandom(1).nextBytes(state);
     SnapshotBudget budget = new SnapshotBudget(0, 32 << 20, 0);

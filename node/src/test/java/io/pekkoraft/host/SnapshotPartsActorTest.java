@@ -92,7 +92,8 @@ class SnapshotPartsActorTest {
   }
 
   /**
-   * The state may be equal at two indexes. The later snapshot still needs its own file, because the earlier file is deleted once the later snapshot is installed.
+   * The state may be equal at two indexes. The later snapshot still needs its own file, because the
+   * earlier file is deleted once the later snapshot is installed.
    */
   @Test
   void a_later_snapshot_with_equal_content_gets_its_own_file()
@@ -135,7 +136,9 @@ class SnapshotPartsActorTest {
     assertThat(store(small, 0).nextOffset()).isEqualTo(PART);
   }
 
-  /** A resumed transfer starts with the first part, whose reply gives the offset to continue from. */
+  /**
+   * A resumed transfer starts with the first part, whose reply gives the offset to continue from.
+   */
   @Test
   void a_duplicate_part_is_stored_once() throws GeneralSecurityException {
     SnapshotDescriptor snapshot = snapshot(5);

@@ -17,13 +17,17 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests the context and the callbacks that a state machine gets: time, timers, sessions, effects and versions. */
+/**
+ * Tests the context and the callbacks that a state machine gets: time, timers, sessions, effects
+ * and versions.
+ */
 class CommandContextTest {
   private static final long SECOND = 1_000_000_000L;
   private static final long TERM = 7;
 
   /**
-   * Records its calls. The commands {@code start NAME SECONDS} and {@code cancel NAME} control timers, and {@code effect ...} creates effects.
+   * Records its calls. The commands {@code start NAME SECONDS} and {@code cancel NAME} control
+   * timers, and {@code effect ...} creates effects.
    */
   private static final class Machine extends Witness {
     final List<String> calls = new ArrayList<>();

@@ -64,7 +64,9 @@ class EffectIdTest {
     return ids().get(0);
   }
 
-  /** A recovery commits a survivor's whole log, including entries that a later leader had replaced. */
+  /**
+   * A recovery commits a survivor's whole log, including entries that a later leader had replaced.
+   */
   @Test
   void a_recovered_entry_does_not_reuse_the_id_of_the_entry_that_had_replaced_it() {
     assertThat(idOfSecondEntryIn(1)).isNotEqualTo(idOfSecondEntryIn(2));

@@ -375,7 +375,8 @@ class SessionTableTest {
   }
 
   @Test
-  void an_application_state_that_begins_with_the_protocol_marker_is_read_correctly() throws IOException {
+  void an_application_state_that_begins_with_the_protocol_marker_is_read_correctly()
+      throws IOException {
     byte[] state = ByteBuffer.allocate(30).putLong(SnapshotFiles.PROTOCOLS_OWN).array();
     SessionSnapshot.Parts parts =
         SessionSnapshot.read(new ByteArrayInputStream(snapshot(table, state)));

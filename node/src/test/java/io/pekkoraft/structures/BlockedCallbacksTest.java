@@ -19,7 +19,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** Tests holders whose callbacks block. It uses real threads, because the simulation has only one. */
+/**
+ * Tests holders whose callbacks block. It uses real threads, because the simulation has only one.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class BlockedCallbacksTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);

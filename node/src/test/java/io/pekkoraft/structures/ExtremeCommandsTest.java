@@ -24,7 +24,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests that no command can stop a member. Such a command would stop all members, again after each restart. */
+/**
+ * Tests that no command can stop a member. Such a command would stop all members, again after each
+ * restart.
+ */
 @Tag("slow")
 class ExtremeCommandsTest {
   private static final long LARGEST = (1L << 62) - 1;

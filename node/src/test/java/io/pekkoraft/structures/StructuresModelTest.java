@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compares the structures with a simple model under random commands, expiries, session ends and restarts. */
+/**
+ * Compares the structures with a simple model under random commands, expiries, session ends and
+ * restarts.
+ */
 class StructuresModelTest {
   private record Value(String text, long session, long endSeconds) {}
 

@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Injects random partitions, delays, pauses and restarts, and then heals the network. All processes must reach each other within two election timeouts, and settle on one connection per kind of traffic. Bursts of messages must then arrive completely and in order. No frame may ever be malformed.
+ * Injects random partitions, delays, pauses and restarts, and then heals the network. All processes
+ * must reach each other within two election timeouts, and settle on one connection per kind of
+ * traffic. Bursts of messages must then arrive completely and in order. No frame may ever be
+ * malformed.
  */
 @Tag("sweep")
 class TcpTransportSwarmTest {

@@ -14,7 +14,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Simulates TCP connections between processes in virtual time. A connection that loses a frame to a partition silently drops all later frames.
+ * Simulates TCP connections between processes in virtual time. A connection that loses a frame to a
+ * partition silently drops all later frames.
  */
 final class VirtualNetwork {
   private static final long DELAY_NANOS = 1_000_000;

@@ -7,7 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reassembles messages from parts that arrive in any order. An incomplete message is dropped after a timeout, or when the buffer is full.
+ * Reassembles messages from parts that arrive in any order. An incomplete message is dropped after
+ * a timeout, or when the buffer is full.
  */
 final class IncompleteMessages {
   static final int MOST_PARTS = 1024;

@@ -12,7 +12,8 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 
 /**
- * Reassembles messages that were split for Artery. Each process runs one such actor, at the same path.
+ * Reassembles messages that were split for Artery. Each process runs one such actor, at the same
+ * path.
  */
 public final class PartsActor extends AbstractBehavior<Object> {
   /** The dot prevents a clash with the actor name of any member. */

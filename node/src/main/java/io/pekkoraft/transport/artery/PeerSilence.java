@@ -1,7 +1,10 @@
 package io.pekkoraft.transport.artery;
 
 /**
- * Decides when to replace Artery's connections to one peer. That happens when the peer's port becomes reachable again after a network partition. Replacing connections loses their queued messages, so it is avoided for a slow or frozen peer, whose port stays reachable. It is also avoided if the peer answers probes while connection attempts time out, as on a congested network.
+ * Decides when to replace Artery's connections to one peer. That happens when the peer's port
+ * becomes reachable again after a network partition. Replacing connections loses their queued
+ * messages, so it is avoided for a slow or frozen peer, whose port stays reachable. It is also
+ * avoided if the peer answers probes while connection attempts time out, as on a congested network.
  */
 final class PeerSilence {
   enum Step {
@@ -12,11 +15,14 @@ final class PeerSilence {
   }
 
   /**
-   * The pause after a successful connection attempt, so that a frozen peer's listen queue does not fill quickly.
+   * The pause after a successful connection attempt, so that a frozen peer's listen queue does not
+   * fill quickly.
    */
   private static final int TICKS_AFTER_OPEN_PORT = 4;
 
-  /** The number of failed attempts that indicate a partition. Local overload can fail a single one. */
+  /**
+   * The number of failed attempts that indicate a partition. Local overload can fail a single one.
+   */
   private static final int TRIES_OF_A_CUT = 3;
 
   private boolean probing;
@@ -42,7 +48,8 @@ final class PeerSilence {
   }
 
   /**
-   * Records an answer to a probe. It does not clear a detected partition, because it shows only that one of the connections works.
+   * Records an answer to a probe. It does not clear a detected partition, because it shows only
+   * that one of the connections works.
    */
   void answered() {
     if (failedTries < TRIES_OF_A_CUT) {

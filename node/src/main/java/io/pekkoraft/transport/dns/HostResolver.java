@@ -21,7 +21,8 @@ import javax.naming.directory.InitialDirContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves host names without caching, from the hosts file and DNS. The JVM's resolver caches results for 30 seconds, so it is only the fallback. Blocks.
+ * Resolves host names without caching, from the hosts file and DNS. The JVM's resolver caches
+ * results for 30 seconds, so it is only the fallback. Blocks.
  */
 public final class HostResolver {
   private final File hosts;
@@ -32,7 +33,8 @@ public final class HostResolver {
   /**
    * @param hosts the hosts file
    * @param resolvConf the file that lists the search domains
-   * @param servers the DNS servers, as {@code dns://host:port}; {@code dns:} selects the system's servers
+   * @param servers the DNS servers, as {@code dns://host:port}; {@code dns:} selects the system's
+   *     servers
    * @param timeoutMillis the timeout for each server
    */
   HostResolver(File hosts, Path resolvConf, String servers, long timeoutMillis) {
@@ -45,7 +47,8 @@ public final class HostResolver {
   /**
    * Creates a resolver with the system's configuration.
    *
-   * @param connectTimeoutNanos the connect timeout. A DNS query gets a quarter of it, to leave time for the fallback
+   * @param connectTimeoutNanos the connect timeout. A DNS query gets a quarter of it, to leave time
+   *     for the fallback
    */
   public static HostResolver ofThisMachine(long connectTimeoutNanos) {
     long millis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(connectTimeoutNanos) / 4);

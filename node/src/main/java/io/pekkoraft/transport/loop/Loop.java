@@ -12,7 +12,9 @@ import java.util.concurrent.TimeUnit;
 import org.apache.pekko.event.EventStream;
 
 /**
- * The event loop of an actor system. One thread both serves the transport's sockets and runs the members' actors, so that a received message needs no thread switch. The loop is reference-counted.
+ * The event loop of an actor system. One thread both serves the transport's sockets and runs the
+ * members' actors, so that a received message needs no thread switch. The loop is
+ * reference-counted.
  */
 public final class Loop {
   /** Keyed by the event stream, which both an actor system and its dispatchers can access. */

@@ -16,7 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Monitors the certificate that a process presents, and warns once a day when it is about to expire. In a chain, the earliest expiry counts. Thread-safe.
+ * Monitors the certificate that a process presents, and warns once a day when it is about to
+ * expire. In a chain, the earliest expiry counts. Thread-safe.
  */
 public final class CertificateExpiry {
   private static final Logger LOG = LoggerFactory.getLogger(CertificateExpiry.class);
@@ -97,7 +98,10 @@ public final class CertificateExpiry {
     return Duration.between(clock.instant(), certificate.getNotAfter().toInstant());
   }
 
-  /** Limits the warning period to a quarter of the lifetime, because short-lived certificates are usually renewed when a third is left. */
+  /**
+   * Limits the warning period to a quarter of the lifetime, because short-lived certificates are
+   * usually renewed when a third is left.
+   */
   private static Duration notice(X509Certificate certificate) {
     Duration quarter =
         Duration.between(

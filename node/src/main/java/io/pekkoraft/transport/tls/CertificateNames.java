@@ -13,7 +13,8 @@ import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 
 /**
- * The hosts for which a certificate is valid: its subject alternative names, or its common name if it has none.
+ * The hosts for which a certificate is valid: its subject alternative names, or its common name if
+ * it has none.
  */
 record CertificateNames(Set<String> hosts) {
   private static final int DNS_NAME = 2;

@@ -31,7 +31,8 @@ import scala.jdk.javaapi.CollectionConverters;
 import scala.reflect.ClassTag;
 
 /**
- * Secures direct connections with Artery's {@code SSLEngineProvider}. Mutual authentication is always required, regardless of Artery's setting. Thread-safe.
+ * Secures direct connections with Artery's {@code SSLEngineProvider}. Mutual authentication is
+ * always required, regardless of Artery's setting. Thread-safe.
  */
 public final class Tls {
   private static final Logger LOG = LoggerFactory.getLogger(Tls.class);
@@ -58,7 +59,8 @@ public final class Tls {
   /**
    * Returns Artery's provider, or null if Artery does not use TLS. Blocks.
    *
-   * @throws IllegalStateException if the key stores are unusable, which Artery does not check at startup
+   * @throws IllegalStateException if the key stores are unusable, which Artery does not check at
+   *     startup
    */
   public static @Nullable SSLEngineProvider provider(ExtendedActorSystem system) {
     if (!system.settings().config().getString(TRANSPORT).equals("tls-tcp")) {
@@ -146,10 +148,15 @@ public final class Tls {
       return refusal.isDefined() ? refusal.get() : null;
     }
 
-    /** Logs a handshake failure caused by a certificate. Each cause is logged once, because connections are retried continually. */
+    /**
+     * Logs a handshake failure caused by a certificate. Each cause is logged once, because
+     * connections are retried continually.
+     */
     public void logHandshakeFailure(Throwable refusal) {
       String cause = String.valueOf(refusal.getMessage());
-      if (isForCertificate(refusal) && loggedCauses.size() < MAX_LOGGED_CAUSES && loggedCauses.add(cause)) {
+      if (isForCertificate(refusal)
+          && loggedCauses.size() < MAX_LOGGED_CAUSES
+          && loggedCauses.add(cause)) {
         LOG.warn(
             "a TLS handshake failed because a certificate was rejected: {}. All processes"
                 + " need unexpired certificates from an authority that the others trust:"
@@ -159,7 +166,8 @@ public final class Tls {
     }
 
     /**
-     * Checks that the peer's certificate names the host of this Artery address, or the same hosts as the local certificate. Returns the reason for a mismatch, or null.
+     * Checks that the peer's certificate names the host of this Artery address, or the same hosts
+     * as the local certificate. Returns the reason for a mismatch, or null.
      */
     public @Nullable String objection(String process) {
       SSLSession session = engine().getSession();
@@ -179,7 +187,9 @@ public final class Tls {
   }
 
   /**
-   * Returns whether a certificate caused a handshake failure. This excludes timeouts and peers that close mid-handshake. Such a peer sends a plaintext alert where encrypted data is expected, which appears as a padding error.
+   * Returns whether a certificate caused a handshake failure. This excludes timeouts and peers that
+   * close mid-handshake. Such a peer sends a plaintext alert where encrypted data is expected,
+   * which appears as a padding error.
    */
   static boolean isForCertificate(Throwable refusal) {
     return refusal instanceof SSLPeerUnverifiedException

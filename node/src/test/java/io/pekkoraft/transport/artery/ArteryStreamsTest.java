@@ -26,7 +26,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Connects two actor systems through a TCP relay, so that the test can observe Artery's connections. */
+/**
+ * Connects two actor systems through a TCP relay, so that the test can observe Artery's
+ * connections.
+ */
 @Tag("slow")
 @Tag("pekko-internals")
 class ArteryStreamsTest {

@@ -165,8 +165,8 @@ class HostResolverTest {
           search . x ;y,# options ndots:5            | a   | a a.x
           nameserver 127.0.0.1                       | a   | a
           """)
-  void names_are_tried_in_the_same_order_as_by_the_system_resolver(String lines, String name, String order)
-      throws IOException {
+  void names_are_tried_in_the_same_order_as_by_the_system_resolver(
+      String lines, String name, String order) throws IOException {
     Path file = Files.writeString(temp.resolve("resolv.conf"), lines.replace(',', '\n'));
     assertThat(SearchDomains.read(file, Map.of()).candidates(name))
         .containsExactly(order.split(" "));

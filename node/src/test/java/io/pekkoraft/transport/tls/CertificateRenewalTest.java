@@ -161,8 +161,7 @@ class CertificateRenewalTest {
   }
 
   @Test
-  void a_truncated_missing_or_empty_key_store_is_reported_once_and_ignored()
-      throws Exception {
+  void a_truncated_missing_or_empty_key_store_is_reported_once_and_ignored() throws Exception {
     KeyStores stores = stores();
     Path keys = temp.resolve("keys");
     Files.write(keys, new byte[] {0x30, (byte) 0x82});
