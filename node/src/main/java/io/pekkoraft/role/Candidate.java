@@ -16,27 +16,23 @@ import java.util.TreeMap;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Stands for election in a new term (Raft 5.2). Its own vote counts, and it leads, only once that
- * vote is on disk.
+ * A member that stands for election in a new term (Raft 5.2). It cannot win until its own vote is on disk.
  *
- * <p>From {@link PreCandidate}, or from {@link Follower} when the leader hands its leadership over
- * (thesis 3.10). Next: {@link Leader} with a majority, {@link Follower} when a leader or a newer
- * term is heard, {@link PreCandidate} when the time is over: no term is burnt without a sign that
- * it could be won.
+ * <p>Entered from {@link PreCandidate}, or from {@link Follower} in a leadership transfer (thesis 3.10). Becomes {@link Leader} with a majority of the votes, and {@link Follower} when it learns of a leader or a newer term. After a timeout it returns to {@link PreCandidate}, so that the term grows only when an election could be won.
  */
 @InternalApi
 public final class Candidate extends Role {
   private final Set<NodeId> granted = new HashSet<>();
   private final Map<NodeId, VoteVerdict> refused = new TreeMap<>();
 
-  /** The members whose votes are to be expected. */
+  /** The members that granted the pre-vote, and are therefore expected to vote. */
   private final Set<NodeId> awaited = new HashSet<>();
 
   private final long transferId;
   private final long earlierLeasesNanos;
 
   /**
-   * @param preVoters the members that would vote for this one, itself included
+   * @param preVoters the members that granted the pre-vote, including this one
    */
   Candidate(Subsystems subsystems, Set<NodeId> preVoters) {
     this(subsystems, PeerMessage.NO_TRANSFER, 0);
@@ -44,8 +40,8 @@ public final class Candidate extends Role {
   }
 
   /**
-   * @param transferId the leadership transfer that asks for this election
-   * @param earlierLeasesNanos how long leases may last that rest on leaders before
+   * @param transferId the leadership transfer that triggered this election
+   * @param earlierLeasesNanos how long leases that depend on earlier leaders may remain valid
    */
   Candidate(Subsystems subsystems, long transferId, long earlierLeasesNanos) {
     super(subsystems);

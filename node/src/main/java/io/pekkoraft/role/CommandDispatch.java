@@ -9,9 +9,7 @@ import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.role.snapshot.NoRoomException;
 
 /**
- * Hands each message of the node's actor to its handler: those of timers, journal, state machine
- * and clients. What all roles treat alike goes straight to its subsystem. Each method returns the
- * role that takes the next message.
+ * Routes each message of the member's actor to its handler. Messages that all roles handle alike go directly to a subsystem. Each method returns the role that handles the next message.
  */
 record CommandDispatch(Role role, Subsystems subsystems) implements NodeCommand.Visitor<Role> {
 
@@ -35,7 +33,7 @@ record CommandDispatch(Role role, Subsystems subsystems) implements NodeCommand.
     return role;
   }
 
-  /** It has done its work by arriving: see {@link Sleeping}. */
+  /** This message only wakes the member, which has already happened (see {@link Sleeping}). */
   @Override
   public Role onContactChanged(NodeCommand.ContactChanged changed) {
     return role;
@@ -49,7 +47,7 @@ record CommandDispatch(Role role, Subsystems subsystems) implements NodeCommand.
     return role;
   }
 
-  // --- the journal
+  // --- log storage
 
   @Override
   public Role onRecovered(NodeCommand.Recovered recovered) {
@@ -105,7 +103,7 @@ record CommandDispatch(Role role, Subsystems subsystems) implements NodeCommand.
     return role;
   }
 
-  /** Raft needs no state machine: only an error that ends the process anyway fails this node. */
+  /** The member can vote and replicate without its state machine, so only a fatal error fails it. */
   @Override
   public Role onStateMachineFailed(NodeCommand.StateMachineFailed failed) {
     if (hasFailed()) {

@@ -11,19 +11,17 @@ import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * A member that has lost what it had acknowledged, or that has to stop because a duplicate process
- * stays. It handles no more messages of peers, and waits until this fact is on its disk: from then
- * on no restart lets it take part.
+ * A member that must stop taking part, because it has lost data that it had acknowledged, or because another process with its id was chosen to stay. It ignores its peers, and waits until the dismissal is on disk, so that a restart cannot undo it.
  *
- * <p>From {@link Follower}, or from any role beside a duplicate process. Next: {@link Failed}.
+ * <p>Entered from {@link Follower} after a data loss, or from any role if the process is a duplicate. Becomes {@link Failed}.
  */
 @InternalApi
 public final class Dismissed extends Role {
-  private final RuntimeException why;
+  private final RuntimeException cause;
 
-  private Dismissed(Subsystems subsystems, RuntimeException why) {
+  private Dismissed(Subsystems subsystems, RuntimeException cause) {
     super(subsystems);
-    this.why = why;
+    this.cause = cause;
   }
 
   static Dismissed withLostLog(Subsystems subsystems) {
@@ -54,7 +52,7 @@ public final class Dismissed extends Role {
 
   @Override
   Role onDurable() {
-    return node.durableHardState().needsReadmission() ? fail(reason(), why) : this;
+    return node.durableHardState().needsReadmission() ? fail(reason(), cause) : this;
   }
 
   @Override
@@ -64,6 +62,6 @@ public final class Dismissed extends Role {
 
   @Override
   String reason() {
-    return String.valueOf(why.getMessage());
+    return String.valueOf(cause.getMessage());
   }
 }

@@ -8,10 +8,9 @@ import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Takes no part: no acknowledgement, no vote, no leadership. Its storage failed, or its process is
- * about to end, or it saw what must not be.
+ * A member that no longer acknowledges, votes or leads. The cause is a storage failure, a fatal error in the process, or a violated invariant.
  *
- * <p>From any role. It is left only by a restart, which reads and verifies the journal again.
+ * <p>Entered from any role. Only a restart ends this role, and it reads and verifies the stored log again.
  */
 @InternalApi
 public final class Failed extends Role {

@@ -31,11 +31,9 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes entries from the leader (Raft 5.3), and starts an election when it hears none (Raft 5.2).
+ * A member that accepts entries from the leader (Raft 5.3), and starts an election when the leader is silent (Raft 5.2).
  *
- * <p>From {@link Recovering}, and from every other role when a leader or a newer term is heard.
- * Next: {@link PreCandidate} when no leader has been heard for an election timeout, {@link
- * Candidate} when the leader hands its leadership over.
+ * <p>Entered from {@link Recovering}, and from the other active roles when they learn of a leader or a newer term. Becomes {@link PreCandidate} after an election timeout, and {@link Candidate} when the leader transfers the leadership to it.
  */
 @InternalApi
 public final class Follower extends Role {
@@ -45,8 +43,7 @@ public final class Follower extends Role {
   private final Applying applying;
   private final LeaderStickiness stickiness;
 
-  /** Whether this follower has heard a leader yet. */
-  private boolean hears;
+  private boolean hasHeardLeader;
 
   Follower(Subsystems subsystems) {
     super(subsystems);
@@ -57,7 +54,7 @@ public final class Follower extends Role {
     this.reads = new FollowerReads(node, subsystems.reads);
   }
 
-  /** The time spent on reading the journal counts towards the first election timeout. */
+  /** The time spent reading the stored log counts towards the first election timeout. */
   static Follower afterRecovery(Subsystems subsystems) {
     Follower follower = new Follower(subsystems);
     follower.timer.countRecovery();
@@ -75,13 +72,13 @@ public final class Follower extends Role {
     return this;
   }
 
-  /** The next role finds a leader for the reads that wait, or refuses them. */
+  /** Holds the pending reads, so that the next role can retry or refuse them. */
   @Override
   void leave() {
     subsystems.held.hold(reads.takeAll());
   }
 
-  /** The leader of this term, if it was heard within the time that this node would wait for it. */
+  /** Returns the leader of this term, or null if none is known or it has been silent for too long. */
   @Override
   public @Nullable NodeId leader() {
     NodeId heard = node.contact().leaderOf(state().term());
@@ -129,8 +126,7 @@ public final class Follower extends Role {
   }
 
   /**
-   * A full log takes no commands; the leader sends them again as if they were lost. The first entry
-   * of a new leader is no command and is taken, because it commits the entries before it.
+   * Returns whether these entries must be dropped because the log is full. The leader resends them as if they were lost. A new leader's no-op entry is still accepted, because it commits the earlier entries.
    */
   private boolean holdsBack(List<LogEntry> entries) {
     return !entries.isEmpty()
@@ -144,7 +140,7 @@ public final class Follower extends Role {
       node.record(new RaftEvent.LogTruncated(accept.truncateFrom()));
     }
     if (!accept.append().isEmpty()) {
-      node.record(new RaftEvent.EntriesAppended(kept(accept.append())));
+      node.record(new RaftEvent.EntriesAppended(entriesToStore(accept.append())));
     }
     long matched = append.slice().lastIndex();
     node.contact().matched(matched);
@@ -154,7 +150,7 @@ public final class Follower extends Role {
     return this;
   }
 
-  private List<LogEntry> kept(List<LogEntry> entries) {
+  private List<LogEntry> entriesToStore(List<LogEntry> entries) {
     return node.isWitness() ? entries.stream().map(LogEntry::forWitness).toList() : entries;
   }
 
@@ -171,7 +167,7 @@ public final class Follower extends Role {
     if (heartbeat.commitIndex() > 0) {
       state().heardCommitted(new LogPosition(state().term(), heartbeat.commitIndex()));
     }
-    // Commit all or nothing: a missing entry could be a skip of one that is here.
+    // Commit all or nothing: a missing entry could be an order to skip an earlier command.
     if (heartbeat.commitIndex() <= matched) {
       applying.commitTo(heartbeat.commitIndex());
     }
@@ -198,7 +194,7 @@ public final class Follower extends Role {
     return this;
   }
 
-  /** Accepts the sender as this term's leader; false if the term has another one (Raft 5.2). */
+  /** Accepts the sender as leader. Returns false if this term already has another leader (Raft 5.2). */
   private boolean heardLeader(
       NodeId from, long sentNanos, long transferId, long electionTimeoutNanos) {
     long term = state().term();
@@ -211,8 +207,8 @@ public final class Follower extends Role {
         .heard(from, term, node.monotonicNanos(), sentNanos, transferId, stickiness.nanos());
     subsystems.rounds.leaderKnown();
     timer.leaderHeard();
-    if (known == null || !hears) {
-      hears = true;
+    if (known == null || !hasHeardLeader) {
+      hasHeardLeader = true;
       node.observer().leaderKnown(from, term);
     }
     if (known == null) {
@@ -235,7 +231,7 @@ public final class Follower extends Role {
       return this;
     }
     if (subsystems.staleDisk.isOlder()) {
-      return giveUpDisk();
+      return dismissForStaleDisk();
     }
     doPeriodicWork();
     long leftNanos = timer.leftNanos();
@@ -250,7 +246,7 @@ public final class Follower extends Role {
       return this;
     }
     if (!subsystems.ownMembership.mayStand()) {
-      return waitOn();
+      return keepWaiting();
     }
     if (!node.takeElectionTurn()) {
       return this;
@@ -267,12 +263,12 @@ public final class Follower extends Role {
     subsystems.stalls.look();
   }
 
-  /** There is no leader, and this member may not stand for election. */
-  private Role waitOn() {
+  /** Handles the election timeout of a member that may not stand for election. */
+  private Role keepWaiting() {
     subsystems.held.hold(reads.takeAll());
     subsystems.held.failed(reason(), new Outcome.NoLeader(reason()));
-    if (node.isWitness() && !hears && !subsystems.ownMembership.isRemoved()) {
-      // A witness asks for no votes, so a copy that no leader reaches would never speak again.
+    if (node.isWitness() && !hasHeardLeader && !subsystems.ownMembership.isRemoved()) {
+      // A witness requests no votes, so without a leader it would never contact its peers again.
       subsystems.staleDisk.greetAll();
     }
     wakeSilentLeader();
@@ -280,7 +276,7 @@ public final class Follower extends Role {
     return this;
   }
 
-  /** The order to sleep may have been lost. A member that stands does this by its pre-vote. */
+  /** Wakes the leader, which may be asleep without this follower having received its {@code Sleep} message. A pre-vote request has the same effect. */
   private void wakeSilentLeader() {
     NodeId last = node.contact().leaderOf(state().term());
     if (node.sleepAfterNanos() > 0
@@ -292,7 +288,7 @@ public final class Follower extends Role {
     }
   }
 
-  private Role giveUpDisk() {
+  private Role dismissForStaleDisk() {
     long leftNanos = subsystems.staleDisk.patienceNanos();
     if (leftNanos > 0) {
       node.arm(Timeout.ELECTION, leftNanos);
@@ -301,7 +297,7 @@ public final class Follower extends Role {
     return become(Dismissed.withLostLog(subsystems), subsystems.staleDisk.reason());
   }
 
-  /** The candidate gets time to win. */
+  /** Resets the election timer, so that the candidate has time to win. */
   @Override
   Role onVoteGranted(NodeId candidate) {
     timer.reset();
@@ -315,8 +311,7 @@ public final class Follower extends Role {
   }
 
   /**
-   * The leader hands its leadership over (thesis 3.10). Its newest message must name the same
-   * transfer: an order that arrives after the transfer was aborted is ignored.
+   * Starts an election for a leadership transfer (thesis 3.10). The leader's latest message must name the same transfer, so a request that arrives after the transfer was aborted is ignored.
    */
   Role onTimeoutNow(NodeId from, TimeoutNow now) {
     boolean live =
@@ -334,8 +329,7 @@ public final class Follower extends Role {
   // --- sleep
 
   /**
-   * An order that a later message of the leader has overtaken is ignored. A follower that still
-   * needs heartbeats, or would not notice the leader's death, wakes the group again.
+   * Falls asleep, unless a later message from the leader has overtaken the request. A follower that still needs heartbeats, or would not notice a crash of the leader, wakes the group instead.
    */
   void onSleep(NodeId from, Sleep order) {
     if (!from.equals(leader()) || order.sentNanos() - node.contact().sentNanos() < 0) {
@@ -350,7 +344,7 @@ public final class Follower extends Role {
     node.arm(Timeout.ELECTION, Sleeping.FOLLOWER_TIMEOUTS * stickiness.nanos());
   }
 
-  /** Heartbeats make a follower repeat the requests that were lost. */
+  /** Lost requests are retried when a heartbeat arrives, so pending work needs heartbeats. */
   private boolean needsHeartbeats() {
     return !subsystems.requests.forwards().isEmpty()
         || !reads.isEmpty()
@@ -366,7 +360,7 @@ public final class Follower extends Role {
     timer.resume();
   }
 
-  // --- clients: commands go to the leader, and reads ask it what is committed
+  // --- client requests
 
   @Override
   void onRequests(List<ClientRequest> requests) {
@@ -384,8 +378,7 @@ public final class Follower extends Role {
   }
 
   /**
-   * A refusal is final if this term's leader leads on without its quorum. Other refused requests go
-   * to the next leader, or wait for it.
+   * Handles the reply to forwarded requests. A refusal is final if it comes from the current leader and says that the leader has no quorum. Other refused requests are retried with the next leader.
    */
   void onForwardReply(ForwardReply reply) {
     boolean ofThisTerm = reply.term() >= state().term();

@@ -12,8 +12,7 @@ import io.pekkoraft.role.leadership.LeaderStickiness;
 import io.pekkoraft.role.snapshot.LogCompaction;
 
 /**
- * What a {@link Follower} answers to its leader: how much of the log it has, for how long it votes
- * for nobody else, and how far its state machine is.
+ * Sends the replies of a {@link Follower} to its leader. They report how much of the log matches, how long the follower will refuse to vote for others, and how much it has applied.
  */
 final class FollowerReplies {
   private final NodeContext node;
@@ -31,7 +30,7 @@ final class FollowerReplies {
   }
 
   /**
-   * Answers an append. If it was accepted, the answer leaves when its entries are durable.
+   * Replies to an append. A successful reply is sent only once the entries are durable.
    *
    * @param index the last entry that matches; for a refusal, where the leader should try next
    * @param conflictTerm for a refusal, the term of this follower's entry at that index
@@ -52,7 +51,7 @@ final class FollowerReplies {
   /**
    * Answers a heartbeat at once, without waiting for the disk.
    *
-   * @param matched up to where this log is known to equal the leader's
+   * @param matched the last index at which this log is known to match the leader's
    */
   void answer(NodeId leader, Heartbeat heartbeat, long matched) {
     node.send(
@@ -65,7 +64,7 @@ final class FollowerReplies {
             stickiness.promisedNanos(),
             applying.appliedIndex(),
             applying.awaitsStateAt(),
-            node.isWitness() ? 0 : compaction.toldIndex(), // it holds no command
+            node.isWitness() ? 0 : compaction.toldIndex(), // a witness stores no commands
             node.monotonicNanos(),
             node.version(),
             results.hashes().hashAt(applying.appliedIndex()),
@@ -73,8 +72,7 @@ final class FollowerReplies {
   }
 
   /**
-   * How much of the match would survive a crash now. Nothing would while the term is not on disk,
-   * because the leader of the older term could still replace the entries.
+   * Returns the last matching index that would survive a crash. It is 0 until the current term is on disk, because after a crash the leader of an older term could still replace the entries.
    */
   private long durablyMatched(long matched) {
     boolean termDurable = node.durableHardState().term() == node.state().term();

@@ -32,15 +32,13 @@ import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Appends commands, replicates them, and commits what a majority has on disk (Raft 5.3, 5.4). It
- * steps down when it no longer hears a majority (thesis 6.2).
+ * The member that appends commands, replicates them, and commits the entries that a majority has on disk (Raft 5.3, 5.4).
  *
- * <p>From {@link Candidate}. Next: {@link Follower} when a newer term is heard, as after a
- * leadership transfer, or the quorum is lost.
+ * <p>Entered from {@link Candidate}. Becomes {@link Follower} when it learns of a newer term, for example after a leadership transfer, or when a majority stops responding (thesis 6.2).
  */
 @InternalApi
 public final class Leader extends Role {
-  private static final byte[] NOTHING = {};
+  private static final byte[] EMPTY_PAYLOAD = {};
 
   final LeaderParts parts;
   private final LeaderDuties duties;
@@ -52,8 +50,8 @@ public final class Leader extends Role {
   private long uncommittedBytes;
 
   /**
-   * @param byTransfer elected by a leadership transfer
-   * @param earlierLeasesNanos how long leases may last that rest on earlier leaders
+   * @param byTransfer whether a leadership transfer triggered the election
+   * @param earlierLeasesNanos how long leases that depend on earlier leaders may remain valid
    */
   Leader(Subsystems subsystems, boolean byTransfer, long earlierLeasesNanos) {
     super(subsystems);
@@ -87,8 +85,7 @@ public final class Leader extends Role {
   // --- upon election
 
   /**
-   * A new leader commits nothing of earlier terms before an entry of its own (Raft 5.4.2), so it
-   * appends one at once.
+   * Appends a no-op entry at once, because entries of earlier terms can be committed only together with an entry of the current term (Raft 5.4.2).
    */
   @Override
   Role enter() {
@@ -100,23 +97,23 @@ public final class Leader extends Role {
     subsystems.duplicates.leads(true);
     subsystems.applying.beforeStateGoesBack(leadership::stateGoesBack);
     node.observer().leaderKnown(node.self(), state().term());
-    appendOwn(LogEntry.Kind.NO_OP, NOTHING);
+    appendOwn(LogEntry.Kind.NO_OP, EMPTY_PAYLOAD);
     node.arm(Timeout.HEARTBEAT, node.settings().heartbeatInterval().toNanos());
     if (awaitsVersion()) {
-      replication.sendHeartbeats(); // only their replies tell the members' versions
+      replication.sendHeartbeats(); // only heartbeat replies report the members' versions
     }
     parts.transfer.elected();
     return this;
   }
 
-  /** Whether the group is new, and its first commands would have to wait for a newer version. */
+  /** Returns whether the group is new, and holds its first commands until a newer state machine version is active. */
   public boolean awaitsVersion() {
     return parts.first.mustWait();
   }
 
-  // --- appending what clients ask for
+  // --- appending commands
 
-  /** Requests of this node's clients, of other members' clients, and of the leader itself. */
+  /** Handles commands from local clients, from other members' clients, and from the leader itself. */
   @Override
   void onCommands(List<ClientRequest> arrived) {
     List<ClientRequest> requests = parts.first.pass(arrived);
@@ -177,8 +174,7 @@ public final class Leader extends Role {
   }
 
   /**
-   * The followers get the entries while the leader's own disk writes them (thesis 10.2.1). A
-   * configuration is appended alone, and is in force at once (Raft 6).
+   * Appends the entries, and sends them to the followers in parallel with the local disk write (thesis 10.2.1). A configuration entry is appended alone, and takes effect at once (Raft 6).
    */
   private void append(List<LogEntry> entries) {
     node.record(new RaftEvent.EntriesAppended(entries));
@@ -251,7 +247,7 @@ public final class Leader extends Role {
     return this;
   }
 
-  /** What the state machine's own store holds is known to be committed. */
+  /** Entries that a state machine's own database already contains are known to be committed. */
   void onApplied(NodeCommand.Applied applied) {
     if (applied.heldIndex() > 0) {
       subsystems.applying.requireLogOfStore();
@@ -271,7 +267,7 @@ public final class Leader extends Role {
     }
   }
 
-  /** Returns false if this leader hears no majority, and so cannot answer. */
+  /** Returns false if this leader cannot answer because it has no contact with a majority. */
   boolean takesReadIndexRequest(NodeId from, ReadIndexRequest request) {
     if (!quorum.isHeard()) {
       return false;
@@ -325,7 +321,7 @@ public final class Leader extends Role {
     node.arm(Timeout.HEARTBEAT, node.settings().heartbeatInterval().toNanos());
   }
 
-  /** A leader that holds its lease is quick enough by now. */
+  /** Steps down, unless this leader holds its lease, which shows that its links are fast enough again. */
   Role onAskedToResign(NodeId by) {
     return leadership.holds()
         ? this
@@ -349,7 +345,7 @@ public final class Leader extends Role {
     parts.membership.leave();
     subsystems.autopilot.leave();
     subsystems.compaction.followerCatchesUp(false);
-    // Others may still stick to this leader because of its last messages; its own vote does too.
+    // Followers may still refuse votes because of leader stickiness. This member must do the same.
     node.contact()
         .led(
             node.self(),
@@ -365,7 +361,7 @@ public final class Leader extends Role {
     awaitLeader(parts.reads.leave(), reason);
   }
 
-  /** Send time of the latest message that a majority acknowledged; at first, the election's. */
+  /** Returns the send time of the latest message that a majority acknowledged, or the election time if that is later. */
   private long quorumSentNanos() {
     long acknowledged = replication.quorumSentNanos(node.monotonicNanos());
     return acknowledged - quorum.electedNanos() > 0 ? acknowledged : quorum.electedNanos();
@@ -374,15 +370,14 @@ public final class Leader extends Role {
   // --- other candidates and leaders
 
   /**
-   * A leader sticks to itself until it steps down (thesis 4.2.3): after a pause of its own process,
-   * the answers of its quorum may be waiting behind the request for a vote.
+   * A leader refuses all votes until it steps down (thesis 4.2.3). After a pause of its process, the replies of its followers may be queued behind the vote request.
    */
   @Override
   boolean permitsVoteFor(NodeId asker, long nowNanos) {
     return false;
   }
 
-  /** The leader votes for the successor that it has chosen, though it has its quorum. */
+  /** The leader votes for its chosen successor, even though it still has a quorum. */
   @Override
   boolean isLiveTransfer(NodeId from, VoteRequest request, long nowNanos) {
     return parts.transfer.made(from, request.transferId(), request.term());

@@ -8,18 +8,18 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What a {@link Leader} does of its own accord, with each heartbeat and as entries are applied. */
+/** The background tasks of a {@link Leader}, which run at each heartbeat and after entries are applied. */
 final class LeaderDuties {
   private final NodeContext node;
   private final Subsystems subsystems;
   private final LeaderParts parts;
   private final Consumer<List<ClientRequest>> propose;
 
-  /** The newest entry with an effect that waits; 0 if none does. */
+  /** Index of the latest entry with a pending effect, or 0 if there is none. */
   private long effectIndex;
 
   /**
-   * @param propose takes the leader's own commands like those of a client
+   * @param propose submits the leader's own commands in the same way as a client's
    */
   LeaderDuties(Subsystems subsystems, LeaderParts parts, Consumer<List<ClientRequest>> propose) {
     this.node = subsystems.node;
@@ -29,8 +29,7 @@ final class LeaderDuties {
   }
 
   /**
-   * All periodic duties, in their order. Each decides by itself whether it is due. A duty may begin
-   * a leadership transfer, and the later ones then leave the log and the members alone.
+   * Runs the periodic tasks, each of which decides whether it is due. The order matters: once a task has begun a leadership transfer, later tasks change neither the log nor the membership.
    */
   void beat() {
     subsystems.stickiness.leads();
@@ -53,26 +52,25 @@ final class LeaderDuties {
     prepareNewGroup();
   }
 
-  /** Its first commands wait, so a new group takes each step to its version without a heartbeat. */
+  /** Advances a new group's version upgrade between heartbeats too, because its first commands are waiting for the upgrade. */
   void prepareNewGroup() {
     if (parts.first.areToCome()) {
       propose(parts.version.raise());
-      propose.accept(List.of()); // lets the commands go whose wait is over
+      propose.accept(List.of()); // releases the held commands if their wait is over
     }
   }
 
-  /** The state machine has applied more. */
   void applied(NodeCommand.Applied applied) {
     parts.timed.proceed();
     parts.logTime.applied(applied);
-    boolean isPresent = parts.logTime.isKnown() && !subsystems.applying.isPast(applied.index());
-    if (isPresent) {
+    boolean isCurrent = parts.logTime.isKnown() && !subsystems.applying.isPast(applied.index());
+    if (isCurrent) {
       parts.version.applied(applied);
       parts.epoch.applied(applied);
       parts.keyLimit.applied();
     }
     long before = effectIndex;
-    effectIndex = isPresent ? applied.effectIndex() : 0;
+    effectIndex = isCurrent ? applied.effectIndex() : 0;
     if (effectIndex > before) {
       carryOutEffects();
     }
@@ -97,7 +95,7 @@ final class LeaderDuties {
     }
   }
 
-  /** Only after this leader has had the time to hear what an earlier one has decided. */
+  /** Decides between duplicate processes, once this leader has had time to learn of an earlier leader's decision. */
   private void stopDuplicateProcesses() {
     long timeoutNanos = node.settings().electionTimeoutNanos();
     long ledNanos = node.monotonicNanos() - parts.quorum.electedNanos();

@@ -30,11 +30,10 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Builds and connects the parts of a {@link Leader} that last for one term, as {@link Subsystems}
- * does for those that outlive it.
+ * Creates and connects the components of a {@link Leader} that last for one term. Longer-lived components are in {@link Subsystems}.
  */
 final class LeaderParts {
-  private static final byte[] NOTHING = {};
+  private static final byte[] EMPTY_PAYLOAD = {};
 
   final QuorumWatch quorum;
   final LeaderClock clock;
@@ -58,10 +57,10 @@ final class LeaderParts {
   final MembershipChange membership;
 
   /**
-   * @param byTransfer elected by a leadership transfer
-   * @param earlierLeasesNanos how long leases may last that rest on earlier leaders
-   * @param append appends an entry that no client has asked for
-   * @param resume takes the requests that have waited for the end of a leadership transfer
+   * @param byTransfer whether a leadership transfer triggered the election
+   * @param earlierLeasesNanos how long leases that depend on earlier leaders may remain valid
+   * @param append appends an entry that the leader itself creates
+   * @param resume handles the requests that were held during a leadership transfer
    */
   LeaderParts(
       Subsystems subsystems,
@@ -120,7 +119,7 @@ final class LeaderParts {
             liveness,
             transfer,
             version,
-            new TrialWrite(node, replication, () -> append.accept(LogEntry.Kind.NO_OP, NOTHING)),
+            new TrialWrite(node, replication, () -> append.accept(LogEntry.Kind.NO_OP, EMPTY_PAYLOAD)),
             next -> append.accept(LogEntry.Kind.CONFIGURATION, ConfigurationEntry.toPayload(next)));
   }
 }

@@ -24,7 +24,7 @@ final class LeaderSleep {
 
   private long idleSinceNanos;
 
-  /** Only the answers to heartbeats from this time on count. */
+  /** Replies count only if they acknowledge a heartbeat that was sent at or after this time. */
   private long askedSinceNanos;
 
   private boolean hasSentLastHeartbeat;
@@ -58,7 +58,7 @@ final class LeaderSleep {
       return 0;
     }
     if (!hasSentLastHeartbeat) {
-      // Only a heartbeat that follows their answers proves to the followers that they are fresh.
+      // The followers need one more heartbeat after their replies to know that they are up to date.
       hasSentLastHeartbeat = true;
       askedSinceNanos = now;
       return 0;
@@ -84,7 +84,7 @@ final class LeaderSleep {
     return longest - node.random().nextLong(longest / 6);
   }
 
-  /** The silence of the sleeping followers was no sign of a failure. */
+  /** Resumes failure detection, without counting the time asleep as silence. */
   void wake() {
     askedSinceNanos = node.monotonicNanos();
     hasSentLastHeartbeat = false;
@@ -110,21 +110,21 @@ final class LeaderSleep {
   private boolean areFollowersReady() {
     return isRecent(parts.replication.ledUntilNanos())
         && parts.replication.followers().stream()
-            .allMatch(follower -> isAbsent(follower) || hasEverything(follower));
+            .allMatch(follower -> isAbsent(follower) || isReadyToSleep(follower));
   }
 
   private boolean isRecent(long sentNanos) {
     return sentNanos - askedSinceNanos >= 0 && sentNanos - idleSinceNanos >= 0;
   }
 
-  /** Its process is away. The transport wakes this leader when that process is back. */
+  /** Returns whether the follower's process is unreachable. The transport wakes this leader when the process returns. */
   private boolean isAbsent(Progress follower) {
     return !node.isWatched(follower.follower)
         && !parts.quorum.hears(follower.follower)
         && !subsystems.peers.doubts(follower.follower);
   }
 
-  private boolean hasEverything(Progress follower) {
+  private boolean isReadyToSleep(Progress follower) {
     long lastIndex = node.state().log().lastIndex();
     return node.isWatched(follower.follower)
         && node.isUnderstoodBy(follower.follower, Feature.SLEEP)

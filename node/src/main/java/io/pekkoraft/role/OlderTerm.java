@@ -11,13 +11,11 @@ import io.pekkoraft.message.SnapshotPart;
 import io.pekkoraft.message.SnapshotWanted;
 import org.jspecify.annotations.Nullable;
 
-/** What a member of an older term is told: the newer one, and nothing else (Raft 5.1). */
+/** Builds the reply to a message with a stale term. The reply only reports the current term (Raft 5.1). */
 final class OlderTerm {
   private OlderTerm() {}
 
-  /**
-   * @return null if nothing is to be said
-   */
+  /** Returns the reply, or null if the message needs none. */
   static @Nullable PeerMessage answer(PeerMessage message, long term) {
     if (message instanceof AppendEntries append) {
       long previous = append.slice().previous().index();

@@ -38,9 +38,7 @@ import io.pekkoraft.role.identity.StaleDiskCheck;
 import java.util.List;
 
 /**
- * Hands a message that has passed the checks of {@link Role#onEnvelope} to its handler, together
- * with its sender. A message for one role is ignored by the others; a message that all roles treat
- * alike goes straight to its subsystem. Each method returns the role that takes the next message.
+ * Routes a peer's message to its handler, after the checks of {@link Role#onEnvelope}. A message that is meant for one role is ignored by the others. Messages that all roles handle alike go directly to a subsystem. Each method returns the role that handles the next message.
  */
 record PeerDispatch(Role role, Header header) implements PeerMessage.Visitor<Role> {
 
@@ -108,7 +106,7 @@ record PeerDispatch(Role role, Header header) implements PeerMessage.Visitor<Rol
     return role instanceof Leader leader ? leader.onHeartbeatReply(from(), reply) : role;
   }
 
-  /** A {@code WakeUp} has done its work by arriving. */
+  /** A {@code WakeUp} needs no handler, because its arrival has already woken the member. */
   @Override
   public Role onSleep(AboutSleep message) {
     if (message instanceof Sleep sleep && role instanceof Follower follower) {
@@ -129,7 +127,7 @@ record PeerDispatch(Role role, Header header) implements PeerMessage.Visitor<Rol
     return role instanceof Leader leader ? leader.onInstallSnapshotReply(from(), reply) : role;
   }
 
-  /** Members give each other snapshots in any role; only a follower is told to fetch one. */
+  /** Members exchange snapshots in any role, but only a follower accepts an order to fetch one. */
   @Override
   public Role onSnapshots(AboutSnapshots message) {
     if (message instanceof SnapshotWanted wanted) {
@@ -144,7 +142,7 @@ record PeerDispatch(Role role, Header header) implements PeerMessage.Visitor<Rol
 
   // --- the clients of other members
 
-  /** If this node does not lead, the sender looks for the leader itself. */
+  /** Requests are never forwarded twice. If this member is not the leader, the sender must find the leader. */
   @Override
   public Role onForwardProposal(ForwardProposal forward) {
     List<ClientRequest> requests = role.subsystems.forwarding.requestsOf(from(), forward);
@@ -166,7 +164,7 @@ record PeerDispatch(Role role, Header header) implements PeerMessage.Visitor<Rol
     return role;
   }
 
-  /** The index 0 tells the sender that this node cannot answer. */
+  /** A reply with index 0 tells the sender that this member cannot answer. */
   @Override
   public Role onReadIndexRequest(ReadIndexRequest request) {
     if (!(role instanceof Leader leader && leader.takesReadIndexRequest(from(), request))) {
@@ -195,7 +193,7 @@ record PeerDispatch(Role role, Header header) implements PeerMessage.Visitor<Rol
     return role;
   }
 
-  /** The sender judged by its own log; this node's log may show that it was admitted again. */
+  /** The notice may be stale: this member's own log may show that it was admitted again. */
   @Override
   public Role onRemoved(Removed notice) {
     OwnMembership membership = role.subsystems.ownMembership;
@@ -209,14 +207,14 @@ record PeerDispatch(Role role, Header header) implements PeerMessage.Visitor<Rol
   public Role onOtherLife(OtherLife notice) {
     StaleDiskCheck staleDisk = role.subsystems.staleDisk;
     staleDisk.remind(from());
-    staleDisk.greetUnanswered(from()); // it may not have run when this node started
+    staleDisk.greetUnanswered(from()); // the peer may have been down when this member started
     if (from().equals(role.leader())) {
       staleDisk.askedByLeader(from());
     }
     return role;
   }
 
-  /** A member that learns that its disk is an older copy neither leads nor asks to. */
+  /** Steps down if the message shows that this member runs on an old copy of its disk. */
   @Override
   public Role onAcknowledged(Acknowledged reminder) {
     StaleDiskCheck staleDisk = role.subsystems.staleDisk;
@@ -224,7 +222,7 @@ record PeerDispatch(Role role, Header header) implements PeerMessage.Visitor<Rol
     return staleDisk.isOlder() ? stepDown(staleDisk.reason()) : role;
   }
 
-  /** Nobody counts a member that runs twice, so it neither leads nor asks to. */
+  /** While two processes use this member's id, neither counts towards a majority, so the member steps down. */
   @Override
   public Role onNamesakes(AboutNamesakes message) {
     DuplicateProcesses duplicates = role.subsystems.duplicates;

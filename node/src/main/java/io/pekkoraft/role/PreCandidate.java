@@ -20,15 +20,11 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the others whether an election could be won, changing nothing on any of them (thesis 9.6).
+ * A member that runs a pre-vote: it asks its peers whether they would vote for it, without changing their state (thesis 9.6).
  *
- * <p>A round has a number. It ends when a leader is heard, when the term changes, and when its time
- * is over; whatever answers it afterwards is nothing. So a grant given before a leader spoke can
- * never become a vote after it. {@link ElectionRounds} says how long a round lasts.
+ * <p>Pre-vote rounds are numbered. A round ends when a leader makes contact, when the term changes, or after the timeout set by {@link ElectionRounds}. Replies to a round that has ended are ignored, so a stale grant cannot start an election against a live leader.
  *
- * <p>From {@link Follower} when no leader is heard, from {@link Candidate} when an election was not
- * won. Next: {@link Candidate} when a majority would vote for us, {@link Follower} when a leader
- * speaks or a newer term is seen, itself with a new round when this one runs out.
+ * <p>Entered from {@link Follower} or {@link Candidate} after an election timeout. Becomes {@link Candidate} when a majority grants the pre-vote, and {@link Follower} when it learns of a leader or a newer term. After a timeout it starts another round.
  */
 @InternalApi
 public final class PreCandidate extends Role {
@@ -52,11 +48,11 @@ public final class PreCandidate extends Role {
   Role enter() {
     String reason = "this member has heard no leader in term " + state().term();
     subsystems.held.failed(reason, new Outcome.NoLeader(reason));
-    return ask();
+    return startPreVote();
   }
 
-  /** Whose own vote would not be on disk in time cannot win, and would only take others' votes. */
-  private Role ask() {
+  /** Starts a round. A member with a stalled disk sends no requests: it could not store its own vote in time, and would only take votes from other candidates. */
+  private Role startPreVote() {
     subsystems.stalls.look();
     round = node.nextRound();
     granted.clear();
@@ -88,7 +84,7 @@ public final class PreCandidate extends Role {
       subsystems.rounds.preVoteExpired(round);
     }
     subsystems.requests.forwards().forgetDone();
-    return ask();
+    return startPreVote();
   }
 
   Role onPreVoteReply(NodeId from, PreVoteReply reply) {
@@ -107,7 +103,7 @@ public final class PreCandidate extends Role {
     return promoteIfWon();
   }
 
-  /** Leader stickiness once more, on a clock read now: it binds a node's own vote too. */
+  /** Checks leader stickiness again before the election, because it also applies to a member's own vote. */
   private Role promoteIfWon() {
     granted.removeIf(subsystems.duplicates::doubts);
     boolean won = state().configuration().isMajority(granted::contains);
@@ -119,9 +115,7 @@ public final class PreCandidate extends Role {
   }
 
   /**
-   * In a process that is busy with many elections, random timeouts often fail to keep two members
-   * apart, and they would split the vote. So the one with the later name gives up its round. It
-   * does so only once, because a rival that hears no answers keeps asking and never wins.
+   * Avoids a split vote in a process that is busy with many elections, where random timeouts often fail to keep two members apart. The member with the greater id abandons its round. It does so only once, because a rival that receives no replies would keep asking and never win.
    */
   @Override
   void onPreVoteGranted(NodeId asker) {
@@ -131,7 +125,7 @@ public final class PreCandidate extends Role {
     }
   }
 
-  /** The candidate gets its time. */
+  /** Becomes a follower, so that this member does not compete with the candidate that it voted for. */
   @Override
   Role onVoteGranted(NodeId candidate) {
     return become(new Follower(subsystems), "voted for " + candidate);

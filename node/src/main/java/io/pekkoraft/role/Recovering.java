@@ -7,10 +7,9 @@ import io.pekkoraft.state.NodeState;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Waits for the journal; takes no part before it knows what it has promised.
+ * A member that is reading its stored log. It takes no part in the group until it knows its term, vote and entries.
  *
- * <p>The first role of every run. Next: {@link Follower}, or {@link Failed} if the journal cannot
- * be read.
+ * <p>This is the initial role. Becomes {@link Follower}, or {@link Failed} if the log cannot be read.
  */
 @InternalApi
 public final class Recovering extends Role {

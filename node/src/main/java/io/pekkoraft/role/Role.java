@@ -38,11 +38,9 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all servers do (Raft, Figure 2): the checks that every message passes, and the receiver's
- * side of RequestVote. A role is a typed behaviour that never touches its actor context.
+ * The base class of the roles, with the rules that apply to all of them (Raft, Figure 2): the checks on each incoming message, and the handling of vote requests. A role is a typed behaviour that never uses its actor context.
  *
- * <p>A handler that can change the role returns the role that takes the next message. {@link
- * PeerDispatch} and {@link CommandDispatch} list which handler gets which message.
+ * <p>A handler that can change the role returns the role that handles the next message. {@link PeerDispatch} and {@link CommandDispatch} route messages to the handlers.
  */
 @InternalApi
 public abstract class Role extends ExtensibleBehavior<NodeCommand> {
@@ -62,17 +60,17 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
 
   public abstract RaftStatus.Role kind();
 
-  /** What this node knows; only to be read, in the node's actor. */
+  /** Returns the member's state. Callers must not change it, and must run in the member's actor. */
   public final NodeState state() {
     return node.state();
   }
 
-  /** The leader of the present term; null if this node knows none. */
+  /** Returns the leader of the current term, or null if none is known. */
   public @Nullable NodeId leader() {
     return null;
   }
 
-  /** Why there is no leader as far as this node knows; empty if there is one. */
+  /** Explains why this member knows no working leader. Returns an empty string if it knows one. */
   abstract String reason();
 
   @Override
@@ -97,7 +95,7 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
     return next == this ? Behaviors.same() : next;
   }
 
-  /** A helper's termination needs no reaction, but {@code unhandled} would stop this actor too. */
+  /** Never returns {@code unhandled}, because the termination of a watched helper actor would then stop this actor too. */
   @Override
   public final Behavior<NodeCommand> receiveSignal(
       TypedActorContext<NodeCommand> context, Signal signal) {
@@ -111,7 +109,7 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
 
   // --- changing the role
 
-  /** Called once, when this role begins. Returns the role that runs then, mostly itself. */
+  /** Called once, when this role begins. Returns this role, or the next one if it changes at once. */
   abstract Role enter();
 
   /** Called once, when this role ends. */
@@ -123,19 +121,19 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
     return next.enter();
   }
 
-  /** This node takes no part any more; only its status can be asked. */
+  /** Changes to {@link Failed}, in which the member only reports its status. */
   final Role fail(String reason, Throwable cause) {
     subsystems.sleeping.end(this instanceof Follower);
     return become(new Failed(subsystems, reason, cause), reason);
   }
 
-  /** Fails because of something that a correct group cannot do. */
+  /** Reports a violated invariant, and fails this member. */
   final Role alarm(String what) {
     node.observer().alarm(what);
     return fail(what, new IllegalStateException(what));
   }
 
-  /** False while nothing may be promised: before recovery and after a failure. */
+  /** Returns false before recovery and after a failure, when the member must not vote or acknowledge. */
   boolean participates() {
     return true;
   }
@@ -144,7 +142,7 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
     return participates();
   }
 
-  // --- every message: identity, then leader stickiness, then the term
+  // --- checks on each message: identity, then leader stickiness, then the term
 
   final Role onEnvelope(Envelope envelope) {
     if (!hearsPeers() || !subsystems.peers.admit(envelope, onPeerRestarted)) {
@@ -167,12 +165,11 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
     };
   }
 
-  /** A peer's process has restarted: what was under way to the old process is lost. */
+  /** Called when a peer has restarted. Messages in flight to its old process are lost. */
   void onPeerRestarted(NodeId peer) {}
 
   /**
-   * The old role ends before the new term is recorded. A follower keeps its election timer (Raft
-   * 5.2), or a candidate that keeps asking and cannot win would stop all others from standing.
+   * Ends the current role, and then records the newer term. A follower keeps its election timer (Raft 5.2). Otherwise a candidate that keeps retrying but cannot win would prevent all other elections.
    */
   private Role adoptTerm(NodeId from, long term) {
     boolean follows = this instanceof Follower;
@@ -201,7 +198,7 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
   // --- leader stickiness (thesis 4.2.3)
 
   private boolean mustRefuseVote(NodeId from, VoteRequest request) {
-    // A vote that is on record here does not depend on what others know of this node's disk.
+    // A recorded vote can be repeated without waiting for the stale disk check.
     boolean decided = request.term() == state().term() && state().votedFor() != null;
     if (!decided && subsystems.staleDisk.greetUnanswered(from)) {
       return true;
@@ -210,19 +207,19 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
     return !permitsVoteFor(from, now) && !isLiveTransfer(from, request, now);
   }
 
-  /** False while a leader was heard recently. */
+  /** Returns false while leader stickiness forbids a vote for this candidate. */
   boolean permitsVoteFor(NodeId asker, long nowNanos) {
     return node.contact().permitsVoteFor(asker, nowNanos);
   }
 
-  /** Whether the request is made by a leadership transfer that is still under way. */
+  /** Returns whether the request belongs to a leadership transfer that is still in progress. */
   boolean isLiveTransfer(NodeId from, VoteRequest request, long nowNanos) {
     return node.contact().isLiftedFor(request.transferId(), request.term(), nowNanos);
   }
 
   // --- RequestVote (Raft 5.2), and the pre-vote before it (thesis 9.6)
 
-  /** In any role but a follower's, this node has voted for itself in this term already. */
+  /** Candidates and leaders always refuse, because they have voted for themselves in this term. */
   final Role onVoteRequest(NodeId from, VoteRequest request) {
     VoteVerdict verdict = VoteRule.decide(state(), from, request.last());
     if (!verdict.granted()) {
@@ -251,7 +248,7 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
   }
 
   final Role onPreVoteRequest(NodeId from, PreVoteRequest request) {
-    subsystems.staleDisk.greetUnanswered(from); // so that it has answered before the real vote
+    subsystems.staleDisk.greetUnanswered(from); // completes the check before the real vote
     VoteVerdict verdict =
         permitsVoteFor(from, node.monotonicNanos())
             ? VoteRule.decidePreVote(state(), request.term(), request.last())
@@ -268,7 +265,7 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
 
   void onPreVoteGranted(NodeId asker) {}
 
-  // --- AppendEntries and InstallSnapshot: a candidate that hears its term's leader follows it
+  // --- AppendEntries and InstallSnapshot: a candidate yields to the leader of its term
 
   Role onAppendEntries(Header header, AppendEntries append) {
     return follow(header.from()).onAppendEntries(header, append);
@@ -292,15 +289,15 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
     return this;
   }
 
-  /** This member has slept, and its timers have to run again. */
+  /** Called when this member wakes up, so that the role can restart its timers. */
   void onWoken() {}
 
-  /** More of what was recorded is on disk. */
+  /** Called after a batch of recorded events has become durable. */
   Role onDurable() {
     return this;
   }
 
-  /** Between one and two election timeouts, drawn for each wait so that votes seldom split. */
+  /** Returns a random time between one and two election timeouts, which makes split votes rare. */
   final long randomElectionNanos() {
     long base = node.settings().electionTimeoutNanos();
     return base + node.random().nextLong(base);
@@ -314,10 +311,9 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
   }
 
   /**
-   * Goes on with a lengthened round, and returns false if the round is over. Those that have not
-   * answered are asked again, because they may have restarted or the request may be lost.
+   * Continues a lengthened round, or returns false if the round is over. Resends the request to peers that have not replied, because it may have been lost or they may have restarted.
    *
-   * @param request null if this round asks nobody
+   * @param request null if this round sends no requests
    */
   final boolean continueRound(@Nullable PeerMessage request, Predicate<NodeId> hasAnswered) {
     if (roundStepsLeft == 0) {
@@ -335,7 +331,7 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
 
   // --- clients (Raft 8)
 
-  /** Commands and reads of this node's clients. */
+  /** Handles commands and reads from local clients. */
   void onRequests(List<ClientRequest> requests) {
     List<ReadRequest> reads = new ArrayList<>();
     List<ClientRequest> writes = new ArrayList<>(requests.size());
@@ -372,27 +368,27 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
     }
   }
 
-  /** Updates what is known of the age of the state. */
+  /** Updates the bound on how stale the local state may be. */
   void proveFreshness() {}
 
-  /** Reads that must see all that was answered before them; only the leader knows what that is. */
+  /** Handles reads that must see all completed writes, and so need the leader's commit index. */
   void onFreshReads(List<ReadRequest> reads) {
     awaitLeader(reads, reason());
   }
 
-  /** Requests that only a leader can take. */
+  /** Handles requests that only a leader can serve. */
   void onCommands(List<ClientRequest> requests) {
     awaitLeader(requests, reason());
   }
 
-  /** Forwarded requests that an earlier leader has certainly not appended. */
+  /** Retries forwarded requests that an earlier leader has certainly not appended. */
   final void proposeAgain(List<ClientRequest> requests) {
     if (!requests.isEmpty()) {
       onCommands(requests);
     }
   }
 
-  /** Requests wait for a leader only during a leadership transfer. */
+  /** Holds the requests if a leadership transfer is in progress, and refuses them otherwise. */
   final void awaitLeader(List<? extends ClientRequest> requests, String reason) {
     if (subsystems.held.isOpen()) {
       subsystems.held.hold(requests);

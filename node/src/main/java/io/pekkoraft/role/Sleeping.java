@@ -13,19 +13,14 @@ import io.pekkoraft.role.read.Reads;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether this member sleeps. In a sleeping group the leader sends no heartbeats, and the followers
- * do not wait for any. {@link LeaderSleep} decides when a group goes to sleep.
+ * Tracks whether this member is asleep. In a sleeping group the leader sends no heartbeats, and the followers expect none. {@link LeaderSleep} decides when a group goes to sleep.
  *
- * <p>Every command wakes a member, except a question about its status and a late reply to a
- * heartbeat. A member that wakes tells the others, and then goes on as if the last heartbeat had
- * just been exchanged. The transport sends a command when it loses a peer's process, so a dead
- * leader is noticed.
+ * <p>Every message wakes a member, except a status query and a late heartbeat reply. The member then wakes its peers, and continues as if a heartbeat had just been exchanged. The transport sends a message when it loses contact with a peer's process, so a dead leader is detected.
  *
- * <p>Safety does not depend on any of this: Raft is safe without heartbeats, and neither sleeping
- * nor waking prolongs a lease.
+ * <p>Sleep does not affect safety: Raft is safe without heartbeats, and neither sleeping nor waking extends a lease.
  */
 final class Sleeping {
-  /** A leader sleeps for at most this many election timeouts, so that a lost wake-up heals. */
+  /** A leader sleeps for at most this many election timeouts, in case a wake-up message is lost. */
   static final int LEADER_TIMEOUTS = 60;
 
   /** A follower sleeps longer than its leader, which normally wakes it. */
@@ -62,14 +57,14 @@ final class Sleeping {
 
   /** Called before each command is handled. Returns true if the command wakes this member. */
   boolean isWokenBy(NodeCommand command) {
-    if (isQuestion(command)) {
+    if (isStatusQuery(command)) {
       return false;
     }
     hadWork |= !isPartOfHeartbeat(command);
     return asleep && !isLateReply(command);
   }
 
-  private static boolean isQuestion(NodeCommand command) {
+  private static boolean isStatusQuery(NodeCommand command) {
     return command instanceof NodeCommand.GetStatus
         || command instanceof NodeCommand.Explain
         || command instanceof NodeCommand.GetFitFollowers;
@@ -99,9 +94,9 @@ final class Sleeping {
   }
 
   /**
-   * This member stops or fails, so the others must not sleep on.
+   * Wakes the peers, because this member is stopping or has failed.
    *
-   * @param follows whether it is a follower, to which an order to sleep may be under way
+   * @param follows whether this member is a follower, to which a sleep request may be in flight
    */
   void end(boolean follows) {
     if (asleep) {
@@ -112,8 +107,7 @@ final class Sleeping {
   }
 
   /**
-   * Wakes this member, and tells the others unless the leader has woken it. The messages leave at
-   * once, because the cause may be that this member fails or stops.
+   * Wakes this member, and also its peers unless the cause is a message from the leader. The wake-up messages are sent at once, because this member may be about to fail or stop.
    *
    * @param cause null if the member stops
    */

@@ -2,7 +2,7 @@ package io.pekkoraft.role;
 
 import io.pekkoraft.annotation.StableApi;
 
-/** What happened to a snapshot, as reported to {@link NodeObserver#snapshotMoved}. */
+/** The kind of snapshot activity that is reported to {@link NodeObserver#snapshotMoved}. */
 @StableApi
 public enum SnapshotWay {
   /** This member wrote its state to a file. */

@@ -45,7 +45,7 @@ record StatusReport(Role role, Subsystems subsystems) {
         subsystems.applying.version());
   }
 
-  /** All that keeps this member from its work. */
+  /** Describes all current problems of this member. */
   private String reasons() {
     StoppedApplying stopped = subsystems.applying.stopped();
     return Stream.of(
@@ -63,7 +63,7 @@ record StatusReport(Role role, Subsystems subsystems) {
         .collect(Collectors.joining("; "));
   }
 
-  /** The status, what each of these requests waits for, and how full the queues are. */
+  /** Returns the status, the reason why each request is pending, and the usage of the queues. */
   NodeCommand.Explained explain(List<ClientRequest> requests) {
     long uncommitted = role instanceof Leader leader ? leader.uncommittedBytes() : 0;
     List<Explanation.Queue> queues = new ArrayList<>();
@@ -82,14 +82,14 @@ record StatusReport(Role role, Subsystems subsystems) {
         status(), requests.stream().map(this::awaited).toList(), queues);
   }
 
-  /** The answer to {@link NodeCommand.GetFitFollowers}. */
+  /** Returns the reply to {@link NodeCommand.GetFitFollowers}. */
   Map<NodeId, Long> fitNanos() {
     return role instanceof Leader leader && isSettled(leader.parts)
         ? leader.parts.liveness.fitNanos()
         : Map.of();
   }
 
-  /** A change of leader would interrupt each of these. */
+  /** Returns whether the leader has no operation in progress that a change of leader would interrupt. */
   private static boolean isSettled(LeaderParts parts) {
     return !parts.transfer.isUnderWay()
         && !parts.membership.isUnderWay()
@@ -116,12 +116,12 @@ record StatusReport(Role role, Subsystems subsystems) {
     long index = subsystems.requests.indexOf(request);
     if (index > 0) {
       Configuration members = role.state().configuration();
-      List<NodeId> lack =
+      List<NodeId> missing =
           members.members().stream()
               .map(Member::id)
               .filter(id -> members.isVoter(id) && parts.replication.durableMatch(id) < index)
               .toList();
-      return "a majority to have entry " + index + " on disk; not known to have it: " + lack;
+      return "a majority to have entry " + index + " on disk; not known to have it: " + missing;
     }
     if (parts.first.has(request)) {
       return "the members of this new group to agree on the version of the state machine";

@@ -33,9 +33,7 @@ import io.pekkoraft.state.RaftEvent;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Builds and connects the parts of a member that outlive a role, and passes on the events that
- * concern several of them. Only the roles hold this class: each part gets its collaborators by its
- * constructor, from its own package or a lower one.
+ * Creates and connects the components of a member that outlive a role, and distributes events that concern several of them. Only the roles use this class. Each component receives its collaborators through its constructor, and depends only on its own package and lower layers.
  */
 @InternalApi
 public final class Subsystems {
@@ -127,14 +125,13 @@ public final class Subsystems {
     return sleeping.isAsleep();
   }
 
-  /** Whether a report about the state may yet come or go. That needs a member that is awake. */
+  /** Returns whether a check may still raise or clear a problem with the state. The member must stay awake for that check. */
   boolean awaitsStateCheck() {
     return ports.awaitsStateCheck() || compaction.budget().isUnwritable();
   }
 
   /**
-   * Why no snapshot, or no faithful one, can be written of the state; empty if it can. Only voters
-   * say so: any reason makes another member unready, and this one is no cause for that.
+   * Explains why no correct snapshot of the state can be written, or returns an empty string. Only voters report this, because any reported problem would mark a non-voter as not ready.
    */
   String stateTrouble() {
     if (!node.state().configuration().isVoter(node.self())) {
@@ -144,15 +141,15 @@ public final class Subsystems {
     return unwritable.isEmpty() ? ports.stateFinding() : unwritable;
   }
 
-  /** Why this node is no member; empty if it is one. */
+  /** Explains why this node is not a member. Returns an empty string if it is one. */
   public String noMember() {
     return ownMembership.reason(fetch.isUnderWay());
   }
 
   /**
-   * Takes over what the journal holds; all of it is durable.
+   * Initializes the subsystems with the state that was read from disk.
    *
-   * @param fresh true if the journal has never held anything
+   * @param fresh true if this member has never stored anything
    */
   void recovered(NodeState recovered, boolean fresh) {
     node.recovered(recovered);
@@ -173,7 +170,7 @@ public final class Subsystems {
     requests.forwards().termOver(node.contact().matchedIndex());
   }
 
-  /** The write in flight is durable. */
+  /** Called when the write in flight has become durable. */
   void persisted(long ticket) {
     node.persisted(ticket);
     stalls.writeEnds();
@@ -184,7 +181,7 @@ public final class Subsystems {
     }
   }
 
-  /** Called after each message: all that its handler has asked for happens now. */
+  /** Called after each message. Runs due checks, and flushes the handler's messages and writes. */
   void handlerReturned() {
     replies.leave();
     if (!node.hasFailed()) {
@@ -202,7 +199,7 @@ public final class Subsystems {
     ports.handlerReturned();
   }
 
-  /** The member has failed: all that waits is answered, and nothing is sent or written any more. */
+  /** Completes all pending requests after a failure, and stops sending and writing. */
   void failed(String reason) {
     node.fail();
     held.failed(reason, new Outcome.MemberFailed(reason));
@@ -212,7 +209,7 @@ public final class Subsystems {
     replies.leave();
   }
 
-  /** The member's actor has stopped. */
+  /** Called when the member's actor has stopped. */
   void stopped() {
     held.failed(Refusal.MEMBER_HAS_STOPPED.reason(), Refusal.MEMBER_HAS_STOPPED);
     replies.stopWaiting();

@@ -9,35 +9,32 @@ import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * What a follower does with a run of the leader's entries (Raft 5.3; Figure 2, AppendEntries, 2 to
- * 4).
+ * Decides how a follower handles the entries of an append (Raft 5.3; Figure 2, AppendEntries, steps 2 to 4).
  */
 @InternalApi
 public final class AppendRule {
   private AppendRule() {}
 
-  /** The verdict. */
   public sealed interface Verdict {}
 
   /**
-   * The logs agree before the run.
+   * The logs match at the previous index.
    *
-   * @param truncateFrom first index that conflicts and has to go; 0 for none
-   * @param append what is new
+   * @param truncateFrom the first conflicting index, from which the log must be truncated, or 0
+   * @param append the entries that the follower does not have yet
    */
   public record Accept(long truncateFrom, List<LogEntry> append) implements Verdict {}
 
   /**
-   * The logs do not agree there.
+   * The logs do not match at the previous index.
    *
-   * @param index last index that may agree, for the leader to look at next
-   * @param term the term found there
+   * @param index the last index that may match, as a hint for the leader
+   * @param term the follower's term at that index
    */
   public record Refuse(long index, long term) implements Verdict {}
 
   /**
-   * The leader's log contradicts what is committed here: one of the two is damaged or lies. The
-   * node must stop.
+   * The leader's log contradicts a committed entry or a chain hash, so one of the logs is corrupt. The member must stop.
    */
   public record Diverged(String reason) implements Verdict {}
 
@@ -77,8 +74,7 @@ public final class AppendRule {
   }
 
   /**
-   * Only a real conflict removes anything: an older or shorter run must not cut a longer matching
-   * log.
+   * Truncates only on a real conflict, because a delayed or shorter append must not shorten a matching log.
    */
   private static Verdict merge(NodeState state, List<LogEntry> entries) {
     RaftLog log = state.log();

@@ -6,29 +6,24 @@ import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * How far the state machine may go, given the entries that have a command skipped: from the
- * position of such an entry on, the state is the one of a history without that command.
+ * Decides how far the state machine may apply a log that contains skip entries. A <em>skip entry</em> cancels an earlier command: from the skip entry on, the state must be as if that command had never been applied.
  */
 @InternalApi
 public final class ApplyRule {
   private ApplyRule() {}
 
   /**
-   * @param restores true if the state holds, or may hold a part of, a command that is skipped now:
-   *     it is to be restored from the newest snapshot
-   * @param through the last entry that may be applied then
-   * @param awaits the entry at which another member's state is needed, since the newest snapshot
-   *     here holds what is skipped; 0 if none is
+   * @param restores true if the state must first be restored from the newest snapshot, because it may include all or part of a skipped command
+   * @param through the last index that may be applied
+   * @param awaits the minimum index of a snapshot that must be fetched, because the local snapshot includes a skipped command; 0 if none is needed
    */
   public record Verdict(boolean restores, long through, long awaits) {}
 
   /**
-   * @param skips the log's entries that have a command skipped, in order
-   * @param snapshotIndex up to where the newest snapshot here goes; 0 if there is none
-   * @param commitIndex how far the log is committed
-   * @param handed the last entry that the state machine was given
-   * @param tried the last entry that may have changed its state: {@code handed}, or the one at
-   *     which it threw
+   * @param skips the skip entries of the log, in order
+   * @param snapshotIndex the index of the newest local snapshot, or 0 if there is none
+   * @param handed the last index that was passed to the state machine
+   * @param tried the last index that may have changed the state: {@code handed}, or the index at which the state machine threw
    */
   public static Verdict decide(
       List<LogEntry> skips, long snapshotIndex, long commitIndex, long handed, long tried) {
@@ -38,7 +33,7 @@ public final class ApplyRule {
     long through = commitIndex;
     long awaits = 0;
     for (LogEntry skip : skips) {
-      if (isNews(skip, handed, commitIndex) && named(skip) <= snapshotIndex) {
+      if (isUnapplied(skip, handed, commitIndex) && skippedIndex(skip) <= snapshotIndex) {
         through = Math.min(through, skip.index() - 1);
         awaits = skip.index();
       }
@@ -47,18 +42,17 @@ public final class ApplyRule {
     boolean restores = false;
     for (LogEntry skip : skips) {
       restores |=
-          isNews(skip, handed, through) && named(skip) > snapshotIndex && named(skip) <= tried;
+          isUnapplied(skip, handed, through) && skippedIndex(skip) > snapshotIndex && skippedIndex(skip) <= tried;
     }
     return new Verdict(restores, through, awaits);
   }
 
-  private static boolean isNews(LogEntry skip, long handed, long through) {
+  private static boolean isUnapplied(LogEntry skip, long handed, long through) {
     return skip.index() > handed && skip.index() <= through;
   }
 
   /**
-   * What is named and was not tried yet is not tried before it is known whether the entry that
-   * names it is committed: so both are handed over at once, and no snapshot is taken between them.
+   * Lowers {@code through} so that it does not fall between an untried command and the entry that skips it. Both are then passed to the state machine together, and no snapshot is taken between them.
    */
   public static long notBetween(List<LogEntry> skips, long through, long tried) {
     long end = through;
@@ -66,8 +60,8 @@ public final class ApplyRule {
     while (moved) {
       moved = false;
       for (LogEntry skip : skips) {
-        if (skip.index() > end && named(skip) > tried && named(skip) <= end) {
-          end = named(skip) - 1;
+        if (skip.index() > end && skippedIndex(skip) > tried && skippedIndex(skip) <= end) {
+          end = skippedIndex(skip) - 1;
           moved = true;
         }
       }
@@ -75,7 +69,7 @@ public final class ApplyRule {
     return end;
   }
 
-  private static long named(LogEntry skip) {
+  private static long skippedIndex(LogEntry skip) {
     return SkippedEntry.ofPayload(skip.payload()).index();
   }
 }

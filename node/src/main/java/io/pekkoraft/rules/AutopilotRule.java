@@ -13,27 +13,24 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a leader does with the members by itself, one thing at a time: first a member that is gone
- * is replaced or removed, then a preferred member leads.
+ * Decides which automatic change a leader makes next. Replacing or removing a lost member takes priority over transferring the leadership to a preferred member.
  *
- * <p>A replaced voter becomes a learner: if it comes back, it is the next standby.
+ * <p>A replaced voter becomes a learner. If it returns, it is the next standby, whereas a removed member would need an operator.
  */
 @InternalApi
 public final class AutopilotRule {
-  /** Each time that a member did not keep the leadership doubles the time, up to so often. */
-  private static final int MOST_DOUBLINGS = 6;
+  /** Caps the backoff, which doubles each time that a preferred member fails to keep the leadership. */
+  private static final int MAX_DOUBLINGS = 6;
 
   private AutopilotRule() {}
 
   /**
-   * What the leader knows of another member, of the time in which it led and could hear.
+   * The leader's observations of another member. The times exclude pauses of the leader.
    *
-   * @param silentNanos for how long it has not answered; 0 if it does
-   * @param steadyNanos for how long it has answered without a break, with the log; 0 if it does not
-   * @param handedOver how often the leadership was handed to it, because it is preferred, by the
-   *     one that leads again now
-   * @param gaveAway whether it has handed the leadership to the present leader, and has not
-   *     restarted since
+   * @param silentNanos how long the member has been silent, or 0 if it is responsive
+   * @param steadyNanos how long it has been responsive and up to date without interruption, or 0
+   * @param handedOver how often this leader has already transferred the leadership to it
+   * @param gaveAway whether it transferred the leadership to this leader, and has not restarted since
    */
   public record Seen(long silentNanos, long steadyNanos, int handedOver, boolean gaveAway) {
     boolean answers() {
@@ -41,24 +38,24 @@ public final class AutopilotRule {
     }
   }
 
-  /** The verdict. */
+  /** The autopilot's next action, or the reason why it cannot act. */
   public sealed interface Decision {
-    /** For people. The same as long as nothing changes. */
+    /** Returns an explanation for operators, which stays the same while the situation does. */
     String reason();
   }
 
-  /** The group is to have these members. */
+  /** Changes the group to this configuration. */
   public record Change(Configuration wanted, String reason) implements Decision {}
 
-  /** This member is to lead. */
+  /** Transfers the leadership to this member. */
   public record HandOver(NodeId to, String reason) implements Decision {}
 
-  /** Something should be done, but cannot be done now, for this reason. */
+  /** Leaves the group as it is, because a needed change is not possible now. */
   public record Leave(String reason) implements Decision {}
 
   /**
    * @param self the leader
-   * @param seen asked of others alone
+   * @param seen returns the observations of a member; never called for the leader
    * @return null if nothing needs to be done
    */
   public static @Nullable Decision decide(
@@ -78,7 +75,7 @@ public final class AutopilotRule {
     return preferred instanceof HandOver || firstObstacle == null ? preferred : firstObstacle;
   }
 
-  /** Whether a process that joins is to be a standby, as enough others vote. */
+  /** Returns whether a joining node becomes a standby, because the group has enough voters. */
   public static boolean standsBy(
       AutopilotSettings settings, Configuration members, NodeId newcomer) {
     return settings.replaceAfter() != null
@@ -87,25 +84,23 @@ public final class AutopilotRule {
   }
 
   /**
-   * Whether a voter that has lost its data votes again, whatever happens until it has caught up.
-   * Otherwise it returns like any newcomer, and stands by if a standby has taken its place. In a
-   * group with more voters than are wanted, that would take a vote away which nobody has replaced.
+   * Returns whether a voter that has lost its data must become a voter again unconditionally. Otherwise it rejoins like a new member, and becomes a standby if there are enough voters. That would shrink a group that has more voters than the configured number, so in such a group it keeps its vote.
    */
   public static boolean keepsVote(AutopilotSettings settings, Configuration members, NodeId lost) {
     return members.isVoter(lost)
         && (settings.replaceAfter() == null || members.voterCount() > settings.voters());
   }
 
-  /** A member that has kept the leadership for so long may have it as if for the first time. */
+  /** Returns the maximum backoff. A member that keeps the leadership this long has its backoff reset. */
   public static Duration longestWait(AutopilotSettings settings) {
-    return waitOf(settings.preferAfter(), MOST_DOUBLINGS);
+    return waitOf(settings.preferAfter(), MAX_DOUBLINGS);
   }
 
   private static Duration waitOf(Duration preferAfter, int handedOver) {
-    return preferAfter.multipliedBy(1L << Math.min(handedOver, MOST_DOUBLINGS));
+    return preferAfter.multipliedBy(1L << Math.min(handedOver, MAX_DOUBLINGS));
   }
 
-  // --- who is gone
+  // --- lost members
 
   private static @Nullable Decision gone(
       AutopilotSettings settings,
@@ -167,7 +162,7 @@ public final class AutopilotRule {
     return after != null && nanos >= after.toNanos();
   }
 
-  /** The learner that has been steady for longest; a witness only in the place of another one. */
+  /** Returns the standby that has been stable for longest. A witness can replace only another witness. */
   private static @Nullable Member standby(
       AutopilotSettings settings, Configuration members, Member gone, Function<NodeId, Seen> seen) {
     return standbys(settings, members, seen)
@@ -176,7 +171,7 @@ public final class AutopilotRule {
         .orElse(null);
   }
 
-  /** The learners that may be made voters now. */
+  /** Returns the learners that may be promoted now. */
   static Stream<Member> standbys(
       AutopilotSettings settings, Configuration members, Function<NodeId, Seen> seen) {
     long leastNanos = Math.max(1, settings.promoteAfter().toNanos());
@@ -185,7 +180,7 @@ public final class AutopilotRule {
         .filter(learner -> seen.apply(learner.id()).steadyNanos() >= leastNanos);
   }
 
-  // --- who is preferred
+  // --- preferred leaders
 
   private static @Nullable Decision preferred(
       AutopilotSettings settings, NodeId self, Configuration members, Function<NodeId, Seen> seen) {
@@ -208,7 +203,7 @@ public final class AutopilotRule {
     return obstacles.isEmpty() ? null : new Leave(String.join("; ", obstacles));
   }
 
-  /** Why this member does not get the leadership; null if it does. */
+  /** Explains why the member cannot get the leadership yet, or returns null if it can. */
   private static @Nullable String whyNot(Duration after, Seen seen) {
     if (!seen.answers()) {
       return "does not answer";

@@ -11,19 +11,18 @@ public final class ClockDrift {
   private ClockDrift() {}
 
   /**
-   * How long one clock counts at least while another counts {@code nanos}: the one may be slow and
-   * the other fast, which gives the factor (1 - d) / (1 + d).
+   * Returns the minimum time that one clock measures while another measures {@code nanos}. The first may be slow and the second fast, which gives the factor (1 - d) / (1 + d).
    */
   public static long atLeastNanos(long nanos, double bound) {
     return (long) (nanos * (1 - bound) / (1 + bound));
   }
 
-  /** How long one clock counts at most while another counts {@code nanos}; rounded up. */
+  /** Returns the maximum time that one clock measures while another measures {@code nanos}, rounded up. */
   public static long atMostNanos(long nanos, double bound) {
     return (long) Math.ceil(nanos * (1 + bound) / (1 - bound));
   }
 
-  /** How long a clock that is as fast as it may be counts during {@code nanos} of true time. */
+  /** Returns the time that the fastest permitted clock measures during {@code nanos} of real time. */
   public static long onFastClockNanos(long nanos, double bound) {
     return nanos + (long) (nanos * bound);
   }

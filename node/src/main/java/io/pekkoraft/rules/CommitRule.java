@@ -5,15 +5,14 @@ import io.pekkoraft.state.NodeState;
 import java.util.function.ToLongFunction;
 import org.apache.pekko.annotation.InternalApi;
 
-/** How far a leader may commit (Raft 5.3, 5.4.2). */
+/** Decides how far a leader may advance the commit index (Raft 5.3, 5.4.2). */
 @InternalApi
 public final class CommitRule {
   private CommitRule() {}
 
   /**
-   * @param durableMatch per voter, up to where its log on disk matches the leader's; the leader's
-   *     own disk counts like any other
-   * @return the new commit index; the present one if nothing more may be committed
+   * @param durableMatch returns the last index of the leader's log that a voter has on disk. The leader's own disk counts like any other
+   * @return the new commit index, or the current one if it cannot advance
    */
   public static long decide(NodeState leader, ToLongFunction<NodeId> durableMatch) {
     long reached = leader.configuration().reachedByMajority(durableMatch);

@@ -4,23 +4,20 @@ import io.pekkoraft.log.GroupIdentity;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Decides which history a client uses when it meets several epochs of its group.
+ * Decides which epoch a client uses when it finds several epochs of its group. The client must never accept a confirmation from an epoch that it knows to be replaced.
  *
- * <p>The promise is that nobody gets a confirmation from a history that it knows to be replaced. A
- * recovery or restore makes an epoch that replaces its predecessors, and their members stop when
- * they hear of it, so whatever they still confirm is lost. A client therefore only ever moves
- * forward among the epochs of one formation. Two formations have no order: either may be the
- * leftover. So a client changes its formation only when that is the only way to be served, and the
- * journal never does, because its entities would begin again without their events.
+ * <p>A recovery or restore creates an epoch that replaces its predecessors. Their members stop when they learn of it, and any writes that they confirmed meanwhile are lost. So a client only moves forward among the epochs that descend from one <em>formation</em>, which is the creation of a group from scratch.
+ *
+ * <p>Formations are unordered, so either of two may be the obsolete one. A client switches formations only if its own has no leader. The journal never switches, because its entities would restart without their events.
  */
 @InternalApi
 public final class EpochRule {
-  /** What another epoch is to the own one. */
+  /** The relation of another epoch to the client's current one. */
   public enum Relation {
     SAME,
     SUCCESSOR,
     PREDECESSOR,
-    /** It descends from another formation. */
+    /** The other epoch descends from a different formation. */
     UNRELATED
   }
 
@@ -36,9 +33,9 @@ public final class EpochRule {
   }
 
   /**
-   * Whether a client uses the other epoch from now on.
+   * Returns whether the client uses the other epoch from now on.
    *
-   * @param keepsFormation true while the own epoch has a leader, and for a journal that has had one
+   * @param keepsFormation true while the current epoch has a leader, and for a journal once it has seen a leader
    */
   public static boolean follows(Relation other, boolean otherHasLeader, boolean keepsFormation) {
     return switch (other) {

@@ -8,13 +8,11 @@ public final class FencingTokens {
   private FencingTokens() {}
 
   /**
-   * The token of the next grant. It is greater than all that this state has given. It is also
-   * greater than those that the state has forgotten because the group was formed again or restored
-   * from older data, since the time of day has advanced meanwhile.
+   * Returns the token for the next grant, which is greater than all tokens that this state has issued. Because it is based on the time of day, it also exceeds tokens that were forgotten when the group was formed again or restored from older data.
    *
-   * @param lastToken the greatest token given so far
-   * @param index of the log entry that causes the grant
-   * @param proposedMicros the time of day in the command; 0 if it has none
+   * @param lastToken the greatest token issued so far
+   * @param index the index of the log entry that causes the grant
+   * @param proposedMicros the time of day in the command, or 0 if it has none
    */
   public static long next(long lastToken, long index, long proposedMicros) {
     return Math.max(lastToken + 1, Math.max(index, proposedMicros));

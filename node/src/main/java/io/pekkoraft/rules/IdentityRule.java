@@ -8,14 +8,13 @@ import io.pekkoraft.message.PeerMessage.AboutNamesakes;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Whether a message is from a member of this group, and is addressed to this node with its present
- * boot id. It is the first check of every message.
+ * Checks that a message comes from a member of this group, and is addressed to this node's current boot id. This is the first check on every message.
  */
 @InternalApi
 public final class IdentityRule {
   private IdentityRule() {}
 
-  /** What the header says. All but {@code ACCEPT} are dropped and counted. */
+  /** The result of the check. Unless it is {@code ACCEPT}, the message is dropped and counted. */
   public enum Verdict {
     ACCEPT,
     WRONG_CLUSTER,
@@ -23,25 +22,23 @@ public final class IdentityRule {
     WRONG_NODE,
     /** Addressed to another data directory of this node. */
     OTHER_INCARNATION,
-    /** Addressed to an earlier start of this node. */
+    /** Addressed to an earlier run of this node. */
     OTHER_LIFE,
     /** The sender's data directory is not the one that the configuration admitted. */
     SENDER_INCARNATION,
-    /** The sender has this node's own name: a copy of its data directory runs elsewhere. */
+    /** The sender has this node's own id, so a copy of its data directory runs elsewhere. */
     OWN_NAME,
-    /** Of somebody outside the configuration: only its requests for votes are judged. */
+    /** The sender is not in the configuration, and only members may send this message. */
     NOT_A_MEMBER,
-    /** Two processes have the sender's name: what either says may contradict the other. */
+    /** Two processes use the sender's id, so their messages may conflict. */
     TWO_PROCESSES
   }
 
   /**
-   * @param header of the message
-   * @param message an answer must name the boot id of the process that asked
-   * @param own header of a message of this node to itself: its names, incarnation and boot id
-   * @param introduced whether the sender is a member by a configuration that is not older than this
-   *     one: it is believed to lead and to ask, but its answers are not counted
-   * @param doubted whether two processes are known to have the sender's name
+   * @param message the message; a reply must carry the boot id of the process that sent the request
+   * @param own a header from this node to itself, with its group, id, incarnation and boot id
+   * @param introduced whether the sender claims membership in a configuration that is at least as new as this node's. Its requests are then accepted, but its replies are not counted
+   * @param doubted whether two processes are known to use the sender's id
    */
   public static Verdict decide(
       Header header,
@@ -65,9 +62,9 @@ public final class IdentityRule {
       return Verdict.OWN_NAME;
     }
     Member sender = configuration.member(header.from());
-    boolean saysWhoIsMember =
+    boolean isMembershipNotice =
         message instanceof PeerMessage.Introduction || message instanceof PeerMessage.Removed;
-    if (!saysWhoIsMember && !(introduced && !message.answers())) {
+    if (!isMembershipNotice && !(introduced && !message.answers())) {
       if (sender == null && message.isOfMembersOnly()) {
         return Verdict.NOT_A_MEMBER;
       }

@@ -3,24 +3,19 @@ package io.pekkoraft.rules;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * For how long a leader may act on its own after a majority acknowledged it (thesis 6.4.1), counted
- * from the send time of the acknowledged message. Within it no other leader can have committed
- * anything, if all clocks run within the drift bound.
+ * Calculates the leader's lease (thesis 6.4.1). The lease starts at the send time of a message that a majority has acknowledged. While it lasts, no other leader can have committed anything, provided that all clocks stay within the drift bound.
  */
 @InternalApi
 public final class LeaderLease {
   private LeaderLease() {}
 
-  /** H (1 - d) / (1 + d): the voter's clock may be fast and the leader's slow. */
+  /** Returns the stickiness period, shortened because the voter's clock may be fast and the leader's slow. */
   public static long durationNanos(long stickyNanos, double driftBound) {
     return ClockDrift.atLeastNanos(stickyNanos, driftBound);
   }
 
   /**
-   * What an acknowledgement proves for a leader that counts on all voters being sticky for its own
-   * election timeout: of a voter that promises less it counts as sent earlier, by the difference.
-   *
-   * @return when that was sent, so to speak, which the voter acknowledged
+   * Returns the start of the lease that an acknowledgement proves. That is normally the send time of the acknowledged message. The lease's length assumes stickiness for the leader's election timeout, so if the voter promises less, the start is moved back by the difference.
    */
   public static long provenNanos(
       long sentNanos, long promisedNanos, long electionTimeoutNanos, double driftBound) {

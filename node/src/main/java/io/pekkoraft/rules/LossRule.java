@@ -11,10 +11,7 @@ import io.pekkoraft.message.PeerMessage.VoteReply;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Whether a disk is older than what its member has promised, as with an old copy of the data
- * directory. Disk and promise are each described by a term and an index. Within one term only its
- * leader changes a member's log, and it never removes what the member has acknowledged; the leader
- * of a later term may have done so.
+ * Decides whether a member's disk is behind its earlier acknowledgements, as with an old copy of the data directory. Both are described by a term and an index, and the term is compared first. That is because a leader never removes entries that the member has acknowledged to it, but the leader of a later term may do so.
  */
 @InternalApi
 public final class LossRule {
@@ -23,9 +20,7 @@ public final class LossRule {
   private LossRule() {}
 
   /**
-   * What the sender has on disk, at least, when it says this: the term in which it votes,
-   * acknowledges or leads, and how long its log is. {@link LogPosition#ZERO} if it says nothing of
-   * that.
+   * Returns the term and the last index that this message proves its sender to have on disk, or {@link LogPosition#ZERO} if it proves nothing.
    */
   public static LogPosition promisedBy(PeerMessage message) {
     long term = message.term();
@@ -49,24 +44,21 @@ public final class LossRule {
   }
 
   /**
-   * The number of the start that follows one. On copies of one disk two starts follow the same: the
-   * lower bits tell them apart.
-   *
-   * @param bootId of the start
+   * Returns the next start number. The high bits count the member's starts. The low bits come from the boot id, so that two copies of one disk get different numbers.
    */
   public static long nextStart(long before, long bootId) {
     return (((before >>> BOOT_ID_BITS) + 1) << BOOT_ID_BITS)
         | (bootId & ((1L << BOOT_ID_BITS) - 1));
   }
 
-  /** Of two starts that follow the same one, as of two processes of one name, neither is later. */
+  /** Compares only the counts, so two starts from copies of one disk are unordered. */
   public static boolean isLater(long start, long other) {
     return (start >>> BOOT_ID_BITS) > (other >>> BOOT_ID_BITS);
   }
 
   /**
-   * @param disk term and end of the log as a start found them
-   * @param promised by an earlier start
+   * @param disk the term and the last index that were found on disk at startup
+   * @param promised the position that an earlier run has acknowledged
    */
   public static boolean isOlder(LogPosition disk, LogPosition promised) {
     return promised.compareTo(disk) > 0;

@@ -12,12 +12,9 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a leader does next on the way from some members to others (Raft 6; thesis 4.2, 4.3): first
- * it admits newcomers as learners; once they have caught up, the joint configuration follows, then
- * the one that is wanted. Each step waits until the one before is committed.
+ * Decides the next step of a membership change (Raft 6; thesis 4.2, 4.3). The leader first adds new members as learners. Once they have caught up, it appends the joint configuration, and then the final one. Each step waits until the previous one is committed.
  *
- * <p>A newcomer may have the name of a member whose data directory was lost. That member is removed
- * first, like any other, unless it still runs.
+ * <p>A new member may have the id of a member that has lost its data directory. The old member is then removed first. If it is still running, the change is refused.
  *
  * <p>A repeated request for the same change continues at the step that was reached.
  */
@@ -25,34 +22,31 @@ import org.jspecify.annotations.Nullable;
 public final class MembershipRule {
   private MembershipRule() {}
 
-  /** Whether a member still runs that a newcomer of the same name is to replace. */
+  /** The status of a member that is to be replaced by a new member with the same id. */
   public enum ReplacedMember {
-    /** It has answered since the newcomer came. */
+    /** The member has replied since its replacement was requested. */
     RUNS,
-    /** It has been silent for longer than a running member would be. */
+    /** The member has been silent for too long to be running. */
     GONE,
     NOT_KNOWN_YET
   }
 
-  /** The verdict. */
   public sealed interface Verdict {}
 
-  /** The next step: an entry with this configuration. */
+  /** The next step is to append this configuration. */
   public record Append(Configuration next) implements Verdict {}
 
-  /** The members are those that are wanted, and that is committed. */
+  /** The wanted configuration is committed. */
   public record Changed() implements Verdict {}
 
-  /** Not yet; when the time is over, this is why not. */
+  /** The change must wait. If it times out, it is refused for this reason. */
   public record Wait(Refusal why, String explanation) implements Verdict {}
 
-  /** Nothing more is done for this request. */
+  /** The change is refused. */
   public record Refuse(Refusal why, String explanation) implements Verdict {}
 
   /**
-   * What any leader does, whether somebody asks or not: a committed joint configuration is left.
-   *
-   * @return null if there is nothing to do
+   * Returns the final configuration to append after a committed joint one, or null if none is due. Any leader takes this step, even without a request.
    */
   public static @Nullable Configuration unfinished(NodeState leader) {
     Configuration present = leader.configuration();
@@ -60,18 +54,14 @@ public final class MembershipRule {
   }
 
   /**
-   * Nothing may follow an uncommitted configuration, and none at all before an entry of the
-   * leader's own term is committed: else two changes could overlap whose majorities do not (Ongaro,
-   * "bug in single-server membership changes", 2015).
+   * A configuration may be appended only when the previous one and an entry of the leader's term are committed. Otherwise two concurrent changes could have disjoint majorities (Ongaro, "bug in single-server membership changes", 2015).
    */
   private static boolean isSettled(NodeState leader) {
     return leader.isConfigurationCommitted() && leader.committed().term() == leader.term();
   }
 
   /**
-   * Whether the log has a step of this change that takes effect even if nobody asks again: the last
-   * one, the joint one before it, or the removal of a voter that is to be replaced. Such a change
-   * cannot be refused any more.
+   * Returns whether the change can no longer be refused, because the log has a step that takes effect without a further request. Such steps are the joint configuration, the final one, and the removal of a voter that is being replaced.
    */
   public static boolean isBegun(
       Configuration present, Configuration expected, Configuration wanted) {
@@ -83,10 +73,10 @@ public final class MembershipRule {
   }
 
   /**
-   * @param expected the members from which the change is to start
-   * @param caughtUp whether this member answers, and its log is as good as complete
-   * @param answers whether this member answers, and stores the entries that it is sent
-   * @param replacedMember asked about a member that is to be replaced by another one of its name
+   * @param expected the configuration from which the change must start
+   * @param caughtUp tests whether a member is responsive and has nearly the whole log
+   * @param answers tests whether a member is responsive and stores the entries that it receives
+   * @param replacedMember returns the status of a member that is to be replaced under the same id
    */
   public static Verdict decide(
       NodeState leader,

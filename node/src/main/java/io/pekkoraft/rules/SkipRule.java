@@ -14,20 +14,18 @@ import java.util.stream.Collectors;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
-/** Whether a leader appends an entry that has a command skipped on all members. */
+/** Decides whether a leader may append a skip entry, which cancels an earlier command on all members. */
 @InternalApi
 public final class SkipRule {
   private SkipRule() {}
 
   /**
-   * Only what every member can find in its log may be named, once, and only while a majority, the
-   * leader included, can leave it out by itself: the others take the state of one of these.
+   * Explains why the command cannot be skipped, or returns null if it can. The command must be committed, still in the log, and not skipped already. A majority that includes the leader must be able to roll it back locally. The other members then fetch a snapshot.
    *
-   * @param withoutIt whether this voter, as far as is known, has a state from before the command
-   * @return why not, for people; null if it may
+   * @param canRollBack tests whether a voter is known to have a state from before the command
    */
   public static @Nullable String obstacle(
-      NodeState leader, NodeId self, SkippedEntry skip, Predicate<NodeId> withoutIt) {
+      NodeState leader, NodeId self, SkippedEntry skip, Predicate<NodeId> canRollBack) {
     RaftLog log = leader.log();
     long index = skip.index();
     if (index > leader.commitIndex()) {
@@ -58,36 +56,36 @@ public final class SkipRule {
         return "entry %d is skipped already, by entry %d".formatted(index, earlier.index());
       }
     }
-    if (withoutIt.test(self)) {
-      return withoutMajority(leader, index, withoutIt);
+    if (canRollBack.test(self)) {
+      return withoutMajority(leader, index, canRollBack);
     }
     String holder =
         leader.snapshotIndex() < index
             ? "the state machine's store here may hold"
             : "the newest snapshot here holds";
-    return "%s entry %d; %s".formatted(holder, index, whoCould(leader, withoutIt));
+    return "%s entry %d; %s".formatted(holder, index, suggestLeader(leader, canRollBack));
   }
 
   private static @Nullable String withoutMajority(
-      NodeState leader, long index, Predicate<NodeId> withoutIt) {
-    return leader.configuration().isMajority(withoutIt)
+      NodeState leader, long index, Predicate<NodeId> canRollBack) {
+    return leader.configuration().isMajority(canRollBack)
         ? null
         : "as far as is known now, only %s could leave out entry %d without help: no majority"
-            .formatted(names(voters(leader, withoutIt)), index);
+            .formatted(names(voters(leader, canRollBack)), index);
   }
 
-  private static String whoCould(NodeState leader, Predicate<NodeId> withoutIt) {
-    List<NodeId> able = voters(leader, withoutIt);
+  private static String suggestLeader(NodeState leader, Predicate<NodeId> canRollBack) {
+    List<NodeId> able = voters(leader, canRollBack);
     return able.isEmpty()
         ? "nor has another member a state from before it"
         : "hand the leadership to %s, and ask there".formatted(names(able));
   }
 
-  private static List<NodeId> voters(NodeState leader, Predicate<NodeId> withoutIt) {
+  private static List<NodeId> voters(NodeState leader, Predicate<NodeId> canRollBack) {
     return leader.configuration().members().stream()
         .map(Member::id)
         .filter(leader.configuration()::isVoter)
-        .filter(id -> withoutIt.test(id) && !leader.configuration().isWitness(id))
+        .filter(id -> canRollBack.test(id) && !leader.configuration().isWitness(id))
         .toList();
   }
 

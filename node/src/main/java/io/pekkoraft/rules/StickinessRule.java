@@ -5,24 +5,20 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leader stickiness (thesis 4.2.3 and 6.4.1): after each message of a leader, a node grants no vote
- * or pre-vote, its own included, for at least an election timeout. The same holds after a start,
- * because a restarted node has forgotten which leader it heard. Leases rest on this rule.
+ * Leader stickiness (thesis 4.2.3 and 6.4.1): after each message from a leader, a member grants no vote or pre-vote for at least an election timeout, not even to itself. The same applies after a restart, because the member no longer knows its last leader. Leases depend on this rule.
  *
- * <p>A change of term does not end the wait. The leader that was heard last may get a vote, unless
- * the node is still bound to an earlier leader.
+ * <p>A change of term does not end the wait. The most recent leader may itself get a vote, unless a promise to an earlier leader still applies.
  */
 @InternalApi
 public final class StickinessRule {
   private StickinessRule() {}
 
   /**
-   * @param asker who wants the vote
-   * @param heardLeader the leader heard last, or null
-   * @param untilNanos the end of what was promised to that leader
-   * @param othersUntilNanos the end of what was promised to leaders before it, in this run or an
-   *     earlier one
-   * @param nowNanos the same clock, read just now
+   * @param asker the candidate
+   * @param heardLeader the most recent leader, or null
+   * @param untilNanos when the promise to that leader expires
+   * @param othersUntilNanos when the promises to earlier leaders expire, including those from before a restart
+   * @param nowNanos a fresh reading of the same clock
    */
   public static boolean permits(
       NodeId asker,
@@ -35,15 +31,13 @@ public final class StickinessRule {
   }
 
   /**
-   * Whether a live leadership transfer lifts the rule (thesis 3.10, 4.2.3): the newest message
-   * accepted of the leader names the same transfer, and the candidate stands in the very next term.
-   * It never lifts what a restarted node owes to a leader whom it forgot.
+   * Returns whether a leadership transfer overrides the rule (thesis 3.10, 4.2.3). The leader's latest message must carry the same transfer id, and the candidate must stand in the very next term. Without the id, a late {@code TimeoutNow} could elect a new leader during the old one's lease. Promises from before a restart are never overridden.
    *
-   * @param transferId named by the candidate; 0: none
-   * @param heardTransferId named by the newest message of the leader heard last; 0: none
+   * @param transferId the id in the vote request, or 0 for none
+   * @param heardTransferId the id in the most recent leader's latest message, or 0 for none
    * @param heardTerm that leader's term
-   * @param earlierRunsUntilNanos the end of what earlier runs may have promised
-   * @param nowNanos the same clock, read just now
+   * @param earlierRunsUntilNanos when the promises from before the restart expire
+   * @param nowNanos a fresh reading of the same clock
    */
   public static boolean isLifted(
       long transferId,

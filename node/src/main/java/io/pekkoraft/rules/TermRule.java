@@ -7,31 +7,28 @@ import io.pekkoraft.message.PeerMessage.PreVoteRequest;
 import io.pekkoraft.message.WakeUp;
 import org.apache.pekko.annotation.InternalApi;
 
-/** Compares a message's term with the node's, once, before anything else (Raft 5.1). */
+/** Compares a message's term with the member's own, before the message is handled (Raft 5.1). */
 @InternalApi
 public final class TermRule {
   /**
-   * No honest member gets here: a term at or above it would block the group for ever if it were
-   * taken.
+   * No correct member reaches this term. Adopting such a term would block the group permanently.
    */
   public static final long LIMIT = 1L << 62;
 
   private TermRule() {}
 
-  /** What the term of a message means for its receiver. */
   public enum Verdict {
-    /** Same term: its handler may rely on it. */
+    /** The terms are equal, which the handler may rely on. */
     CURRENT,
-    /** A newer term: take it, as a follower, then handle the message. */
+    /** The member adopts the newer term as a follower, and then handles the message. */
     NEWER,
-    /** The sender is behind: answer with the own term, or drop an old answer. */
+    /** The message is stale. A request is answered with the current term, and a reply is dropped. */
     OLDER,
     /**
-     * Carries no term to compare: pre-votes ask about a term that is not there yet, client traffic
-     * has none.
+     * The term is not compared. For example, a pre-vote carries a future term, and forwarded requests are handled in any term.
      */
     UNRELATED,
-    /** Beyond {@link #LIMIT}: dropped with an alarm. */
+    /** The term is at or above {@link #LIMIT}. The message is dropped with an alarm. */
     ABSURD
   }
 
@@ -46,14 +43,13 @@ public final class TermRule {
     return order == 0 ? Verdict.CURRENT : order > 0 ? Verdict.NEWER : Verdict.OLDER;
   }
 
-  /** What is said of a term beyond {@link #LIMIT}. */
+  /** Returns the text of the alarm for a term at or above {@link #LIMIT}. */
   public static String absurd(PeerMessage message, NodeId sender) {
     return "term " + message.term() + " of " + sender + " is beyond any that can be honest";
   }
 
   /**
-   * A pre-vote and its grant never change a term (thesis 9.6); a refusal carries the refuser's real
-   * one.
+   * A pre-vote request and its grant never change a term (thesis 9.6). A refusal can, because it carries the sender's real term.
    */
   private static boolean isUnrelated(PeerMessage message) {
     return message instanceof PreVoteRequest

@@ -6,12 +6,12 @@ import io.pekkoraft.message.VoteVerdict;
 import io.pekkoraft.state.NodeState;
 import org.apache.pekko.annotation.InternalApi;
 
-/** Who gets a vote; asked for votes and pre-votes alike (Raft 5.2, 5.4.1; thesis 9.6). */
+/** Decides whether to grant a vote or a pre-vote (Raft 5.2, 5.4.1; thesis 9.6). */
 @InternalApi
 public final class VoteRule {
   private VoteRule() {}
 
-  /** A vote in the node's own term, which the request carries. */
+  /** Decides on a vote request for the member's current term. */
   public static VoteVerdict decide(NodeState state, NodeId candidate, LogPosition candidateLast) {
     NodeId votedFor = state.votedFor();
     if (votedFor != null && !votedFor.equals(candidate)) {
@@ -21,22 +21,20 @@ public final class VoteRule {
   }
 
   /**
-   * A pre-vote for a term that is not yet there: would the vote be given? Nobody can have it yet.
+   * Decides on a pre-vote. It must be for a future term, in which no vote can have been cast yet.
    */
   public static VoteVerdict decidePreVote(
       NodeState state, long askedTerm, LogPosition candidateLast) {
     return askedTerm <= state.term() ? VoteVerdict.OLD_TERM : decideByLog(state, candidateLast);
   }
 
-  /** Whether a node may vote for itself: not if it knows that it lacks what is committed. */
+  /** Returns whether a member may vote for itself. It may not if it knows that it lacks committed entries. */
   public static boolean permitsOwn(NodeState state) {
     return decideByLog(state, state.log().last()).granted();
   }
 
   /**
-   * Raft 5.4.1: the voter's log must not be more up to date than the candidate's. Nor may the
-   * candidate lack what the voter knows to be committed, though the voter lacks it too: who would
-   * win all the same would win by the vote of a member that has lost a part of its log.
+   * The candidate's log must be at least as up to date as the voter's (Raft 5.4.1). It must also reach any entry that the voter knows to be committed, even if the voter lacks that entry. A candidate without it could win only with the vote of a member that has lost data.
    */
   private static VoteVerdict decideByLog(NodeState state, LogPosition candidateLast) {
     return candidateLast.compareTo(state.log().last()) >= 0

@@ -29,9 +29,9 @@ public final class VoterCountRule {
 
   /**
    * @param self the leader, which is never demoted
-   * @param seen asked only about other members
-   * @param unchangedNanos for how long this leader has seen the present number of voters
-   * @return null if nothing needs to be done, or no member is fit for it
+   * @param seen returns the observations of a member; never called for the leader
+   * @param unchangedNanos how long this leader has seen the current number of voters
+   * @return null if nothing needs to be done, or no member is eligible
    */
   public static @Nullable Decision decide(
       AutopilotSettings settings,
@@ -69,9 +69,7 @@ public final class VoterCountRule {
   }
 
   /**
-   * The standby that has been steady for longest. A witness leaves the place to a full member even
-   * if that is not ready: it may be the voter whose place it is, on its way back from a lost disk.
-   * It does not wait for one that has been silent for {@code after}.
+   * Returns the standby that has been stable for longest. A witness is not promoted while a full standby exists, even one that is not ready, because that may be a voter that is rejoining after a lost disk. A full standby is ignored once it has been silent for {@code after}.
    */
   private static Optional<Member> toPromote(
       AutopilotSettings settings,
@@ -88,7 +86,7 @@ public final class VoterCountRule {
         .max(Comparator.comparingLong(standby -> seen.apply(standby.id()).steadyNanos()));
   }
 
-  /** The voter that the group misses least: a silent one, a witness, or the least steady one. */
+  /** Returns the least valuable voter: a silent one, or else a witness, or else the least stable one. */
   private static Optional<Member> toDemote(
       AutopilotSettings settings, NodeId self, Configuration members, Function<NodeId, Seen> seen) {
     return members.members().stream()

@@ -8,9 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The configurations of a log, as the fold of it. The newest is in force from when its entry is
- * appended, committed or not (Raft 6); when that is cut off, the one before is again. Below the
- * newest snapshot none is kept: a snapshot has the one at its index.
+ * The configurations in a log. A configuration takes effect when its entry is appended, even before it is committed (Raft 6). If the entry is truncated, the previous configuration applies again. Configurations that were superseded before the newest snapshot are dropped.
  */
 final class Configurations {
   private record At(LogPosition position, Configuration configuration) {
@@ -23,7 +21,7 @@ final class Configurations {
   private final List<At> known = new ArrayList<>();
 
   /**
-   * @param first in force before any entry
+   * @param first the configuration with which the group was formed
    */
   Configurations(Configuration first) {
     known.add(new At(LogPosition.ZERO, first));
@@ -33,7 +31,7 @@ final class Configurations {
     return last().configuration();
   }
 
-  /** The entry that put the newest one in force; 0: the group was formed with it. */
+  /** Returns the position of the newest configuration, or {@code ZERO} for the initial one. */
   LogPosition newestPosition() {
     return last().position();
   }
@@ -42,14 +40,14 @@ final class Configurations {
     return known.get(known.size() - 1);
   }
 
-  /** Those that came into force since the one there did, in their order, and the newest anyway. */
+  /** Returns the configurations after the given position, in order. The result always includes the newest. */
   List<Configuration> since(LogPosition earlier) {
     List<Configuration> newer =
         known.stream().filter(one -> one.index() > earlier.index()).map(At::configuration).toList();
     return newer.isEmpty() ? List.of(newest()) : newer;
   }
 
-  /** The one in force when the log ended at this index, which is not below the newest snapshot. */
+  /** Returns the configuration in effect at this index, which must not precede the newest snapshot. */
   Configuration at(long index) {
     int i = known.size() - 1;
     while (i > 0 && known.get(i).index() > index) {
@@ -74,9 +72,7 @@ final class Configurations {
   }
 
   /**
-   * A snapshot took the place of the log: what it says is so. Where in the log that began, it does
-   * not say, unless the group still has the members that it was formed with. An entry here that
-   * says the same may have been another one, which is cut off.
+   * Adopts the configuration of a snapshot that replaces the log. The position of its entry is unknown, so the snapshot's position is used, except for the initial configuration. An equal entry in the old log proves nothing, because it may never have been committed.
    */
   void installed(LogPosition last, Configuration configuration) {
     At newest = last();
@@ -85,7 +81,7 @@ final class Configurations {
     known.add(new At(founding ? LogPosition.ZERO : last, configuration));
   }
 
-  /** Those before the one that is in force at this index are not asked for any more. */
+  /** Drops the configurations that were superseded at or before this index. */
   void compactedTo(long index) {
     while (known.size() > 1 && known.get(1).index() <= index) {
       known.remove(0);

@@ -5,13 +5,12 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of as many successive indexes as it has places. Small ones can be packed into three
- * arrays, which the garbage collector moves and looks at more cheaply than two objects an entry.
+ * A fixed number of consecutive log entries. Small entries can be packed into three arrays, which cost the garbage collector less than two objects per entry.
  */
 final class LogPage {
   static final int PLACES = 256;
 
-  /** An entry with a larger payload on the average costs less as it is than a copy. */
+  /** The largest average payload for which packing is worth the copy. */
   private static final int SMALL_BYTES = 512;
 
   private @Nullable LogEntry[] entries = new LogEntry[PLACES];
@@ -21,20 +20,20 @@ final class LogPage {
     private final long firstIndex;
     private final long term;
 
-    /** Whether they are those of a witness. */
+    /** True for a witness's entries, which have no payloads. */
     private final boolean lackPayloads;
 
-    /** Null once they are unloaded. */
+    /** The concatenated payloads, or null once they are unloaded. */
     private byte @Nullable [] payloads;
 
-    /** Where in the payloads each one ends. */
+    /** The end offset of each payload. */
     private final int[] ends = new int[PLACES];
 
-    /** The chain hash before the first entry, then that of each. */
+    /** The chain hash before the first entry, followed by the hash of each entry. */
     private final long[] hashes = new long[PLACES + 1];
 
     /**
-     * @param entries commands of one term, one for each place; all with their payloads, or none
+     * @param entries a full page of commands from one term, of which all or none have payloads
      */
     Packed(@Nullable LogEntry[] entries, int payloadBytes) {
       payloads = new byte[payloadBytes];
@@ -83,7 +82,7 @@ final class LogPage {
     }
   }
 
-  /** Built again on each call once they are packed. */
+  /** Returns an entry. A packed page creates a new object on each call. */
   LogEntry entry(int place) {
     return packed == null ? present(entries[place]) : packed.entry(place);
   }
@@ -110,9 +109,9 @@ final class LogPage {
   }
 
   /**
-   * The heap that a part of the entries costs.
+   * Returns the heap usage of a range of entries.
    *
-   * @param to the place after the last one
+   * @param to the exclusive end of the range
    */
   long heapBytes(int from, int to) {
     long payloads = 0;
@@ -130,7 +129,7 @@ final class LogPage {
     entries[place] = entry;
   }
 
-  /** To be called in the order of the places: packed entries are unloaded with the last one. */
+  /** Must be called in ascending order, because a packed page frees all payloads with its last entry. */
   void unload(int place) {
     if (packed == null) {
       entries[place] = present(entries[place]).unloaded();
@@ -139,7 +138,7 @@ final class LogPage {
     }
   }
 
-  /** Keeps the entries before this place. */
+  /** Removes the entries from this position on. */
   void truncate(int place) {
     if (packed != null) {
       Packed old = packed;
@@ -152,7 +151,7 @@ final class LogPage {
     Arrays.fill(entries, place, PLACES, null);
   }
 
-  /** Keeps the entries from this place on; of packed ones, all are kept. */
+  /** Removes the entries before this position. Does nothing if the page is packed. */
   void drop(int place) {
     if (packed == null) {
       Arrays.fill(entries, 0, place, null);

@@ -12,23 +12,21 @@ import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Reads from a journal the events that lead to where the node stopped: at most one term, one vote,
- * one snapshot and the entries that are left, whatever was truncated or replaced on the way there.
+ * Rebuilds a member's state from its stored batches. Only their net result is applied: the last term and vote, the newest snapshot, and the entries that were not truncated or replaced.
  */
 @InternalApi
 public final class LogRecovery {
   private LogRecovery() {}
 
   /**
-   * @return the state that all batches of {@code recovered} led to
-   * @throws IllegalStateException if snapshot and entries do not join, or the chain hash is broken:
-   *     the log is damaged
+   * @return the state after all batches of {@code recovered}
+   * @throws IllegalStateException if the log has a gap, or its hash chain is broken
    */
   public static NodeState recover(RecoveredLog recovered) {
     NodeState state = new NodeState(recovered.founded().configuration());
     List<LogBatch> batches = recovered.batches();
     if (!batches.isEmpty()) {
-      restate(state, batches.get(batches.size() - 1).hardState());
+      restoreHardState(state, batches.get(batches.size() - 1).hardState());
     }
     SnapshotDescriptor snapshot = recovered.newestSnapshot();
     if (snapshot != null) {
@@ -41,7 +39,7 @@ public final class LogRecovery {
     return state;
   }
 
-  private static void restate(NodeState state, HardState hardState) {
+  private static void restoreHardState(NodeState state, HardState hardState) {
     if (hardState.term() > 0) {
       state.apply(new RaftEvent.TermAdvanced(hardState.term()));
     }
@@ -60,7 +58,7 @@ public final class LogRecovery {
     }
   }
 
-  /** That an entry's hash is that of its content was seen to when it was read. */
+  /** Checks that the entries continue the log. Each entry's own hash was verified when it was read. */
   private static void check(RaftLog log, List<LogEntry> entries) {
     long index = log.lastIndex();
     long hash = log.lastHash();

@@ -7,26 +7,25 @@ import io.pekkoraft.log.SnapshotDescriptor;
 import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 
-/** A fact about a node; {@link NodeState#apply} is the only way to change its state. */
+/** A change to a member's persistent state, which is applied by {@link NodeState#apply}. */
 @InternalApi
 public sealed interface RaftEvent {
 
-  /** A newer term was seen or begun; nobody has this node's vote in it yet. */
+  /** The member has moved to a newer term, in which it has not voted yet. */
   record TermAdvanced(long term) implements RaftEvent {}
 
-  /** The vote of this term was given. */
+  /** The member has voted in this term. */
   record VoteCast(long term, NodeId candidate) implements RaftEvent {}
 
   /**
-   * For so long, at the longest, this member may have promised to vote for nobody else after it
-   * heard a leader.
+   * Sets the longest period of leader stickiness that the member may have promised.
    */
   record StickinessPromised(long nanos) implements RaftEvent {}
 
-  /** This member has learnt that it lost what it had acknowledged. */
+  /** The member has learned that it has lost data which it had acknowledged. */
   record ReadmissionNeeded() implements RaftEvent {}
 
-  /** A member, this one or another, has restarted. */
+  /** This member or a peer has restarted, with a new start number. */
   record StartKnown(MemberStart start) implements RaftEvent {}
 
   /** Entries were appended at the end of the log. */
@@ -36,11 +35,10 @@ public sealed interface RaftEvent {
   record LogTruncated(long fromIndex) implements RaftEvent {}
 
   /**
-   * A leader's snapshot took the place of the whole log (Raft 7). A log that holds the snapshot's
-   * last entry needs no installing: it has all that the snapshot covers.
+   * A received snapshot has replaced the whole log (Raft 7). This happens only if the log lacks the snapshot's last entry.
    */
   record SnapshotInstalled(SnapshotDescriptor snapshot) implements RaftEvent {}
 
-  /** The own state machine wrote a snapshot; entries before {@code firstIndex} were dropped. */
+  /** The local state machine wrote a snapshot, and the entries before {@code firstIndex} were dropped. */
   record LogCompacted(SnapshotDescriptor snapshot, long firstIndex) implements RaftEvent {}
 }

@@ -13,16 +13,16 @@ import java.util.List;
  * The part of the log that is retained in memory, which is the entries after {@link #base()}. It
  * consists of pages, so that both ends can move without copying, and old pages are packed. The
  * oldest entries may be {@linkplain LogEntry#unloaded unloaded}, which means that their commands
- * are only in the journal.
+ * are only on disk.
  *
  * <p>The class is not thread-safe. Only {@link NodeState} changes it.
  */
 @StableApi
 public final class RaftLog {
-  /** So many of the newest pages stay as they are: their entries are still written and applied. */
+  /** The number of recent pages that stay unpacked, because their entries are still being written and applied. */
   private static final int LOOSE_PAGES = 8;
 
-  /** The first one holds the first retained entry; empty if none is retained. */
+  /** The pages, starting with that of the first retained entry. Empty if no entry is retained. */
   private final List<LogPage> pages = new ArrayList<>();
 
   private long lastIndex;
@@ -30,7 +30,7 @@ public final class RaftLog {
   private long unloadedIndex;
   private long unloadedBytes;
 
-  /** The retained entries of the kind {@code SKIP}: mostly none. */
+  /** The retained {@code SKIP} entries. Usually there are none. */
   private final List<LogEntry> skips = new ArrayList<>();
 
   private LogPosition base = LogPosition.ZERO;
@@ -70,7 +70,7 @@ public final class RaftLog {
     return unloadedIndex;
   }
 
-  /** Returns the size of the retained commands that are only in the journal. */
+  /** Returns the size of the retained commands that are only on disk. */
   public long unloadedBytes() {
     return unloadedBytes;
   }
@@ -232,7 +232,7 @@ public final class RaftLog {
     }
   }
 
-  /** Unloads entries up to an index, while the others take more heap than {@code keptBytes}. */
+  /** Unloads the oldest entries up to {@code through}, until the rest fit into {@code keptBytes}. */
   void unload(long through, long keptBytes) {
     while (unloadedIndex < through
         && retainedBytes - heapBytes(base.index(), unloadedIndex) > keptBytes) {
@@ -265,8 +265,7 @@ public final class RaftLog {
   }
 
   /**
-   * Drops the entries up to {@code index}, which becomes the base. They may be a hundred thousand,
-   * so each costs little here.
+   * Drops the entries up to {@code index}, which becomes the base. There may be a hundred thousand, so the work per entry must be small.
    */
   void dropTo(long index) {
     if (index < firstIndex() || lastIndex < firstIndex()) {
@@ -286,7 +285,7 @@ public final class RaftLog {
     skips.removeIf(skip -> skip.index() <= newBase);
   }
 
-  /** Empties the log; it goes on after {@code position}. */
+  /** Empties the log, which then continues after {@code position}. */
   void restartAt(LogPosition position, long hash) {
     pages.clear();
     lastIndex = position.index();

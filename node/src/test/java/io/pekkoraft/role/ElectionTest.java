@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Raft 5.2, thesis 6.2 and 9.6. */
+/** Tests elections, the pre-vote and the leader's quorum check (Raft 5.2, thesis 6.2 and 9.6). */
 class ElectionTest {
   private static final LogPosition AHEAD = new LogPosition(99, 99);
 
@@ -47,7 +47,7 @@ class ElectionTest {
     return node;
   }
 
-  // --- among many groups
+  // --- elections in a process with many groups
 
   @Test
   void late_answers_count_while_a_member_waits_for_its_next_turn() {
@@ -65,7 +65,7 @@ class ElectionTest {
 
   @ParameterizedTest
   @CsvSource({"0, 99, PRE_CANDIDATE", "0, 0, CANDIDATE", "c, 99, CANDIDATE"})
-  void a_member_gives_way_only_to_a_rival_with_an_earlier_name_that_it_would_elect(
+  void a_member_yields_only_to_a_rival_with_a_smaller_id_and_an_up_to_date_log(
       String rival, long rivalsLog, Role expected) {
     RoleUnderTest node =
         RoleUnderTest.recovered(
@@ -80,7 +80,7 @@ class ElectionTest {
     assertThat(node.kind()).isEqualTo(expected);
   }
 
-  /** The rival may hear no answers, or reach no majority, and then it never stops asking. */
+  /** A rival that gets no replies, or reaches no majority, would keep asking for ever. */
   @Test
   void a_member_does_not_give_way_again_to_a_rival_that_has_not_won() {
     RoleUnderTest node =
@@ -98,7 +98,7 @@ class ElectionTest {
     assertThat(node.kind()).isEqualTo(Role.CANDIDATE);
   }
 
-  // --- waiting
+  // --- the election timeout
 
   @Test
   void a_follower_that_hears_its_leader_does_not_campaign() {
@@ -112,7 +112,7 @@ class ElectionTest {
   }
 
   @Test
-  void granting_a_pre_vote_does_not_put_off_the_own_campaign() {
+  void granting_a_pre_vote_does_not_reset_the_election_timer() {
     RoleUnderTest node = RoleUnderTest.follower(5, terms(1));
     for (int i = 0; i < 8; i++) {
       node.elapse(250);
@@ -123,7 +123,7 @@ class ElectionTest {
   }
 
   @Test
-  void a_leader_that_closed_its_connection_is_waited_for_no_longer_than_leader_stickiness() {
+  void a_closed_connection_to_the_leader_shortens_the_timeout_to_leader_stickiness() {
     RoleUnderTest node = follower(C);
     node.deliver(new ConnectionClosed(C));
     node.elapse(1_049);
@@ -135,7 +135,7 @@ class ElectionTest {
   }
 
   @Test
-  void a_leader_that_speaks_on_another_connection_is_followed_on() {
+  void a_follower_keeps_a_leader_that_reconnects() {
     RoleUnderTest node = follower(C);
     node.deliver(new ConnectionClosed(C));
     node.elapse(900);
@@ -146,7 +146,7 @@ class ElectionTest {
   }
 
   @Test
-  void a_connection_of_another_follower_says_nothing() {
+  void a_closed_connection_to_another_follower_does_not_change_the_timeout() {
     RoleUnderTest node = follower(C);
     node.fire(Timeout.ELECTION);
     Long until = node.ports.timers.get(Timeout.ELECTION);
@@ -155,7 +155,7 @@ class ElectionTest {
   }
 
   @Test
-  void who_has_read_its_journal_for_long_waits_for_the_rest_of_the_timeout() {
+  void a_long_recovery_shortens_the_first_election_timeout() {
     RoleUnderTest node = new RoleUnderTest(RoleUnderTest.SETTINGS, 0, "a", "b", "c");
     node.elapse(5_000);
     RoleUnderTest.recovered(node, 5, terms(1));
@@ -231,9 +231,9 @@ class ElectionTest {
   }
 
   @Test
-  void leader_stickiness_binds_the_own_vote_too() {
+  void leader_stickiness_also_keeps_a_member_from_voting_for_itself() {
     RoleUnderTest node = RoleUnderTest.follower(5, terms(1));
-    node.elapse(500); // a hint might start a round early; this run is not old enough
+    node.elapse(500); // still within the leader stickiness that follows a start
     node.runtime.contact().heard(B, 5, node.ports.now, 1, 0, 0);
     PreCandidate early = new PreCandidate(node.subsystems);
     early.enter();
@@ -266,7 +266,7 @@ class ElectionTest {
   }
 
   @Test
-  void an_election_that_is_not_won_burns_no_further_term_without_asking() {
+  void a_candidate_that_times_out_returns_to_the_pre_vote_in_the_same_term() {
     RoleUnderTest node = candidate();
     node.persist();
     node.elapse(2_000);
@@ -286,7 +286,7 @@ class ElectionTest {
   // --- votes
 
   @Test
-  void a_vote_waits_until_the_candidate_has_said_what_it_knows_of_earlier_starts() {
+  void a_vote_is_refused_until_the_candidate_has_answered_the_stale_disk_check() {
     RoleUnderTest node = RoleUnderTest.follower(5, terms(1));
     node.elapse(2_000);
     node.from(B, new VoteRequest(6, AHEAD, 0));
@@ -298,7 +298,7 @@ class ElectionTest {
   }
 
   @Test
-  void a_vote_leaves_only_after_the_disk_and_once_obsolete_never() {
+  void a_vote_is_sent_only_when_durable_and_is_dropped_when_obsolete() {
     RoleUnderTest node = RoleUnderTest.follower(5, terms(1));
     node.greeted();
     node.elapse(2_000);
@@ -315,7 +315,7 @@ class ElectionTest {
   }
 
   @Test
-  void a_vote_is_kept_over_a_restart_and_given_again_to_the_same_only() {
+  void a_vote_survives_a_restart_and_is_repeated_only_for_the_same_candidate() {
     RoleUnderTest before = RoleUnderTest.follower(5, terms(1));
     before.greeted();
     before.elapse(2_000);
@@ -331,7 +331,7 @@ class ElectionTest {
   }
 
   @Test
-  void a_restarted_voter_sticks_to_the_leader_that_it_forgot() {
+  void a_restarted_voter_refuses_pre_votes_for_an_election_timeout() {
     RoleUnderTest node = RoleUnderTest.follower(5, terms(1));
     node.elapse(999);
     node.from(B, new PreVoteRequest(6, 1, AHEAD));
@@ -341,7 +341,7 @@ class ElectionTest {
   // --- the leader's quorum (thesis 6.2)
 
   @Test
-  void a_leader_that_no_majority_answers_gives_up() {
+  void a_leader_steps_down_without_replies_from_a_majority() {
     RoleUnderTest leader = ReplicationTest.caughtUp();
     leader.beat(9);
     assertThat(leader.kind()).isEqualTo(Role.LEADER);
@@ -352,10 +352,10 @@ class ElectionTest {
   }
 
   @Test
-  void a_heartbeat_that_is_late_counts_for_two_however_late() {
+  void a_late_heartbeat_tick_counts_as_at_most_two_intervals() {
     RoleUnderTest leader = ReplicationTest.caughtUp();
     leader.beat(5);
-    leader.elapse(3_000); // it stood still itself: the answers may wait behind the timer
+    leader.elapse(3_000); // the leader is paused, so replies may be queued behind the timer
     leader.forgetSent();
     leader.beat(1);
     assertThat(leader.sent()).anyMatch(Heartbeat.class::isInstance);
@@ -366,7 +366,7 @@ class ElectionTest {
   }
 
   @Test
-  void heartbeats_that_are_late_or_come_at_once_do_not_change_when_a_leader_gives_up() {
+  void irregular_heartbeat_ticks_do_not_change_when_a_leader_steps_down() {
     RoleUnderTest late = ReplicationTest.caughtUp();
     for (int elapsed = 200; elapsed < 1_000; elapsed += 200) {
       late.elapse(200);
@@ -386,7 +386,7 @@ class ElectionTest {
   }
 
   @Test
-  void a_leader_that_stood_still_takes_commands_and_has_no_lease() {
+  void after_a_pause_a_leader_accepts_commands_but_has_no_lease() {
     RoleUnderTest leader = LeadershipTest.leading();
     long last = leader.state().log().lastIndex();
     leader.elapse(3_000);
@@ -396,7 +396,7 @@ class ElectionTest {
   }
 
   @Test
-  void an_answer_counts_from_when_it_is_heard_however_long_it_took() {
+  void a_late_reply_counts_for_the_quorum_check_but_not_for_the_lease() {
     RoleUnderTest leader = LeadershipTest.leading();
     long sent = leader.ports.now;
     leader.beat(9);
@@ -409,7 +409,7 @@ class ElectionTest {
   }
 
   @Test
-  void an_abdicated_leader_may_lead_again() { // E10
+  void a_leader_that_stepped_down_may_stand_for_election_again() {
     RoleUnderTest leader = ReplicationTest.caughtUp();
     leader.beat(10);
     leader.elapse(2_000);
@@ -431,7 +431,7 @@ class ElectionTest {
   }
 
   @Test
-  void of_two_members_both_are_needed() {
+  void a_group_of_two_needs_both_members() {
     RoleUnderTest node = new RoleUnderTest(RoleUnderTest.SETTINGS, -5_000_000_000L, "a", "b");
     RoleUnderTest.recovered(node, 0).win().persistAll();
     assertThat(node.kind()).isEqualTo(Role.LEADER);
@@ -443,7 +443,7 @@ class ElectionTest {
   }
 
   @Test
-  void a_newer_term_ends_the_leadership_before_it_is_taken() {
+  void a_leader_steps_down_before_it_adopts_a_newer_term() {
     RoleUnderTest leader = ReplicationTest.caughtUp();
     leader.from(B, new AppendReply(9, 0, false, 0, 0, 0));
     assertThat(leader.kind()).isEqualTo(Role.FOLLOWER);

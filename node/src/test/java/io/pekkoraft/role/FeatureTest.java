@@ -14,12 +14,12 @@ import io.pekkoraft.message.PeerMessage.HeartbeatReply;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Members of several versions are told what they understand. */
+/** Tests that a leader uses only the features that each follower supports. */
 class FeatureTest {
   private final RoleUnderTest leader = RoleUnderTest.leader(1);
 
-  /** A member of this run, which understands so much, has another result of the first command. */
-  private List<Integer> resultsToldTo(long bootId, long features) {
+  /** Lets follower B report a differing result, and returns the hashes in its next heartbeat. */
+  private List<Integer> resultsSentTo(long bootId, long features) {
     Header header = new Header(GROUP, B, 1, bootId, A, 1, RoleUnderTest.OWN_BOOT_ID, features);
     leader.deliver(
         new Envelope(
@@ -32,25 +32,25 @@ class FeatureTest {
   }
 
   @Test
-  void results_are_told_to_a_member_that_understands_them() {
+  void result_hashes_are_sent_only_to_a_member_that_supports_them() {
     leader.deliver(new NodeCommand.Applied(1, 0, 0, 0, 1, new int[] {7}));
 
-    assertThat(resultsToldTo(100, Feature.ALL)).hasSize(1);
-    assertThat(resultsToldTo(101, 0)).isEmpty();
-    assertThat(resultsToldTo(102, Feature.ALL)).hasSize(1);
+    assertThat(resultsSentTo(100, Feature.ALL)).hasSize(1);
+    assertThat(resultsSentTo(101, 0)).isEmpty();
+    assertThat(resultsSentTo(102, Feature.ALL)).hasSize(1);
   }
 
   @Test
-  void a_member_of_an_earlier_release_is_told_chained_hashes_and_no_single_ones() {
+  void a_member_of_an_earlier_release_gets_chained_hashes_instead_of_single_ones() {
     leader.deliver(new NodeCommand.Applied(1, 0, 0, 0, 1, new int[] {7}));
 
-    assertThat(resultsToldTo(100, Feature.ALL)).containsExactly(7);
-    assertThat(resultsToldTo(101, Feature.SINGLE_RESULTS.removeFrom(Feature.ALL)))
+    assertThat(resultsSentTo(100, Feature.ALL)).containsExactly(7);
+    assertThat(resultsSentTo(101, Feature.SINGLE_RESULTS.removeFrom(Feature.ALL)))
         .containsExactly((int) (7L * 0x9E3779B1L + 1));
   }
 
   @Test
-  void what_is_switched_off_is_missing() {
+  void a_disabled_feature_is_not_in_the_set() {
     assertThat(Feature.RESULTS.isIn(Feature.ALL)).isTrue();
     assertThat(Feature.RESULTS.isIn(Feature.allBut(List.of("results", "of-another-version"))))
         .isFalse();

@@ -13,7 +13,7 @@ import io.pekkoraft.message.PeerMessage.ForwardReply;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
 import org.junit.jupiter.api.Test;
 
-/** A request that another member forwards takes effect once at most, whatever the network does. */
+/** Tests that a forwarded request takes effect at most once, even if messages are duplicated or reordered. */
 class ForwardingTest {
   private static final ForwardProposal FORWARD =
       new ForwardProposal(2, 1, new Bytes(new byte[] {1}));
@@ -29,7 +29,7 @@ class ForwardingTest {
   }
 
   @Test
-  void a_request_that_was_refused_as_not_done_is_not_done_by_its_late_duplicate() {
+  void a_late_duplicate_of_a_refused_request_is_not_appended() {
     RoleUnderTest node = RoleUnderTest.follower(1, terms(1));
     node.from(B, FORWARD);
     assertThat(node.lastOutcomeTo(B)).isInstanceOf(Outcome.NotLeader.class);
@@ -42,7 +42,7 @@ class ForwardingTest {
   }
 
   @Test
-  void a_request_is_appended_in_the_term_it_was_forwarded_in_or_never() {
+  void a_request_is_appended_only_in_the_term_in_which_it_was_forwarded() {
     RoleUnderTest node = RoleUnderTest.leader(2); // leads term 3
     long before = node.state().log().lastIndex();
     node.from(B, FORWARD);
@@ -52,7 +52,7 @@ class ForwardingTest {
   }
 
   @Test
-  void a_request_whose_duplicate_comes_after_the_leadership_is_not_called_not_done() {
+  void a_deposed_leader_does_not_refuse_the_duplicate_of_an_appended_request() {
     RoleUnderTest node = RoleUnderTest.leader(1);
     node.from(B, FORWARD);
     node.from(B, new Heartbeat(node.state().term() + 1, 0, 0, 0)); // deposed
@@ -66,7 +66,7 @@ class ForwardingTest {
   }
 
   @Test
-  void requests_that_overtake_each_other_are_all_taken() {
+  void reordered_requests_are_all_appended() {
     RoleUnderTest node = RoleUnderTest.leader(1);
     long before = node.state().log().lastIndex();
     for (long id : new long[] {5, 3, 4, 1, 2, 200, 6}) {
@@ -77,7 +77,7 @@ class ForwardingTest {
   }
 
   @Test
-  void a_new_run_of_the_client_begins_to_count_again() {
+  void a_restarted_sender_may_reuse_request_ids() {
     RoleUnderTest node = RoleUnderTest.leader(1);
     long before = node.state().log().lastIndex();
     node.from(B, FORWARD);

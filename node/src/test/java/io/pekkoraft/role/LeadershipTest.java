@@ -18,13 +18,13 @@ import java.util.Objects;
 import org.apache.pekko.actor.typed.PostStop;
 import org.junit.jupiter.api.Test;
 
-/** What a leader lets others rely on (thesis 6.4.1); with 10 % of drift, 818 ms are a lease. */
+/** Tests the leader's lease (thesis 6.4.1). With a drift bound of 10 %, it lasts 818 ms. */
 public class LeadershipTest {
   public static Leadership leadership(RoleUnderTest leader) {
     return Objects.requireNonNull(leader.ports.leadership());
   }
 
-  /** A leader in term 2 whose own entry is applied. */
+  /** Returns a leader in term 2 that has applied its no-op entry. */
   public static RoleUnderTest leading() {
     RoleUnderTest leader = caughtUp();
     leader.deliver(new NodeCommand.Applied(leader.state().commitIndex()));
@@ -32,7 +32,7 @@ public class LeadershipTest {
   }
 
   @Test
-  void it_begins_when_an_entry_of_the_term_is_applied_and_not_before() {
+  void the_lease_begins_only_when_an_entry_of_the_term_is_applied() {
     RoleUnderTest leader = caughtUp();
     leader.deliver(new NodeCommand.Applied(1));
     assertThat(leader.ports.leadership()).isNull();
@@ -42,7 +42,7 @@ public class LeadershipTest {
   }
 
   @Test
-  void it_holds_for_a_lease_after_what_a_majority_acknowledged_was_sent() {
+  void the_lease_counts_from_the_send_time_of_the_acknowledged_message() {
     RoleUnderTest leader = leading();
     leader.elapse(300);
     long sent = leader.ports.now;
@@ -55,7 +55,7 @@ public class LeadershipTest {
   }
 
   @Test
-  void an_only_voter_is_its_own_majority_and_holds_as_long_as_it_lives() {
+  void a_sole_voter_keeps_its_lease_without_replies() {
     RoleUnderTest node = new RoleUnderTest(RoleUnderTest.SETTINGS, -5_000_000_000L, "a");
     RoleUnderTest.recovered(node, 0).win().persistAll();
     node.deliver(new NodeCommand.Applied(1));
@@ -67,7 +67,7 @@ public class LeadershipTest {
   }
 
   @Test
-  void it_is_over_before_a_newer_term_is_taken() {
+  void the_lease_ends_when_a_newer_term_is_seen() {
     RoleUnderTest leader = leading();
     Leadership leadership = leadership(leader);
     leader.from(B, new HeartbeatReply(3, 0, 0, 0));
@@ -76,7 +76,7 @@ public class LeadershipTest {
   }
 
   @Test
-  void it_is_over_when_the_actor_ends() {
+  void the_lease_ends_when_the_actor_stops() {
     RoleUnderTest leader = leading();
     Leadership leadership = leadership(leader);
     leader.signal(PostStop.instance());
@@ -85,7 +85,7 @@ public class LeadershipTest {
   }
 
   @Test
-  void it_is_over_when_the_journal_fails() {
+  void the_lease_ends_when_the_storage_fails() {
     RoleUnderTest leader = leading();
     Leadership leadership = leadership(leader);
     leader.deliver(new NodeCommand.StorageFailed(new IllegalStateException("disk")));
@@ -93,9 +93,9 @@ public class LeadershipTest {
     assertThat(leader.ports.leadership()).isNull();
   }
 
-  /** A member that refuses the heartbeat of an earlier term answers too, with its newer one. */
+  /** A reply to a stale heartbeat carries the follower's newer term, so the term alone cannot reveal it. */
   @Test
-  void an_answer_to_an_earlier_leadership_of_this_node_proves_nothing() {
+  void a_reply_to_a_heartbeat_from_an_earlier_term_is_ignored() {
     RoleUnderTest leader = caughtUp();
     long sentInTerm2 = leader.ports.now;
     leader.from(B, new HeartbeatReply(3, 0, 0, 0));
@@ -109,7 +109,7 @@ public class LeadershipTest {
   }
 
   @Test
-  void a_follower_that_restarts_takes_nothing_back() {
+  void the_restart_of_a_follower_does_not_shorten_the_lease() {
     RoleUnderTest leader = leading();
     long sent = leader.ports.now;
     leader.from(B, heartbeatReply(2, sent, 2, 2));
@@ -119,9 +119,9 @@ public class LeadershipTest {
     assertThat(leadership(leader).quorumSentNanos()).isEqualTo(sent);
   }
 
-  /** The other process of that name has promised nothing. */
+  /** The duplicate process has made no promise, and could vote for another candidate. */
   @Test
-  void what_a_member_promised_counts_no_longer_once_it_is_two_processes() {
+  void a_member_with_a_duplicate_process_no_longer_counts_for_the_lease() {
     RoleUnderTest leader = leading();
     for (int beat = 0; beat < 9; beat++) {
       leader.beat(1);

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The one order of checks: identity, then leader stickiness, then the term. */
+/** Tests the checks on incoming messages, and their order: identity, leader stickiness, term. */
 class MessageChecksTest {
   private static final LogEntry[] LOG = terms(1, 1);
   private static final long NEWER = 105;
@@ -90,7 +90,7 @@ class MessageChecksTest {
 
   @ParameterizedTest
   @MethodSource("everyMessage")
-  void a_message_that_is_not_meant_for_this_node_touches_neither_term_nor_timers(
+  void a_message_with_a_wrong_header_changes_neither_term_nor_timers(
       PeerMessage message) {
     wrongHeaders()
         .forEach(
@@ -113,7 +113,7 @@ class MessageChecksTest {
 
   @ParameterizedTest
   @MethodSource("everyMessage")
-  void an_answer_to_an_unknown_boot_id_or_of_a_stranger_does_not_count(PeerMessage message) {
+  void a_reply_without_a_boot_id_or_from_a_non_member_is_dropped(PeerMessage message) {
     RoleUnderTest node = RoleUnderTest.follower(5, LOG);
     if (message.answers()) {
       node.deliver(new Envelope(new Header(GROUP, B, 1, 100, A, 1, 0), message));
@@ -127,7 +127,7 @@ class MessageChecksTest {
 
   @ParameterizedTest
   @MethodSource("everyMessage")
-  void of_a_stranger_only_requests_for_votes_are_judged(PeerMessage message) {
+  void only_vote_requests_are_accepted_from_a_non_member(PeerMessage message) {
     RoleUnderTest node = RoleUnderTest.follower(5, LOG);
     Header stranger = new Header(GROUP, NodeId.of("stranger"), 1, 100, A, 1, 1);
     long heard = node.runtime.contact().atNanos();
@@ -143,14 +143,14 @@ class MessageChecksTest {
   }
 
   @Test
-  void an_order_of_a_stranger_to_stand_for_election_changes_nothing() {
-    of_a_stranger_only_requests_for_votes_are_judged(
+  void a_timeout_now_from_a_non_member_is_dropped() {
+    only_vote_requests_are_accepted_from_a_non_member(
         new PeerMessage.TimeoutNow(6, 1, LogPosition.ZERO));
   }
 
   @ParameterizedTest
   @MethodSource("everyMessage")
-  void nothing_is_taken_before_recovery_and_after_a_failure(PeerMessage message) {
+  void messages_are_ignored_before_recovery_and_after_a_failure(PeerMessage message) {
     RoleUnderTest recovering = new RoleUnderTest(RoleUnderTest.SETTINGS, 0, "a", "b", "c");
     recovering.from(B, message);
     assertThat(recovering.kind()).isEqualTo(RaftStatus.Role.RECOVERING);
@@ -189,21 +189,21 @@ class MessageChecksTest {
     node.greeted();
     node.elapse(5_000);
     node.from(B, new Heartbeat(5, 0, 0, 0));
-    node.from(C, new AppendReply(7, 0, false, 0, 0, 0)); // somebody is in term 7
+    node.from(C, new AppendReply(7, 0, false, 0, 0, 0)); // c is in term 7
     assertThat(node.state().term()).isEqualTo(7);
     node.from(C, new VoteRequest(8, new LogPosition(9, 9), 0));
     assertThat(node.lastTo(C, VoteReply.class).verdict()).isEqualTo(VoteVerdict.HOLD_OFF);
 
-    node.from(B, new VoteRequest(8, new LogPosition(9, 9), 0)); // the leader that was heard, itself
+    node.from(B, new VoteRequest(8, new LogPosition(9, 9), 0)); // b is the last leader
     node.persistAll();
     assertThat(node.lastTo(B, VoteReply.class)).isEqualTo(new VoteReply(8, VoteVerdict.GRANT));
   }
 
   @Test
-  void a_leader_refuses_votes_until_it_gives_up() {
+  void a_leader_refuses_votes_until_it_steps_down() {
     RoleUnderTest leader = ReplicationTest.caughtUp();
     leader.greeted();
-    leader.elapse(3_000); // it stood still: the answers of its quorum may wait behind the request
+    leader.elapse(3_000); // the leader is paused, so replies may be queued behind the request
     leader.from(B, new VoteRequest(9, new LogPosition(9, 9), 0));
     assertThat(leader.lastTo(B, VoteReply.class).verdict()).isEqualTo(VoteVerdict.HOLD_OFF);
     assertThat(leader.kind()).isEqualTo(RaftStatus.Role.LEADER);
@@ -216,7 +216,7 @@ class MessageChecksTest {
   }
 
   @Test
-  void a_deposed_leader_sticks_to_its_own_last_messages() {
+  void leader_stickiness_also_applies_to_a_deposed_leader() {
     RoleUnderTest leader = ReplicationTest.caughtUp();
     leader.elapse(500);
     leader.from(C, new AppendReply(7, 0, false, 0, 0, 0));
@@ -245,7 +245,7 @@ class MessageChecksTest {
   }
 
   @Test
-  void a_refused_pre_vote_tells_the_real_term_and_that_one_is_adopted() {
+  void a_pre_vote_refusal_carries_the_real_term_and_the_receiver_adopts_it() {
     RoleUnderTest node = RoleUnderTest.follower(5, LOG);
     node.elapse(5_000);
     node.from(B, new PreVoteRequest(3, 3, new LogPosition(9, 9)));
@@ -268,7 +268,7 @@ class MessageChecksTest {
   }
 
   @Test
-  void a_term_that_no_honest_member_has_is_dropped_with_an_alarm() {
+  void a_term_above_the_limit_is_dropped_with_an_alarm() {
     RoleUnderTest node = RoleUnderTest.follower(5, LOG);
     node.from(B, new Heartbeat(5 + 1_000_000_000, 0, 0, 0));
     assertThat(node.state().term()).isEqualTo(1_000_000_005);
@@ -279,7 +279,7 @@ class MessageChecksTest {
 
   @ParameterizedTest
   @MethodSource("everyMessage")
-  void the_term_of_a_message_is_compared_once(PeerMessage message) {
+  void terms_are_compared_except_for_the_exempt_message_types(PeerMessage message) {
     boolean unrelated =
         message instanceof PreVoteRequest
             || message instanceof OtherLife
@@ -294,7 +294,7 @@ class MessageChecksTest {
   }
 
   @Test
-  void a_granted_pre_vote_says_nothing_about_terms() {
+  void the_term_of_a_granted_pre_vote_is_not_compared() {
     assertThat(TermRule.decide(new PreVoteReply(9, 1, VoteVerdict.GRANT), 1))
         .isEqualTo(TermRule.Verdict.UNRELATED);
   }

@@ -24,7 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a client is told: "not done" is certain, and a result is that of its own entry. */
+/** Tests the outcomes of client requests. A refused request never takes effect, and a result belongs to the request's own entry. */
 public class OutcomeTest {
 
   public static class Request implements ClientRequest {
@@ -85,7 +85,7 @@ public class OutcomeTest {
     }
   }
 
-  /** It has the type of a member's own reads, so the roles pass on this very object. */
+  /** Implements {@link ReadRequest}, so that the roles pass on this object without wrapping it. */
   private static final class Read extends Request implements ReadRequest {
     private final ReadConsistency consistency;
 
@@ -117,7 +117,7 @@ public class OutcomeTest {
   }
 
   @Test
-  void without_a_leader_nothing_is_done() {
+  void a_request_is_refused_without_a_leader() {
     RoleUnderTest recovering = new RoleUnderTest(RoleUnderTest.SETTINGS, 0, "a", "b", "c");
     assertThat(propose(recovering, 1).outcomes)
         .singleElement()
@@ -129,7 +129,7 @@ public class OutcomeTest {
   }
 
   @Test
-  void a_follower_hands_it_to_the_leader_that_it_hears() {
+  void a_follower_forwards_a_request_to_its_leader() {
     RoleUnderTest node = RoleUnderTest.follower(1);
     node.from(B, new Heartbeat(1, 0, 0, 0));
     Request request = propose(node, 1);
@@ -151,17 +151,17 @@ public class OutcomeTest {
   }
 
   @Test
-  void a_leader_without_its_quorum_takes_no_more() {
+  void a_leader_without_a_quorum_refuses_commands() {
     RoleUnderTest leader = ReplicationTest.caughtUp();
     long last = leader.state().log().lastIndex();
-    leader.beat(9); // it gives up at the next one
+    leader.beat(9); // one heartbeat before the leader steps down
     Request request = propose(leader, 1);
     assertThat(request.outcomes).singleElement().isInstanceOf(Outcome.NoLeader.class);
     assertThat(leader.state().log().lastIndex()).isEqualTo(last);
   }
 
   @Test
-  void what_is_not_yet_committed_has_a_limit() {
+  void the_size_of_the_uncommitted_commands_is_limited() {
     RoleUnderTest leader = ReplicationTest.caughtUp();
     List<Request> requests = new ArrayList<>();
     for (int i = 0; i < 40; i++) {
@@ -177,7 +177,7 @@ public class OutcomeTest {
       ReplicationTest.accept(leader, B);
     }
     assertThat(leader.state().commitIndex()).isEqualTo(leader.state().log().lastIndex());
-    assertThat(propose(leader, 60_000).outcomes).isEmpty(); // the account is even again
+    assertThat(propose(leader, 60_000).outcomes).isEmpty(); // the commit has made room
   }
 
   @Test
@@ -196,7 +196,7 @@ public class OutcomeTest {
   }
 
   @Test
-  void a_request_whose_index_another_entry_took_is_indeterminate_and_answered_once() { // R17
+  void a_request_whose_entry_is_replaced_completes_once_as_indeterminate() {
     RoleUnderTest leader = ReplicationTest.caughtUp(); // term 2, log 1 2
     Request request = propose(leader, 1);
     leader.from(C, new AppendEntries(3, slice(terms(1, 3, 3), 1, 1), 0, 0, 0));
@@ -208,7 +208,7 @@ public class OutcomeTest {
   }
 
   @Test
-  void a_failed_node_says_what_is_certain_and_no_more() {
+  void a_failed_member_reports_appended_requests_as_indeterminate_and_refuses_new_ones() {
     RoleUnderTest leader = ReplicationTest.caughtUp();
     Request appended = propose(leader, 1);
     leader.deliver(new NodeCommand.StorageFailed(new IllegalStateException("disk")));
@@ -223,7 +223,7 @@ public class OutcomeTest {
   }
 
   @Test
-  void a_request_that_its_deadline_has_answered_is_not_appended() {
+  void a_request_that_has_timed_out_is_not_appended() {
     RoleUnderTest leader = ReplicationTest.caughtUp();
     long last = leader.state().log().lastIndex();
     Request late = new Request(1);
@@ -233,7 +233,7 @@ public class OutcomeTest {
   }
 
   @Test
-  void a_leader_appends_what_is_for_one_term_in_that_term_only() {
+  void a_request_bound_to_a_term_is_appended_only_in_that_term() {
     RoleUnderTest leader = ReplicationTest.caughtUp();
     long term = leader.state().term();
     long last = leader.state().log().lastIndex();
@@ -251,7 +251,7 @@ public class OutcomeTest {
   }
 
   @Test
-  void a_follower_hands_nothing_on_that_is_for_one_term() {
+  void a_follower_does_not_forward_a_request_that_is_bound_to_a_term() {
     RoleUnderTest node = RoleUnderTest.follower(1);
     node.from(B, new Heartbeat(1, 0, 0, 0));
     Request request = new Request(1, 1);

@@ -28,8 +28,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The world of one node, written down: nothing happens by itself, the clock stands. The test kit's
- * own stands on this module, so that tests here cannot use it.
+ * Ports that record a member's calls and do nothing else. The clock moves only when a test advances it. The test kit's version cannot be used here, because the test kit depends on this module.
  */
 public final class RecordingPorts implements NodePorts, NodeObserver {
   private @Nullable Leadership leadership;
@@ -47,7 +46,7 @@ public final class RecordingPorts implements NodePorts, NodeObserver {
     return !waitsForTurn;
   }
 
-  /** Null while it does not lead. */
+  /** Returns the published lease, or null if there is none. */
   public @Nullable Leadership leadership() {
     return leadership;
   }
@@ -81,7 +80,7 @@ public final class RecordingPorts implements NodePorts, NodeObserver {
   private @Nullable Long hurriedUntil;
   public int carried;
 
-  /** What the other groups of the process leave to the log. */
+  /** The log's share of the heap budget of the process. */
   public long logAllowance = Long.MAX_VALUE / 4;
 
   public long now;
@@ -254,7 +253,7 @@ public final class RecordingPorts implements NodePorts, NodeObserver {
   // --- fixed answers
 
   @Override
-  public void heard(Envelope envelope, boolean isLetIn, long committedIndex) {}
+  public void heard(Envelope envelope, boolean accepted, long committedIndex) {}
 
   @Override
   public boolean isWatched(NodeId peer) {

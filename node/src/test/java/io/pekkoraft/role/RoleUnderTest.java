@@ -43,9 +43,7 @@ import org.apache.pekko.actor.typed.Signal;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * Node {@code a} of a group, moved by hand: heartbeat 100 ms, election timeout 1000 ms. Tests of
- * this module cannot use the test kit's NodeUnderTest, which stands on it; they also look at the
- * role itself, send it signals and fire timers that are not armed.
+ * Drives member {@code a} of a group one message at a time, with a heartbeat interval of 100 ms and an election timeout of 1000 ms. The test kit's NodeUnderTest cannot be used here, because the test kit depends on this module. These tests also inspect the role, send it signals, and fire timers that are not armed.
  */
 public final class RoleUnderTest {
   public static final NodeId A = NodeId.of("a");
@@ -57,7 +55,7 @@ public final class RoleUnderTest {
 
   public static final NodeSettings SETTINGS = settings(16, 1 << 20);
 
-  /** What members with these settings promise a leader. */
+  /** The period of leader stickiness with these settings. */
   public static final long STICKY_NANOS = SETTINGS.electionTimeoutNanos();
 
   public final RecordingPorts ports;
@@ -65,7 +63,7 @@ public final class RoleUnderTest {
   public final NodeContext runtime;
   private final Map<NodeId, Long> bootIds = new HashMap<>();
 
-  /** What the others understand. */
+  /** The features that the peers advertise. */
   public long features = Feature.ALL;
 
   private final Configuration configuration;
@@ -88,7 +86,7 @@ public final class RoleUnderTest {
     role = new Recovering(subsystems);
   }
 
-  /** A follower with this term and log, its run just begun. */
+  /** Returns a follower that has just started with this term and log. */
   public static RoleUnderTest follower(long term, LogEntry... log) {
     return recovered(new RoleUnderTest(SETTINGS, 0, "a", "b", "c"), term, log);
   }
@@ -102,11 +100,11 @@ public final class RoleUnderTest {
   public RoleUnderTest recover(List<LogBatch> batches) {
     Founded founded = new Founded(GROUP, A, 1, configuration);
     deliver(new NodeCommand.Recovered(new RecoveredLog(founded, null, batches, false)));
-    forgetSent(); // its greeting
+    forgetSent(); // drops the greetings of the stale disk check
     return this;
   }
 
-  /** The others have said that they know of no earlier start; all of that is on the disk. */
+  /** Completes the stale disk check, with peers that know of no earlier run. */
   public void greeted() {
     for (Member member : configuration.voters()) {
       if (!member.id().equals(A)) {
@@ -117,12 +115,12 @@ public final class RoleUnderTest {
     forgetSent();
   }
 
-  /** The leader of the term after {@code term}, elected by all, its own entry on its disk. */
+  /** Returns a leader in {@code term + 1} whose no-op entry is durable. */
   public static RoleUnderTest leader(long term, LogEntry... log) {
     return recovered(new RoleUnderTest(SETTINGS, 0, "a", "b", "c"), term, log).win().persistAll();
   }
 
-  /** Waits, is elected by all others; what it then writes is still on its way. */
+  /** Times out and wins the election. The write of the no-op entry is left pending. */
   public RoleUnderTest win() {
     elapse(2_000);
     fire(Timeout.ELECTION);
@@ -141,11 +139,10 @@ public final class RoleUnderTest {
     return this;
   }
 
-  // --- moving
+  // --- driving the member
 
-  @SuppressWarnings("NullAway")
-  public // a role never touches the context
-  void deliver(NodeCommand command) {
+  @SuppressWarnings("NullAway") // a role never touches the context
+  public void deliver(NodeCommand command) {
     Behavior<NodeCommand> next = ((Role) role).receive(null, command);
     if (next != Behaviors.<NodeCommand>same()) {
       role = next;
@@ -178,7 +175,7 @@ public final class RoleUnderTest {
     deliver(timeout);
   }
 
-  /** A leader's heartbeat timer fires so often, in time. */
+  /** Lets this many heartbeat intervals pass, and fires the timer after each. */
   public void beat(int times) {
     for (int i = 0; i < times; i++) {
       elapse(SETTINGS.heartbeatInterval().toMillis());
@@ -186,7 +183,7 @@ public final class RoleUnderTest {
     }
   }
 
-  /** The write in flight becomes durable. */
+  /** Completes the write in flight. */
   public void persist() {
     deliver(new NodeCommand.Persisted(ports.writes.get(persisted++).ticket()));
   }
@@ -198,7 +195,7 @@ public final class RoleUnderTest {
     return this;
   }
 
-  // --- looking
+  // --- inspecting the member
 
   public Role role() {
     return (Role) role;
@@ -245,13 +242,12 @@ public final class RoleUnderTest {
     return all.get(all.size() - 1);
   }
 
-  /** The one request that was forwarded last. */
   public Forwarded lastForwardedTo(NodeId leader) {
     List<Forwarded> requests = lastTo(leader, ForwardProposal.class).requests();
     return requests.get(requests.size() - 1);
   }
 
-  /** How the request ended of which a member was told last. */
+  /** Returns the last outcome of a forwarded request that was sent to the member. */
   public Outcome lastOutcomeTo(NodeId member) {
     List<Answered> outcomes = lastTo(member, ForwardReply.class).outcomes();
     return outcomes.get(outcomes.size() - 1).outcome();
@@ -261,7 +257,7 @@ public final class RoleUnderTest {
     ports.sent.clear();
   }
 
-  // --- values
+  // --- test data
 
   public static NodeSettings settings(int maxAppendEntries, long retainedLogBytes) {
     return new NodeSettings(
@@ -285,7 +281,7 @@ public final class RoleUnderTest {
     return new Configuration(voters);
   }
 
-  /** A log whose entries have these terms, from index 1 on. */
+  /** Returns a log whose entries have these terms, starting at index 1. */
   public static LogEntry[] terms(long... terms) {
     LogEntry[] entries = new LogEntry[terms.length];
     long hash = ChainHash.EMPTY;
@@ -297,7 +293,7 @@ public final class RoleUnderTest {
     return entries;
   }
 
-  /** The run of {@code log} after index {@code previous} up to {@code last}. */
+  /** Returns the entries after index {@code previous}, up to and including {@code last}. */
   public static EntrySlice slice(LogEntry[] log, int previous, int last) {
     LogPosition position = previous == 0 ? LogPosition.ZERO : log[previous - 1].position();
     long hash = previous == 0 ? ChainHash.EMPTY : log[previous - 1].hash();

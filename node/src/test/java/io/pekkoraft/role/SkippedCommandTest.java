@@ -23,7 +23,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A state that holds a command which is skipped later is made again, without it. */
+/** Tests that the state is rebuilt without a command that was applied and is skipped later. */
 class SkippedCommandTest {
 
   private static void skip(RoleUnderTest leader, long index) {
@@ -36,7 +36,7 @@ class SkippedCommandTest {
   }
 
   @Test
-  void nobody_reads_the_state_of_a_leader_under_its_leadership_until_it_is_as_new_as_before() {
+  void after_a_rollback_the_lease_is_withheld_until_the_state_has_caught_up() {
     RoleUnderTest leader = leading();
     OutcomeTest.propose(leader, 1);
     accept(leader, B);
@@ -49,7 +49,7 @@ class SkippedCommandTest {
     assertThat(before.isOver()).isTrue();
 
     leader.deliver(new NodeCommand.Applied(0));
-    leader.deliver(new NodeCommand.Applied(2)); // of its term, and still older than before
+    leader.deliver(new NodeCommand.Applied(2)); // in the current term, but not caught up
     assertThat(leader.ports.leadership()).isNull();
     leader.deliver(new NodeCommand.Applied(4));
     assertThat(leadership(leader).term()).isEqualTo(2);
@@ -57,7 +57,7 @@ class SkippedCommandTest {
   }
 
   @Test
-  void a_leadership_waits_until_the_snapshot_is_read_though_nothing_was_applied_after_it() {
+  void the_lease_waits_for_the_restore_even_if_nothing_was_applied_after_the_snapshot() {
     RoleUnderTest leader = leading();
     leader.deliver(new NodeCommand.SnapshotTaken(2, "snapshot-2", 10, "hash-2"));
     OutcomeTest.propose(leader, 1);
@@ -73,7 +73,7 @@ class SkippedCommandTest {
     assertThat(leadership(leader).term()).isEqualTo(2);
   }
 
-  // --- a follower: entry 4 has the first of three commands skipped
+  // --- a follower whose entry 4 skips the first of three commands
 
   private static final LogEntry[] LOG = skippingTheFirst(terms(1, 1, 1));
 
@@ -86,7 +86,7 @@ class SkippedCommandTest {
     return log;
   }
 
-  /** Its state machine was handed the commands; they are more than its log has room for. */
+  /** Returns a follower that is applying the three commands, which exceed its log budget. */
   private static RoleUnderTest applying() {
     RoleUnderTest node =
         RoleUnderTest.recovered(
@@ -103,7 +103,7 @@ class SkippedCommandTest {
   }
 
   @Test
-  void what_the_old_state_still_has_to_say_is_not_taken_for_the_new_one() {
+  void a_rollback_waits_for_the_outstanding_reports_of_the_state_machine() {
     RoleUnderTest node = applying();
     appendSkip(node, 4);
     assertThat(node.ports.restored).isEmpty();
@@ -112,7 +112,7 @@ class SkippedCommandTest {
   }
 
   @Test
-  void no_snapshot_is_taken_of_a_state_that_holds_what_may_be_skipped() {
+  void no_snapshot_is_taken_while_the_skip_of_an_applied_command_is_pending() {
     RoleUnderTest node = applying();
     appendSkip(node, 3);
     node.deliver(new NodeCommand.Applied(3));
@@ -125,7 +125,7 @@ class SkippedCommandTest {
   }
 
   @Test
-  void a_snapshot_that_was_begun_before_is_not_used() {
+  void a_snapshot_that_was_begun_before_the_skip_is_discarded() {
     RoleUnderTest node = applying();
     node.deliver(new NodeCommand.Applied(3));
     assertThat(node.ports.snapshotsAskedFor).isEqualTo(1);
@@ -135,7 +135,7 @@ class SkippedCommandTest {
   }
 
   @Test
-  void a_failure_of_the_members_own_disk_is_no_reason_to_skip_a_command() {
+  void the_status_advises_against_a_skip_after_a_local_disk_failure() {
     final class DiskFull extends RuntimeException implements LocalFailure {
       private static final long serialVersionUID = 1;
     }
@@ -147,7 +147,7 @@ class SkippedCommandTest {
   }
 
   @Test
-  void an_exception_of_a_skipped_command_does_not_delay_help_after_the_next_one() {
+  void a_skip_resets_the_backoff_for_snapshot_requests() {
     RoleUnderTest node = applying();
     node.deliver(new NodeCommand.StateMachineFailed(1, new IllegalStateException("no code")));
     appendSkip(node, 4);

@@ -13,12 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Somebody asks a member for a snapshot of all that it has applied. */
+/** Tests snapshots that are taken on request. */
 class SnapshotOnDemandTest {
   private final RoleUnderTest node =
       RoleUnderTest.recovered(new RoleUnderTest(RoleUnderTest.SETTINGS, 0, "a"), 1, terms(1, 1, 1));
 
-  /** What was answered: a snapshot's index, or why there is none. */
+  /** The replies so far: a snapshot's index, or the reason for a refusal. */
   private final List<Object> answers = new ArrayList<>();
 
   private void ask(boolean withState) {
@@ -27,7 +27,7 @@ class SnapshotOnDemandTest {
             withState, null, 0, snapshot -> answers.add(snapshot.index()), answers::add));
   }
 
-  /** It leads, and has applied this entry. */
+  /** Makes the member the leader, and reports this entry as applied. */
   private void apply(long index) {
     if (node.state().commitIndex() == 0) {
       node.win().persistAll();
@@ -40,7 +40,7 @@ class SnapshotOnDemandTest {
   }
 
   @Test
-  void one_snapshot_answers_all_who_asked_and_the_next_if_nothing_was_applied_since() {
+  void one_snapshot_serves_all_requests_while_nothing_new_is_applied() {
     apply(3);
     ask(false);
     ask(true);
@@ -56,7 +56,7 @@ class SnapshotOnDemandTest {
   }
 
   @Test
-  void one_that_was_begun_before_is_not_enough() {
+  void an_older_snapshot_in_progress_does_not_satisfy_a_new_request() {
     apply(2);
     ask(true);
     apply(3);
@@ -83,13 +83,13 @@ class SnapshotOnDemandTest {
   }
 
   @Test
-  void who_cannot_have_one_is_told_why() {
+  void a_refused_request_gets_the_reason() {
     apply(3);
     ask(true);
     node.deliver(new SnapshotNotTaken(new IOException("no space left")));
     assertThat(answers).containsExactly("no space left");
 
-    ask(true); // it is tried again after a while
+    ask(true); // waits for the retry delay
     assertThat(answers).hasSize(1);
     node.elapse(10_000);
     node.fire(Timeout.HEARTBEAT);

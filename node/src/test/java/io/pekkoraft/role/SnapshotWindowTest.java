@@ -24,10 +24,10 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** How much of a snapshot is under way to a follower, and what happens when a part is lost. */
+/** Tests the congestion window of a snapshot transfer, and the recovery from lost parts. */
 class SnapshotWindowTest {
   private static final int PART = 160;
-  private static final int MOST_PARTS = 4;
+  private static final int MAX_PARTS = 4;
   private static final LogEntry[] LOG = terms(1, 1, 1, 2);
   private static final SnapshotDescriptor SNAPSHOT =
       new SnapshotDescriptor(
@@ -46,7 +46,7 @@ class SnapshotWindowTest {
               0.1,
               16,
               1024,
-              MOST_PARTS,
+              MAX_PARTS,
               1024,
               4096,
               4096,
@@ -56,19 +56,19 @@ class SnapshotWindowTest {
           "b",
           "c");
 
-  private final Deque<InstallSnapshot> underWay = new ArrayDeque<>();
+  private final Deque<InstallSnapshot> inFlight = new ArrayDeque<>();
 
-  /** It leads with a log that starts after entry 4; b's end is entry 1. */
+  /** Elects a leader whose log starts after entry 4. The log of b ends at entry 1. */
   @BeforeEach
   void lead() {
-    leader.features = 0; // else b would fetch it
+    leader.features = 0; // otherwise b would be told to fetch the snapshot
     leader.recover(List.of(new LogBatch(new HardState(2, null), SNAPSHOT, 0, List.of())));
     leader.win().persistAll();
     AppendEntries probe = leader.lastTo(B, AppendEntries.class);
     leader.from(B, new AppendReply(3, probe.sentNanos(), false, 4, 1, 1));
   }
 
-  /** Its disk answers all that it was asked; returns the offsets of the parts that were sent. */
+  /** Completes all pending disk reads, and returns the offsets of the parts that were sent. */
   private List<Long> parts() {
     leader.forgetSent();
     while (!leader.ports.partsRead.isEmpty()) {
@@ -78,7 +78,7 @@ class SnapshotWindowTest {
               B, part.snapshot(), part.offset(), new Bytes(new byte[part.maxBytes()])));
     }
     List<InstallSnapshot> sent = leader.sentTo(B, InstallSnapshot.class);
-    underWay.addAll(sent);
+    inFlight.addAll(sent);
     return sent.stream().map(InstallSnapshot::offset).toList();
   }
 
@@ -86,42 +86,42 @@ class SnapshotWindowTest {
     leader.from(B, new InstallSnapshotReply(3, part.sentNanos(), 4, nextOffset, false));
   }
 
-  /** The oldest part that is under way arrives, and its answer. */
+  /** Acknowledges the oldest part in flight. */
   private void answerNext() {
-    InstallSnapshot part = underWay.removeFirst();
+    InstallSnapshot part = inFlight.removeFirst();
     answer(part, part.offset() + part.bytes().length());
     parts();
   }
 
   private void openWindow() {
     parts();
-    for (int i = 0; i < 2 * MOST_PARTS; i++) {
+    for (int i = 0; i < 2 * MAX_PARTS; i++) {
       answerNext();
     }
   }
 
   @Test
-  void parts_are_sent_ahead_of_their_answers_but_not_without_end() {
+  void parts_are_pipelined_up_to_a_limit() {
     assertThat(parts()).containsExactly(0L);
-    answer(underWay.removeFirst(), PART);
+    answer(inFlight.removeFirst(), PART);
     assertThat(parts()).containsExactly(1L * PART, 2L * PART);
     openWindow();
-    assertThat(underWay).hasSize(MOST_PARTS);
+    assertThat(inFlight).hasSize(MAX_PARTS);
   }
 
   @Test
-  void after_a_gap_they_go_on_from_what_the_follower_has() {
+  void after_a_lost_part_the_transfer_resumes_at_the_followers_offset() {
     openWindow();
-    List<InstallSnapshot> sent = List.copyOf(underWay);
+    List<InstallSnapshot> sent = List.copyOf(inFlight);
     long has = sent.get(0).offset();
     answer(sent.get(1), has); // the first was lost
     assertThat(parts()).first().isEqualTo(has);
-    answer(sent.get(2), has); // is no news any more
+    answer(sent.get(2), has); // reports the same gap again
     assertThat(parts()).isEmpty();
   }
 
   @Test
-  void late_answers_make_the_window_smaller_and_in_the_end_the_parts_too() {
+  void late_replies_shrink_the_window_and_then_the_part_size() {
     openWindow();
     for (int i = 0; i < 40; i++) {
       leader.elapse(300);
@@ -129,6 +129,6 @@ class SnapshotWindowTest {
       leader.from(C, ReplicationTest.heartbeatReply(3, leader.ports.now, 0, 0));
       answerNext();
     }
-    assertThat(underWay).singleElement().extracting(part -> part.bytes().length()).isEqualTo(10);
+    assertThat(inFlight).singleElement().extracting(part -> part.bytes().length()).isEqualTo(10);
   }
 }

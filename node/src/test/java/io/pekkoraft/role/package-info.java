@@ -1,6 +1,5 @@
 /**
- * What the roles do, told as in the paper. Start with {@link io.pekkoraft.role.RoleUnderTest}: one
- * node, moved by hand.
+ * Unit tests of the roles. Start with {@link io.pekkoraft.role.RoleUnderTest}, which drives a single member one message at a time.
  */
 @NullMarked
 package io.pekkoraft.role;

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Raft 5.3; Figure 2, AppendEntries, "Receiver implementation" 2 to 4. */
+/** Tests a follower's handling of appends (Raft 5.3; Figure 2, AppendEntries, steps 2 to 4). */
 class AppendRuleTest {
   private static final long[] FIGURE_7_LEADER = {1, 1, 1, 4, 4, 5, 5, 6, 6, 6};
 
@@ -39,23 +39,23 @@ class AppendRuleTest {
 
   @ParameterizedTest
   @MethodSource("figure7")
-  void the_logs_of_figure_7_become_the_leaders(long[] follower) {
+  void the_follower_logs_of_figure_7_converge_to_the_leaders_log(long[] follower) {
     NodeState leader = state(8, append(FIGURE_7_LEADER, 8));
     assertThat(roundTripsUntilEqual(leader, state(8, follower)))
         .isLessThanOrEqualTo(LongStream.of(follower).distinct().count() + 2);
   }
 
-  /** One probe for each term in conflict, not one for each entry. */
+  /** The search needs one probe per conflicting term, rather than one per entry. */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
-  void the_search_takes_no_more_round_trips_than_terms_in_conflict_and_two(long seed) {
+  void the_search_takes_at_most_one_round_trip_per_conflicting_term_plus_two(long seed) {
     Random random = new Random(seed);
     for (int run = 0; run < 300; run++) {
       int common = random.nextInt(6);
       long[] shared = new long[common];
       Arrays.fill(shared, 1);
       long[] mine = run(random, shared, 2, 2); // even terms
-      long[] others = run(random, shared, 3, 2); // odd terms: no term is of both
+      long[] others = run(random, shared, 3, 2); // odd terms, so the tails never match
       NodeState leader = state(50, append(mine, 50));
       long conflicts = LongStream.of(others).distinct().count();
       assertThat(roundTripsUntilEqual(leader, state(50, others)))
@@ -80,7 +80,7 @@ class AppendRuleTest {
     return longer;
   }
 
-  /** The leader's half of the search is that of {@code Replication.onAppendReply}. */
+  /** Runs the search, with the leader's side modelled on {@code Replication.onAppendReply}. */
   private static long roundTripsUntilEqual(NodeState leader, NodeState follower) {
     long previous = leader.log().lastIndex() - 1;
     for (long trips = 1; trips < 1_000; trips++) {
@@ -103,7 +103,7 @@ class AppendRuleTest {
     throw new AssertionError("the search does not end");
   }
 
-  // --- what is there already stays
+  // --- existing entries
 
   private static EntrySlice slice(List<LogEntry> log, int previous, int last) {
     NodeState leader = state(99, log.stream().mapToLong(LogEntry::term).toArray());
@@ -111,7 +111,7 @@ class AppendRuleTest {
   }
 
   @Test
-  void a_run_that_is_there_already_changes_nothing_and_cuts_nothing() {
+  void entries_that_the_log_already_has_change_nothing() {
     assertThat(AppendRule.decide(state(1, 1, 1, 1), slice(log(1, 1, 1), 0, 2)))
         .isEqualTo(new Accept(0, List.of()));
     assertThat(AppendRule.decide(state(1, 1, 1, 1), slice(log(1, 1, 1), 1, 1)))
@@ -119,21 +119,21 @@ class AppendRuleTest {
   }
 
   @Test
-  void only_the_first_conflict_truncates() {
+  void the_log_is_truncated_from_the_first_conflict() {
     List<LogEntry> leaders = log(1, 1, 3, 3);
     assertThat(AppendRule.decide(state(3, 1, 1, 2, 2, 2), slice(leaders, 0, 4)))
         .isEqualTo(new Accept(3, leaders.subList(2, 4)));
   }
 
   @Test
-  void a_hole_is_refused() {
+  void an_append_that_would_leave_a_gap_is_refused() {
     assertThat(AppendRule.decide(state(1, 1), slice(log(1, 1, 1), 2, 3)))
         .isEqualTo(new Refuse(1, 1));
     assertThat(AppendRule.decide(state(1), slice(log(1, 1, 1), 2, 3))).isEqualTo(new Refuse(0, 0));
   }
 
   @Test
-  void what_is_committed_is_never_truncated() {
+  void committed_entries_are_never_truncated() {
     NodeState follower = state(3, 1, 1, 2);
     follower.commitTo(3);
     assertThat(AppendRule.decide(follower, slice(log(1, 1, 3), 2, 3))).isInstanceOf(Diverged.class);
@@ -142,14 +142,14 @@ class AppendRuleTest {
   }
 
   @Test
-  void the_same_position_with_another_history_stops_the_node() {
+  void a_different_chain_hash_at_the_same_position_is_a_divergence() {
     NodeState follower = state(3, 1, 2);
     EntrySlice honest = slice(log(1, 2, 2), 2, 3);
     EntrySlice other = new EntrySlice(honest.previous(), 12345, honest.entries());
     assertThat(AppendRule.decide(follower, other)).isInstanceOf(Diverged.class);
   }
 
-  // --- around the base
+  // --- entries around the snapshot's index
 
   private static NodeState snapshotAt4() {
     NodeState follower = state(2, 1, 1);
@@ -162,7 +162,7 @@ class AppendRuleTest {
   }
 
   @Test
-  void a_run_below_at_and_across_the_base_is_accepted() {
+  void entries_before_at_and_after_the_snapshot_are_accepted() {
     List<LogEntry> leaders = log(1, 1, 2, 2, 2);
     for (int previous = 0; previous <= 4; previous++) {
       for (int last = previous; last <= 5; last++) {
@@ -174,7 +174,7 @@ class AppendRuleTest {
   }
 
   @Test
-  void a_run_that_contradicts_the_snapshot_stops_the_node() {
+  void entries_that_contradict_the_snapshot_are_a_divergence() {
     assertThat(AppendRule.decide(snapshotAt4(), slice(log(1, 1, 2, 3), 2, 4)))
         .isInstanceOf(Diverged.class);
     assertThat(AppendRule.decide(snapshotAt4(), slice(log(1, 1, 2, 3, 3), 4, 5)))

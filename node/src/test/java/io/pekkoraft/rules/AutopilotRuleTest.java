@@ -21,16 +21,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * What a leader does by itself. In the tables a leads, and members are written as {@code abc+d}: d
- * learns, and {@code W} is a witness. Others than those named have been steady for an hour.
+ * Tests the autopilot's decisions. In the tables, {@code abc+d} means the voters a, b and c with the learner d. Member {@code a} is the leader, and {@code W} is a witness. Unless a row says otherwise, each member has been stable for an hour.
  */
 class AutopilotRuleTest {
   private static final long SECOND = 1_000_000_000;
-  private static final Seen WELL = new Seen(0, 3600 * SECOND, 0, false);
+  private static final Seen HEALTHY = new Seen(0, 3600 * SECOND, 0, false);
 
   /**
-   * {@code c-600}: has been silent for 600 s; {@code c=5}: steady for 5 s; {@code c*2}: has been
-   * handed the leadership twice; {@code c!}: gave it away.
+   * Parses observations. {@code c-600} means that c has been silent for 600 s, and {@code c=5} that it has been stable for 5 s. {@code c*2} means that c was given the leadership twice, and {@code c!} that it gave the leadership away.
    */
   private static Map<NodeId, Seen> seen(String text) {
     Map<NodeId, Seen> seen = new HashMap<>();
@@ -75,7 +73,7 @@ class AutopilotRuleTest {
     Map<NodeId, Seen> known = seen == null ? Map.of() : seen(seen);
     Configuration present = configuration(members);
     Decision decision =
-        AutopilotRule.decide(settings, NodeId.of("a"), present, id -> known.getOrDefault(id, WELL));
+        AutopilotRule.decide(settings, NodeId.of("a"), present, id -> known.getOrDefault(id, HEALTHY));
     String decided =
         decision instanceof Change change
             ? name(change.wanted())
@@ -148,7 +146,7 @@ class AutopilotRuleTest {
         "off | 600  | 1 | abc     | b-600 c-1        | -      | 'b has not answered for 600 s: it"
             + " is removed, once more of the others answer'",
       })
-  void who_is_gone_is_replaced_or_removed(
+  void a_lost_member_is_replaced_or_removed(
       String replace,
       String remove,
       int voters,
@@ -207,7 +205,7 @@ class AutopilotRuleTest {
   }
 
   @Test
-  void a_newcomer_stands_by_where_enough_others_vote() {
+  void a_new_member_becomes_a_standby_if_there_are_enough_voters() {
     AutopilotSettings replaces =
         new AutopilotSettings(
             Duration.ofSeconds(60), null, 3, Duration.ZERO, List.of(), Duration.ZERO);
@@ -243,7 +241,7 @@ class AutopilotRuleTest {
         "ab+Wc | c-59  |",
         "ab+Wc | c-60  | W",
       })
-  void a_witness_leaves_a_free_place_to_a_full_member(
+  void a_full_member_is_promoted_in_preference_to_a_witness(
       String members, String seen, @Nullable String promoted) {
     AutopilotSettings replaces =
         new AutopilotSettings(
@@ -254,14 +252,14 @@ class AutopilotRuleTest {
             replaces,
             NodeId.of("a"),
             present,
-            id -> seen(seen).getOrDefault(id, WELL),
+            id -> seen(seen).getOrDefault(id, HEALTHY),
             60 * SECOND);
     assertThat(decision instanceof Change change ? change.wanted() : present)
         .isEqualTo(promoted == null ? present : present.withVoter(member(promoted)));
   }
 
   @Test
-  void one_thing_is_done_at_a_time_and_who_is_gone_comes_first() {
+  void a_lost_member_is_replaced_first_and_nothing_else_happens_meanwhile() {
     AutopilotSettings settings =
         new AutopilotSettings(
             Duration.ofSeconds(60),
@@ -273,17 +271,17 @@ class AutopilotRuleTest {
     Map<NodeId, Seen> seen = seen("c-60");
     Configuration present = configuration("abc+d");
     Decision first =
-        AutopilotRule.decide(settings, NodeId.of("a"), present, id -> seen.getOrDefault(id, WELL));
+        AutopilotRule.decide(settings, NodeId.of("a"), present, id -> seen.getOrDefault(id, HEALTHY));
     assertThat(first).isInstanceOf(Change.class);
     Configuration joint = present.jointWith(((Change) Objects.requireNonNull(first)).wanted());
     assertThat(
             AutopilotRule.decide(
-                settings, NodeId.of("a"), joint, id -> seen.getOrDefault(id, WELL)))
+                settings, NodeId.of("a"), joint, id -> seen.getOrDefault(id, HEALTHY)))
         .isNull();
   }
 
   @Test
-  void settings_that_would_take_a_restart_for_a_loss_are_refused() {
+  void a_replace_after_below_the_minimum_is_refused() {
     AutopilotSettings hasty =
         new AutopilotSettings(
             Duration.ofSeconds(4), null, 3, Duration.ZERO, List.of(), Duration.ZERO);

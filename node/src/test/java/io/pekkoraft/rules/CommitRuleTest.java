@@ -16,7 +16,7 @@ class CommitRuleTest {
   }
 
   /**
-   * Figure 8: in (c) entry 2 of term 2 is on a majority, and still may be overwritten, as in (d).
+   * In Figure 8 (c) of the Raft paper, entry 2 is on a majority, but it can still be overwritten, as in (d).
    */
   @Test
   void an_entry_of_an_earlier_term_is_not_committed_by_counting() {
@@ -26,11 +26,11 @@ class CommitRuleTest {
 
     leader.apply(new RaftEvent.EntriesAppended(log(1, 2, 4).subList(2, 3)));
     assertThat(decide(leader, 3, 2, 1)).isEqualTo(1);
-    assertThat(decide(leader, 3, 3, 1)).isEqualTo(3); // (e): with it all before it
+    assertThat(decide(leader, 3, 3, 1)).isEqualTo(3); // (e): entry 3 commits the earlier ones
   }
 
   @Test
-  void a_commit_index_never_falls() {
+  void the_commit_index_never_decreases() {
     NodeState leader = state(1, 1, 1, 1);
     leader.commitTo(3);
     assertThat(decide(leader, 3, 1, 1)).isEqualTo(3);

@@ -24,7 +24,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** The steps of a change (Raft 6), and what is refused. */
+/** Tests the steps of a membership change (Raft 6), and the reasons to refuse one. */
 class MembershipRuleTest {
   private static ReplacedMember gone(NodeId id) {
     return ReplacedMember.GONE;
@@ -47,7 +47,7 @@ class MembershipRuleTest {
     return new Configuration(members(names));
   }
 
-  /** Leads term 2, and has committed an entry of it. */
+  /** Returns a leader that has committed an entry in term 2. */
   private static NodeState leader(Configuration members) {
     NodeState leader = new NodeState(members);
     leader.apply(new RaftEvent.TermAdvanced(2));
@@ -82,7 +82,7 @@ class MembershipRuleTest {
         MembershipRuleTest::gone);
   }
 
-  /** All steps, each committed at once. */
+  /** Runs a change to its end, committing each step, and returns the configurations. */
   private static List<Configuration> change(NodeState leader, Configuration wanted) {
     Configuration expected = leader.configuration();
     List<Configuration> steps = new ArrayList<>();
@@ -108,7 +108,7 @@ class MembershipRuleTest {
   }
 
   @Test
-  void newcomers_are_learners_first_then_both_majorities_are_needed() {
+  void a_new_voter_is_first_a_learner_and_then_part_of_a_joint_configuration() {
     assertThat(change(leader(voters("abc")), voters("bcd")))
         .containsExactly(
             new Configuration(members("abc"), members("d")),
@@ -117,16 +117,15 @@ class MembershipRuleTest {
   }
 
   @Test
-  void learners_come_and_go_in_one_step() {
+  void learners_are_added_and_removed_in_one_step() {
     NodeState leader = leader(voters("abc"));
     Configuration wanted = new Configuration(members("abc"), members("de"));
     assertThat(change(leader, wanted)).containsExactly(wanted);
     assertThat(change(leader, voters("abc"))).containsExactly(voters("abc"));
   }
 
-  /** C11: however a group comes there, it is the same. */
   @Test
-  void one_step_or_many_lead_to_the_same_members() {
+  void one_large_change_and_several_small_ones_give_the_same_configuration() {
     Random random = new Random(7);
     for (int i = 0; i < 300; i++) {
       List<Member> all = new ArrayList<>(members("abcdefg"));
@@ -150,7 +149,7 @@ class MembershipRuleTest {
     }
   }
 
-  // --- C10: what is refused, and leaves the log as it is
+  // --- changes that are refused or have to wait
 
   private static void refuses(Refusal why, Verdict verdict) {
     assertThat(verdict)
@@ -163,7 +162,7 @@ class MembershipRuleTest {
   }
 
   @Test
-  void other_members_than_expected_are_left_alone() {
+  void a_change_from_an_outdated_configuration_is_refused() {
     refuses(
         Refusal.OTHER_MEMBERS,
         MembershipRule.decide(
@@ -176,7 +175,7 @@ class MembershipRuleTest {
   }
 
   @Test
-  void one_change_goes_on_at_a_time() {
+  void a_second_change_is_refused_during_a_joint_configuration() {
     NodeState leader = leader(voters("abc"));
     put(leader, new Configuration(members("abd"), members("abc"), List.of()));
     refuses(
@@ -192,7 +191,7 @@ class MembershipRuleTest {
   }
 
   @Test
-  void a_leader_that_has_committed_nothing_of_its_term_waits() { // Ongaro 2015
+  void a_change_waits_until_the_leader_has_committed_an_entry_of_its_term() { // Ongaro 2015
     NodeState leader = leader(voters("abc"));
     leader.apply(new RaftEvent.TermAdvanced(3));
     waits(Refusal.NEW_LEADER, decide(leader, voters("ab")));
@@ -241,7 +240,7 @@ class MembershipRuleTest {
             MembershipRuleTest::gone));
   }
 
-  // --- a newcomer with the name of a member
+  // --- a new member with the id of an existing one
 
   private static final Member NEW_C = new Member(NodeId.of("c"), 2, "pekko://c");
 
@@ -269,7 +268,7 @@ class MembershipRuleTest {
   }
 
   @Test
-  void a_learner_that_lost_its_disk_stays_one_and_what_it_is_for() {
+  void a_learner_that_lost_its_disk_returns_as_the_same_kind_of_learner() {
     Configuration present = voters("ab").withLearner(members("c").get(0).onlyLearning(true));
     Configuration same = voters("ab").withLearner(NEW_C.onlyLearning(true));
     assertThat(change(leader(present), same)).containsExactly(same);
@@ -279,7 +278,7 @@ class MembershipRuleTest {
   }
 
   @Test
-  void a_member_that_runs_stays() {
+  void a_running_member_is_not_replaced() {
     NodeState leader = leader(voters("abc"));
     refuses(Refusal.STILL_RUNS, replaceC(leader, MembershipRuleTest::all, ReplacedMember.RUNS));
     waits(
@@ -288,7 +287,7 @@ class MembershipRuleTest {
   }
 
   @Test
-  void nobody_is_replaced_where_no_majority_is_left() {
+  void a_replacement_waits_without_a_live_majority() {
     waits(
         Refusal.NO_LIVE_MAJORITY,
         replaceC(leader(voters("abc")), id -> "a".contains(id.value()), ReplacedMember.GONE));
@@ -298,7 +297,7 @@ class MembershipRuleTest {
   }
 
   @Test
-  void never_are_witnesses_alone_a_majority() {
+  void witnesses_alone_never_form_a_majority() {
     List<Member> voters = new ArrayList<>(members("abc"));
     voters.add(new Member(NodeId.of("v"), 1, "pekko://v", true));
     voters.add(new Member(NodeId.of("w"), 1, "pekko://w", true));
@@ -310,7 +309,7 @@ class MembershipRuleTest {
   }
 
   @Test
-  void a_joint_configuration_cannot_be_wanted() {
+  void a_joint_configuration_cannot_be_requested() {
     refuses(
         Refusal.IMPOSSIBLE,
         decide(leader(voters("abc")), new Configuration(members("ab"), members("abc"), List.of())));

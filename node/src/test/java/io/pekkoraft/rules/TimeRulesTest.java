@@ -7,14 +7,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The stickiness and the lease that rests on it, wherever the clock's zero is. */
+/** Tests leader stickiness and the lease that depends on it, including clock values that overflow. */
 class TimeRulesTest {
   private static final NodeId A = NodeId.of("a");
   private static final NodeId B = NodeId.of("b");
 
   @ParameterizedTest
   @ValueSource(longs = {0, -1_000, 5_000, Long.MAX_VALUE - 500, Long.MIN_VALUE})
-  void no_vote_before_what_a_leader_was_promised_is_over(long until) {
+  void no_vote_is_granted_until_the_promise_to_the_leader_has_expired(long until) {
     long others = until - 500;
     assertThat(StickinessRule.permits(B, A, until, others, until - 1)).isFalse();
     assertThat(StickinessRule.permits(B, A, until, others, until)).isTrue();
@@ -45,9 +45,9 @@ class TimeRulesTest {
         .isFalse();
   }
 
-  /** Leader's clock slow by the bound, voter's fast by it. */
+  /** In the worst case, the leader's clock is slow and the voter's is fast, each by the full bound. */
   @Test
-  void the_bound_of_both_clocks_is_in_the_lease() {
+  void the_lease_allows_for_the_drift_of_both_clocks() {
     long lease = LeaderLease.durationNanos(1_000_000, 0.1);
     double leaseInTrueTime = lease / 0.9;
     double stickinessInTrueTime = 1_000_000 / 1.1;

@@ -1,4 +1,4 @@
-/** What the rules decide, as the paper's sentences and tables. */
+/** Unit tests of the rules, many of them based on examples in the Raft paper. */
 @NullMarked
 package io.pekkoraft.rules;
 

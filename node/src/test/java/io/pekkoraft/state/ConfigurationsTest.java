@@ -20,9 +20,9 @@ class ConfigurationsTest {
   }
 
   @Test
-  void a_snapshot_counts_from_where_it_ends_though_an_entry_said_the_same() {
+  void an_installed_configuration_gets_the_snapshots_position_despite_an_equal_entry() {
     Configurations configurations = new Configurations(THREE);
-    configurations.appended(List.of(entry(7, FOUR))); // perhaps cut off since, and agreed on later
+    configurations.appended(List.of(entry(7, FOUR))); // this entry may never have been committed
 
     configurations.installed(SNAPSHOT, FOUR);
 
@@ -30,7 +30,7 @@ class ConfigurationsTest {
   }
 
   @Test
-  void a_group_that_never_changed_its_members_has_them_from_the_beginning() {
+  void the_initial_configuration_keeps_position_zero_after_a_snapshot() {
     Configurations configurations = new Configurations(THREE);
 
     configurations.installed(SNAPSHOT, THREE);

@@ -32,7 +32,7 @@ class LogRecoveryTest {
     return new LogBatch(new HardState(1, A), null, truncateFrom, List.of(entries));
   }
 
-  /** Each entry in a batch of its own. */
+  /** Recovers from one batch per entry. */
   private static NodeState recover(LogEntry... entries) {
     return recover(null, Arrays.stream(entries).map(entry -> batch(0, entry)).toList());
   }
@@ -43,7 +43,7 @@ class LogRecoveryTest {
   }
 
   @Test
-  void entries_that_do_not_continue_each_other_are_refused() {
+  void a_gap_or_a_broken_hash_chain_fails_the_recovery() {
     LogEntry first = entry(ChainHash.EMPTY, 1, 1);
     LogEntry second = entry(first.hash(), 2, 2);
     assertThat(recover(first, second).log().lastHash()).isEqualTo(second.hash());
@@ -58,7 +58,7 @@ class LogRecoveryTest {
   }
 
   @Test
-  void what_was_truncated_need_not_continue_a_later_snapshot() {
+  void truncated_entries_are_not_checked_against_a_later_snapshot() {
     LogEntry first = entry(ChainHash.EMPTY, 1, 1);
     LogEntry truncated = entry(first.hash(), 2, 2);
     LogEntry afterTruncated = entry(truncated.hash(), 3, 3);

@@ -16,12 +16,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RaftLogTest {
 
   /**
-   * Against a plain list, whatever is appended, truncated, unloaded and dropped: few entries or
-   * many, with payloads or as a witness has them.
+   * Appends, truncates, unloads and drops entries at random. The seed selects small or large batches, and entries with payloads or without, as on a witness.
    */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-  void the_log_is_a_list_that_moves_at_both_ends(long seed) {
+  void the_log_behaves_like_a_plain_list_under_random_operations(long seed) {
     Random random = new Random(seed);
     int mostAppended = seed % 2 == 0 ? 20 : 2_000;
     RaftLog log = new RaftLog();
@@ -81,7 +80,7 @@ class RaftLogTest {
   }
 
   @Test
-  void what_is_not_retained_is_an_error_and_never_term_zero() {
+  void an_index_outside_the_retained_range_throws() {
     RaftLog log = new RaftLog();
     log.append(States.log(1, 1, 2));
     log.dropTo(2);
@@ -93,7 +92,7 @@ class RaftLogTest {
   }
 
   @Test
-  void a_log_goes_on_after_a_snapshot() {
+  void a_log_continues_after_a_snapshot() {
     RaftLog log = new RaftLog();
     log.append(States.log(1, 1, 1));
     log.restartAt(new LogPosition(7, 20), 77);
@@ -106,7 +105,7 @@ class RaftLogTest {
   }
 
   @Test
-  void a_slice_has_one_entry_at_least_and_keeps_its_limits() {
+  void a_slice_respects_its_limits_but_includes_at_least_one_entry() {
     RaftLog log = new RaftLog();
     log.append(States.log(1, 1, 1, 1));
 

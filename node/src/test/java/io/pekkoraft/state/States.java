@@ -8,7 +8,7 @@ import io.pekkoraft.log.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Logs and states as the paper draws them: a row of terms. */
+/** Builds logs and states from a list of terms, as in the figures of the Raft paper. */
 public final class States {
   private States() {}
 
@@ -20,7 +20,7 @@ public final class States {
     return new Configuration(members);
   }
 
-  /** Entries of these terms, from index 1 on; the same terms give the same entries. */
+  /** Returns entries with these terms, starting at index 1. Equal terms give equal entries. */
   public static List<LogEntry> log(long... terms) {
     List<LogEntry> entries = new ArrayList<>();
     long hash = ChainHash.EMPTY;
@@ -33,7 +33,7 @@ public final class States {
     return entries;
   }
 
-  /** A member of three in {@code term} with a log of these terms. */
+  /** Returns the state of a member in a group of three, with a log of these terms. */
   public static NodeState state(long term, long... terms) {
     NodeState state = new NodeState(configuration(3));
     state.apply(new RaftEvent.TermAdvanced(term));

@@ -1,4 +1,4 @@
-/** The fold of events, and the log. */
+/** Unit tests of the in-memory log, its configurations and its recovery. */
 @NullMarked
 package io.pekkoraft.state;
 

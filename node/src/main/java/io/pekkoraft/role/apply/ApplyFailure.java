@@ -15,18 +15,15 @@ import io.pekkoraft.state.NodeState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a member has stopped applying, what its operator should do, and when it asks another member
- * for a state with which it can go on. After a full disk it tries again by itself instead, because
- * another member's state would need even more room.
+ * Records why a member has stopped applying entries and how an operator can fix it, and decides when to request a snapshot from a peer. After a full disk the member retries locally instead, because a snapshot would need even more space.
  */
 final class ApplyFailure {
   /**
-   * After each exception of the own state machine the member asks for help half as often, unless it
-   * went on for longer than it would wait.
+   * The base of the exponential backoff between snapshot requests when the state machine keeps throwing. The backoff is reset once the state machine has run for longer than the next pause.
    */
   private static final int PAUSE_ELECTION_TIMEOUTS = 10;
 
-  private static final int MOST_DOUBLINGS = 10;
+  private static final int MAX_DOUBLINGS = 10;
 
   private static final String LOCAL_ADVICE =
       "free or repair the disk of this member, and restart it. The command is not at fault, so do"
@@ -37,7 +34,7 @@ final class ApplyFailure {
           + " at fault, so do not skip it";
 
   /**
-   * Each attempt may apply the log again, so the pause doubles, up to so many election timeouts.
+   * The maximum backoff after a full disk, in election timeouts. Retries back off because each may replay the log.
    */
   private static final int LONGEST_PAUSE_WHEN_FULL = 32;
 
@@ -45,16 +42,16 @@ final class ApplyFailure {
 
   private @Nullable StoppedApplying stopped;
 
-  /** Only a state of this entry, or of a later one, can help; 0 if that is not known. */
+  /** The minimum index of a snapshot that ends the failure, or 0 if it is not known. */
   private long awaitsStateAt;
 
-  /** How often the state machine threw in a row, when it did last, and when it went on last. */
+  /** The number of consecutive failures of the state machine. */
   private long threw;
 
-  private long threwNanos;
-  private long goesOnNanos;
+  private long failedAtNanos;
+  private long resumedAtNanos;
 
-  /** No state of another member helps: it takes a newer state machine, or another store. */
+  /** True if a peer's snapshot cannot help, because a newer state machine or another store is needed. */
   private boolean needsOperator;
 
   private boolean isDiskFull;
@@ -68,7 +65,7 @@ final class ApplyFailure {
     return stopped != null;
   }
 
-  /** Null while the member applies. */
+  /** Returns the failure, or null while the member is applying entries. */
   @Nullable StoppedApplying why() {
     return stopped;
   }
@@ -78,10 +75,9 @@ final class ApplyFailure {
   }
 
   /**
-   * Whether a skip or another member's state can end the failure. Neither helps a state machine
-   * that cannot restore a state.
+   * Returns whether skipping a command or installing a peer's snapshot can end the failure. Neither helps a state machine that cannot restore snapshots.
    *
-   * @param base the entry whose state was restored last
+   * @param base the index of the most recently restored state
    */
   boolean canBeHelped(long base) {
     return stopped != null
@@ -90,50 +86,48 @@ final class ApplyFailure {
         && (awaitsStateAt > 0 || stopped.index() > base);
   }
 
-  /** Whether it is time to see if a disk that was full has room again. */
+  /** Returns whether it is time to retry after a full disk. */
   boolean isRetryDue() {
-    return isDiskFull && node.monotonicNanos() - threwNanos >= pauseWhenFullNanos;
+    return isDiskFull && node.monotonicNanos() - failedAtNanos >= pauseWhenFullNanos;
   }
 
   private long nextPauseWhenFullNanos() {
     long shortest = node.settings().electionTimeoutNanos();
     long longest = LONGEST_PAUSE_WHEN_FULL * shortest;
-    boolean hasWorked = threwNanos - goesOnNanos > 2 * longest;
+    boolean hasWorked = failedAtNanos - resumedAtNanos > 2 * longest;
     return hasWorked ? shortest : Math.max(shortest, Math.min(longest, 2 * pauseWhenFullNanos));
   }
 
   /**
-   * A state of this entry or a later one, from another member, lets this one go on; 0 if none is
-   * needed. A state machine that threw by itself is helped too, but less and less often, or when
-   * the log is full of what it has not applied.
+   * Returns the minimum index of the snapshot to request from a peer, or 0 to request none. After an exception of the state machine, a snapshot is requested only when the backoff has expired or the log is full.
    *
-   * @param base the entry whose state was restored last
+   * @param base the index of the most recently restored state
    */
   long awaitsStateAt(long base, Applying.Listener listener) {
     if (awaitsStateAt > 0 || stopped == null || !canBeHelped(base)) {
       return awaitsStateAt;
     }
-    boolean isDue = node.monotonicNanos() - threwNanos >= pauseNanos(threw);
+    boolean isDue = node.monotonicNanos() - failedAtNanos >= pauseNanos(threw);
     return isDue || !listener.logHasRoom() ? stopped.index() : 0;
   }
 
   private long pauseNanos(long exceptions) {
-    long doublings = Math.min(exceptions - 1, MOST_DOUBLINGS);
+    long doublings = Math.min(exceptions - 1, MAX_DOUBLINGS);
     return ((1L << doublings) - 1)
         * PAUSE_ELECTION_TIMEOUTS
         * node.settings().electionTimeoutNanos();
   }
 
-  // --- how it begins
+  // --- stopping
 
   /**
-   * The state machine threw at this entry, or when it was to restore the state of it.
+   * Records that the state machine threw while applying this entry, or while restoring the state at this index.
    *
-   * @param base the entry whose state was restored last
+   * @param base the index of the most recently restored state
    */
   void threw(long index, long base, Throwable cause) {
-    threwNanos = node.monotonicNanos();
-    threw = threwNanos - goesOnNanos >= pauseNanos(threw + 1) ? 1 : threw + 1;
+    failedAtNanos = node.monotonicNanos();
+    threw = failedAtNanos - resumedAtNanos >= pauseNanos(threw + 1) ? 1 : threw + 1;
     needsOperator = cause instanceof UnknownVersionException;
     isDiskFull = DiskFullException.isCauseOf(cause) && !(cause instanceof StateLostException);
     if (isDiskFull) {
@@ -181,7 +175,7 @@ final class ApplyFailure {
             + " (docs/operations/poisoned-command.md)";
   }
 
-  /** The log will never prove that the state machine's store belongs to it. */
+  /** Stops because the state machine's store can never be matched to this log. */
   void storeNotProven(long index, UnprovenStoreException store) {
     NodeState state = node.state();
     needsOperator = true;
@@ -191,7 +185,7 @@ final class ApplyFailure {
         store);
   }
 
-  /** A command is skipped, and this member has no state from before it. */
+  /** Stops because a command must be skipped, but this member's snapshot already includes it. */
   void awaitState(ApplyRule.Verdict verdict) {
     NodeState state = node.state();
     LogEntry first = state.log().entry(verdict.through() + 1);
@@ -212,21 +206,21 @@ final class ApplyFailure {
     node.observer().stoppedApplying(why, cause);
   }
 
-  // --- how it ends
+  // --- resuming
 
-  /** The state machine is being given the state of this entry. */
+  /** Clears the failure, because the state at this index is being restored. */
   void restored(long index) {
     awaitsStateAt = 0;
     needsOperator = false;
     isDiskFull = false;
-    goesOnNanos = node.monotonicNanos();
+    resumedAtNanos = node.monotonicNanos();
     if (stopped != null) {
       stopped = null;
       node.observer().appliesAgain(index);
     }
   }
 
-  /** What the state machine threw at is skipped: that was no fault of this member. */
+  /** Resets the backoff, because the failing command was skipped and this member was not at fault. */
   void skipped() {
     threw = 0;
   }

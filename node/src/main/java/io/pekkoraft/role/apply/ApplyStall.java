@@ -2,7 +2,7 @@ package io.pekkoraft.role.apply;
 
 import io.pekkoraft.role.context.NodeContext;
 
-/** Notices that a member has entries, and has applied none of them for an election timeout. */
+/** Detects that a member with unapplied entries has made no progress for an election timeout. */
 public final class ApplyStall {
   private static final long NONE = -1;
 
@@ -14,7 +14,7 @@ public final class ApplyStall {
     this.node = node;
   }
 
-  /** To be asked again and again: the time counts from the first call that finds it so. */
+  /** Returns whether the member is stalled. Call this periodically: the timeout starts at the first call with this applied index. */
   public boolean lasts(long applied) {
     if (applied >= node.state().log().lastIndex()) {
       appliedIndex = NONE;

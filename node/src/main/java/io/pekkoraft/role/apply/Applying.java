@@ -23,33 +23,29 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands what is committed to the state machine, as {@link ApplyRule} says. A state machine that
- * threw may have applied a half of the command: it goes on only after its state was restored, and
- * {@link ApplyFailure} says why it has stopped meanwhile. Belongs to the node's actor.
+ * Passes committed entries to the state machine, as {@link ApplyRule} decides. A state machine that throws may have applied part of a command, so it resumes only after its state has been restored. Until then {@link ApplyFailure} holds the reason. Confined to the member's actor.
  */
 public final class Applying {
 
-  /** The part of a member that takes snapshots of what is applied. */
+  /** Callbacks for the component that takes snapshots. */
   public interface Listener {
-    /** {@link Applying#appliedIndex} may have grown. */
+    /** Called when {@link Applying#appliedIndex} may have grown. */
     default void applied() {}
 
-    /** The state machine threw after this entry. */
+    /** Called when the state machine has failed, with the last index that it applied. */
     default void stopped(long index) {}
 
-    /** The state was replaced by that of a received snapshot, and the log stays. */
+    /** Called when a received snapshot has replaced the state, but not the log. */
     default void received(SnapshotDescriptor snapshot) {}
 
-    /** Whether the log is within its budget, in the heap and on disk. */
+    /** Returns whether the log is within its budget, in the heap and on disk. */
     default boolean logHasRoom() {
       return true;
     }
   }
 
   /**
-   * So much of the log waits at the state machine, where it takes heap once more; the rest follows
-   * when it has done that. After a start all of the log may be committed at once: to hand it over
-   * in one go would take so long that a leader says nothing meanwhile, and is given up.
+   * Limits the entries that are queued at the state machine, where they take additional heap. After a restart the whole log may be committed at once. Passing it on in one step could delay a leader's heartbeats long enough to cause an election.
    */
   static final long MOST_BYTES_AHEAD = 1 << 20;
 
@@ -63,26 +59,27 @@ public final class Applying {
   /** Whether {@link LogBeforeStore} has held back committed entries. */
   private boolean heldBack;
 
-  /** What the state machine's own store holds: a later leader may know of fewer commits. */
+  /** The last index in the state machine's own store. A new leader's commit index may be lower. */
   private long heldIndex;
 
   private long heldHash;
 
-  /** The last entry that the state machine was given; and those of which it has told. */
+  /** The last index that was passed to the state machine. */
   private long handed;
 
-  private long answered;
+  /** The last index that the state machine has reported as applied. */
+  private long reportedIndex;
 
-  /** The heap of what was handed over and is not done yet, or more. */
+  /** An upper bound on the heap size of the entries that are queued at the state machine. */
   private long aheadBytes;
 
-  /** The entry whose state was restored last. */
+  /** The index of the most recently restored state. */
   private long base;
 
-  /** The state machine had been given the entries up to here when its state went back last. */
-  private long reached;
+  /** The highest index that had been passed to the state machine before a rollback. */
+  private long indexBeforeRollback;
 
-  /** Of committed entries that are not handed over, those up to here were told so. */
+  /** The requests up to this index were either passed to the state machine or completed as unapplied. */
   private long refused;
 
   private long appliedIndex;
@@ -90,10 +87,9 @@ public final class Applying {
   private Listener listener = new Listener() {};
   private @Nullable Runnable beforeStateGoesBack;
 
-  /** In force, as far as the state machine is. */
   private int version = 1;
 
-  /** Set while nothing is handed over because the log may yet prove the state machine's store. */
+  /** Set while applying is paused until the state machine's store can be matched to the log. */
   private @Nullable UnprovenStoreException unproven;
 
   /** Damage of the store that has not stopped this member; empty if there is none. */
@@ -110,7 +106,7 @@ public final class Applying {
     this.logBeforeStore = new LogBeforeStore(node);
   }
 
-  /** Of the state machine's behaviour, that is in force for what comes next. */
+  /** Returns the state machine version that is active for the next command. */
   public int version() {
     return version;
   }
@@ -119,39 +115,38 @@ public final class Applying {
     this.listener = listener;
   }
 
-  /** A leader ends its lease before its state goes back; null: this member leads no longer. */
+  /** Sets the action with which a leader ends its lease before a rollback of the state. Null removes it. */
   public void beforeStateGoesBack(@Nullable Runnable action) {
     beforeStateGoesBack = action;
   }
 
-  /** The last entry that the state machine has applied to its present state. */
+  /** Returns the last index that the state machine has applied to its current state. */
   public long appliedIndex() {
     return appliedIndex;
   }
 
-  /** Why nothing more is applied here; null while it applies. */
+  /** Returns why this member has stopped applying entries, or null if it has not. */
   public @Nullable StoppedApplying stopped() {
     return failure.why();
   }
 
-  /** A state of this entry or a later one, from another member, lets this one go on; 0 if none. */
+  /** Returns the minimum index of the snapshot that this member needs from a peer, or 0 if it needs none. */
   public long awaitsStateAt() {
     return isDamaged() ? damagedAt : failure.awaitsStateAt(base, listener);
   }
 
-  /** Whether this member applies although its store is damaged. It has no state to give. */
+  /** Returns whether this member is still applying entries to a damaged store. It cannot serve snapshots then. */
   public boolean isDamaged() {
     return !damage.isEmpty() && !failure.exists();
   }
 
-  /** Describes that damage; empty if there is none. */
+  /** Describes the damage to the store, or returns an empty string. */
   public String damage() {
     return isDamaged() ? damage + " This member goes on until another one offers the state" : "";
   }
 
   /**
-   * Another member has a verified state, so a damaged store can be given up. The member stops now,
-   * because its later commits would cut the log that has to follow that state.
+   * Called when a peer offers a verified snapshot that can replace a damaged store. The member stops applying now, because further commits of the store would compact entries that must be replayed after that snapshot. It does not stop earlier, because all copies may be damaged.
    */
   public void stateIsOffered() {
     if (isDamaged()) {
@@ -159,23 +154,22 @@ public final class Applying {
     }
   }
 
-  /** True if the state of this snapshot is what is waited for. */
+  /** Returns whether this member is waiting for a snapshot, and this one is recent enough. */
   public boolean wants(SnapshotDescriptor snapshot) {
     long awaited = awaitsStateAt();
     return awaited > 0 && snapshot.index() >= awaited && !isDamaged();
   }
 
-  /** The last entry that the state machine was given: what it is given next comes behind. */
+  /** Returns the last index that was passed to the state machine. */
   public long handedIndex() {
     return handed;
   }
 
   /**
-   * Whether the state of this entry is one that the state machine passes again, without a skipped
-   * command. Nobody reads it, or acts on it.
+   * Returns whether the state at this index is an intermediate state of the replay after a rollback. Such a state must not be read or acted on.
    */
   public boolean isPast(long index) {
-    return index < reached;
+    return index < indexBeforeRollback;
   }
 
   /** Returns false if a commit of the state machine's store has to wait for the log. */
@@ -183,7 +177,6 @@ public final class Applying {
     return ports.storedIndex() == Applier.NO_STORE || logBeforeStore.requestCommit(handed);
   }
 
-  /** {@link LogBeforeStore#commitWaits}. */
   public boolean storeCommitWaits() {
     return logBeforeStore.commitWaits();
   }
@@ -196,23 +189,20 @@ public final class Applying {
     }
   }
 
-  /** The entry whose state the state machine was given last. */
+  /** Returns the index of the most recently restored state. */
   public long restoredIndex() {
     return base;
   }
 
-  /** The entries that have a command skipped, of those that the state here could hold. */
+  /** Returns the log entries that order a command to be skipped. A witness has no state, and ignores them. */
   public List<LogEntry> skips() {
     return node.isWitness() ? List.of() : node.state().log().skips();
   }
 
   /**
-   * Whether it takes more of the log to go on, or may: an entry that has the command skipped at
-   * which the state machine threw, or the commit of one. Until that is known there may be no
-   * snapshot.
+   * Returns whether applying may depend on further entries, such as a skip of the failing command or an entry that commits the skip. Until they arrive, it may be impossible to take a snapshot.
    *
-   * @param stateIsComing whether another member is giving this one a state, so that it will go on
-   *     without a skip
+   * @param stateIsComing whether a peer is sending a snapshot, which makes a skip unnecessary
    */
   public boolean needsMoreEntries(boolean stateIsComing) {
     List<LogEntry> skips = skips();
@@ -222,21 +212,19 @@ public final class Applying {
   }
 
   /**
-   * The last committed entry that a stopped member has passed over. Its requests are answered, and
-   * its commands are not needed before the state is restored. Returns 0 while the member applies,
-   * and if it has to be restarted anyway.
+   * Returns the last committed index that a stopped member has passed over. Requests up to it have been completed, and their commands are not needed until the state is restored. Returns 0 if the member has not stopped, or has to be restarted anyway.
    */
   public long passedOverIndex() {
     return failure.exists() && !failure.needsOperator() ? refused : 0;
   }
 
-  // --- states
+  // --- restoring the state
 
-  /** The state machine is being given the state of this snapshot, in place of its own. */
+  /** Resets the progress, because the state at this index is being restored. */
   public void restored(long index) {
     base = index;
     handed = index;
-    answered = index - 1;
+    reportedIndex = index - 1;
     aheadBytes = 0;
     refused = index;
     unproven = null;
@@ -244,7 +232,7 @@ public final class Applying {
     failure.restored(index);
   }
 
-  /** The log stays: only the state is replaced, by one that was sent for that. */
+  /** Replaces the state with a received snapshot, and keeps the log. */
   public void take(SnapshotDescriptor snapshot) {
     ports.restore(snapshot);
     restored(snapshot.index());
@@ -256,12 +244,12 @@ public final class Applying {
     if (beforeStateGoesBack != null) {
       beforeStateGoesBack.run();
     }
-    reached = Math.max(reached, handed);
+    indexBeforeRollback = Math.max(indexBeforeRollback, handed);
     SnapshotDescriptor own = node.state().snapshot();
     ports.restore(own == null ? beforeAnyCommand() : own);
     restored(node.state().snapshotIndex());
     failure.skipped();
-    appliedIndex = Math.max(0, base - 1); // until it reports the restored state
+    appliedIndex = Math.max(0, base - 1); // until the state machine confirms the restore
   }
 
   private SnapshotDescriptor beforeAnyCommand() {
@@ -269,7 +257,7 @@ public final class Applying {
         LogPosition.ZERO, ChainHash.EMPTY, node.state().configuration(), "", 0, "");
   }
 
-  // --- what the state machine says
+  // --- reports from the state machine
 
   public void applied(NodeCommand.Applied applied) {
     appliedIndex = Math.max(appliedIndex, applied.index());
@@ -278,7 +266,7 @@ public final class Applying {
       heldIndex = applied.heldIndex();
       heldHash = applied.heldHash();
     }
-    answered = Math.max(answered, applied.index());
+    reportedIndex = Math.max(reportedIndex, applied.index());
     if (applied.version() != version) {
       version = applied.version();
       node.observer().versionInForce(version);
@@ -289,8 +277,7 @@ public final class Applying {
   }
 
   /**
-   * The state machine threw, at this entry or when it was to restore the state of it. Told late, it
-   * means a state that has been replaced since.
+   * Handles an exception from applying this entry, or from restoring the state at this index. A late report about a state that has since been replaced is ignored.
    */
   public void threw(long index, Throwable cause) {
     if (index < base) {
@@ -313,8 +300,7 @@ public final class Applying {
   }
 
   /**
-   * Called by a leader. If it is alone, the rest of the log that its store has seen will never
-   * come: new commands would be taken for those that the store holds.
+   * Stops applying if this leader is the only member and its store is ahead of its log. The missing entries can never arrive, and new commands at those indexes would be treated as already applied.
    */
   public void requireLogOfStore() {
     long last = node.state().log().lastIndex();
@@ -326,8 +312,8 @@ public final class Applying {
     }
   }
 
-  /** Goes on from the store if the log proves it, and stops if it never will. */
-  private void judge(UnprovenStoreException store, NodeState state) {
+  /** Resumes from the store if it matches the log, and stops if it can never be matched. */
+  private void verifyStore(UnprovenStoreException store, NodeState state) {
     SnapshotDescriptor proof = store.proof(state, base);
     if (proof != null) {
       ports.restore(proof);
@@ -345,11 +331,10 @@ public final class Applying {
     listener.stopped(index);
   }
 
-  // --- what is committed
+  // --- committed entries
 
   /**
-   * The last entry of the log that is known to be committed since this member's state holds it: by
-   * itself it may be unable to commit, if a member that it needs lacks just that state.
+   * Returns an index above the commit index that must be committed because the store contains it, or 0. A leader may have no other way to commit it, if a follower that it needs is waiting for that very state.
    */
   public long committedByState() {
     RaftLog log = node.state().log();
@@ -364,20 +349,20 @@ public final class Applying {
     }
   }
 
-  /** Hands over what is committed and may be applied now. */
+  /** Passes on the committed entries that may be applied now. */
   private void advance() {
     NodeState state = node.state();
     heldBack = false;
     if (unproven != null) {
-      judge(unproven, state);
+      verifyStore(unproven, state);
     }
     if (unproven != null) {
       return;
     }
     ApplyRule.Verdict verdict = decide(state);
     if (verdict.restores()) {
-      if (!failure.exists() && answered < handed) {
-        return; // what it still says would be taken for the new state's
+      if (!failure.exists() && reportedIndex < handed) {
+        return; // outstanding reports would be attributed to the restored state
       }
       restoreOwn();
       verdict = decide(state);
@@ -415,14 +400,14 @@ public final class Applying {
         stopped == null ? handed : stopped.index());
   }
 
-  /** The journal has answered. */
+  /** Handles entries that were read back from disk. */
   public void read(NodeCommand.LogRead read) {
     if (loader.read(read)) {
       advance();
     }
   }
 
-  /** Called often. */
+  /** Retries postponed work. Called after each message. */
   public void look() {
     if (failure.isRetryDue()) {
       restoreOwn();
@@ -432,9 +417,9 @@ public final class Applying {
     }
   }
 
-  /** The next entries are read while the state machine applies those before. */
+  /** Reads the next batch from disk while the state machine applies the current one. */
   private void handUnloaded(NodeState state, long through) {
-    if (answered >= handed || handed == 0) { // a start without a snapshot restores nothing
+    if (reportedIndex >= handed || handed == 0) { // a start without a snapshot restores nothing
       aheadBytes = 0;
       hand(state, loader.load(handed, through), loader::entry);
     }
@@ -445,14 +430,14 @@ public final class Applying {
     if (through <= handed) {
       return;
     }
-    // What is skipped, and the entry that has it skipped, go together.
-    long mostBytes = skips().isEmpty() ? MOST_BYTES_AHEAD : Long.MAX_VALUE;
-    if (aheadBytes >= mostBytes) {
-      aheadBytes = state.log().heapBytes(Math.max(answered, state.log().base().index()), handed);
+    // A skipped command and its skip entry must be in the same batch.
+    long maxBytes = skips().isEmpty() ? MOST_BYTES_AHEAD : Long.MAX_VALUE;
+    if (aheadBytes >= maxBytes) {
+      aheadBytes = state.log().heapBytes(Math.max(reportedIndex, state.log().base().index()), handed);
     }
     List<LogEntry> entries = new ArrayList<>();
     long end = handed;
-    while (end < through && aheadBytes < mostBytes) {
+    while (end < through && aheadBytes < maxBytes) {
       end++;
       LogEntry entry = log.apply(end);
       aheadBytes += entry.heapBytes();
@@ -473,7 +458,7 @@ public final class Applying {
     return entries;
   }
 
-  /** What is committed behind the place where applying has stopped has no result here. */
+  /** Completes the requests whose entries are committed, but cannot be applied after a failure. */
   private void refuse(NodeState state) {
     StoppedApplying stopped = failure.why();
     if (refused >= state.commitIndex() || stopped == null) {

@@ -3,10 +3,7 @@ package io.pekkoraft.role.apply;
 import io.pekkoraft.role.context.NodeContext;
 
 /**
- * Keeps the state machine's store from committing entries that are not in the durable log. A member
- * applies what a majority has stored, even if its own disk is behind. If it also committed that
- * state, a group that is recovered from this member alone would have a store that its log does not
- * lead to.
+ * Keeps the state machine's store from committing entries that are not in the durable log. A member applies entries once a majority has stored them, even if its own disk is behind. If the store committed that state, a group recovered from this member alone would have a store that is ahead of its log.
  *
  * <p>Under constant load, the slowest disk is always behind. So while a commit waits, the member
  * applies only its durable entries. It stops doing so if a write takes an election timeout longer
@@ -32,7 +29,7 @@ final class LogBeforeStore {
     if (index > durable && durable != seenDurableIndex) {
       long now = node.monotonicNanos();
       long timeout = node.settings().electionTimeoutNanos();
-      // A request that is older was given up, and says nothing about the speed of the disk.
+      // An older request was abandoned, so its age says nothing about the speed of the disk.
       boolean timedLastWrite =
           commitWaits && now - seenNanos < SLOWEST_WRITE_ELECTION_TIMEOUTS * timeout;
       patienceNanos = timeout + (timedLastWrite ? now - seenNanos : 0);
@@ -43,17 +40,17 @@ final class LogBeforeStore {
     return !commitWaits;
   }
 
-  /** Whether the last request was put off. */
+  /** Returns whether the last commit request was postponed. */
   boolean commitWaits() {
     return commitWaits;
   }
 
-  /** Holds nothing back until the disk has finished another write. */
+  /** Stops holding back entries, until the disk has finished another write. */
   void release() {
     patienceNanos = 0;
   }
 
-  /** Returns the last entry that may be applied now, of those up to the given one. */
+  /** Returns the last index that may be applied now, which is at most {@code through}. */
   long limit(long through) {
     boolean holdsBack = commitWaits && node.monotonicNanos() - seenNanos < patienceNanos;
     return holdsBack ? Math.min(through, node.durableIndex()) : through;

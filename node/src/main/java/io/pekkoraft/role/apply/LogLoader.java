@@ -11,24 +11,22 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Reads committed entries that are {@linkplain LogEntry#unloaded unloaded} back from the journal,
- * for the state machine: after a start, when a command is undone, and when a stopped member goes
- * on.
+ * Reads {@linkplain LogEntry#unloaded unloaded} committed entries back from disk for the state machine. This is needed after a restart, after a rollback, and when a stopped member resumes.
  */
 final class LogLoader {
   private final NodeContext node;
   private final NodePorts ports;
   private final Supplier<List<LogEntry>> skips;
 
-  /** Successive entries, the first one after {@link #after}. */
+  /** Consecutive entries, starting at index {@code after + 1}. */
   private final List<LogEntry> loaded = new ArrayList<>();
 
   private long after;
 
-  /** The journal was asked for the entries from here on; 0 if it has answered. */
-  private long asked;
+  /** The first index of the pending read, or 0 if there is none. */
+  private long pendingIndex;
 
-  /** The journal gave nothing: it is asked again after an election timeout. */
+  /** Whether the last read returned nothing. It is retried after an election timeout. */
   private boolean failed;
 
   private long failedNanos;
@@ -40,9 +38,9 @@ final class LogLoader {
   }
 
   /**
-   * Up to where the entries after {@code handed} can be had now. Asks for more if none can.
+   * Returns the last index that is available now. Starts a read if no entry after {@code handed} is available.
    *
-   * @param through the last one that is wanted
+   * @param through the last index that is wanted
    */
   long load(long handed, long through) {
     if (handed < after || handed > end()) {
@@ -55,9 +53,9 @@ final class LogLoader {
       return through;
     }
     long ready = ApplyRule.notBetween(skips.get(), end(), handed);
-    if (ready <= handed && asked == 0 && !failed) {
-      asked = end() + 1;
-      ports.readLog(asked, Applying.MOST_BYTES_AHEAD);
+    if (ready <= handed && pendingIndex == 0 && !failed) {
+      pendingIndex = end() + 1;
+      ports.readLog(pendingIndex, Applying.MOST_BYTES_AHEAD);
     }
     return ready;
   }
@@ -66,14 +64,14 @@ final class LogLoader {
     return after + loaded.size();
   }
 
-  /** An entry with its command, of those that {@link #load} has named. */
+  /** Returns an entry with its payload. The index must not exceed the result of {@link #load}. */
   LogEntry entry(long index) {
     return index <= end() ? loaded.get((int) (index - after - 1)) : node.state().log().entry(index);
   }
 
-  /** Returns false if somebody else has asked for these. */
+  /** Accepts the result of a read. Returns false if another component requested it. */
   boolean read(LogRead read) {
-    if (read.firstIndex() != asked) {
+    if (read.firstIndex() != pendingIndex) {
       return false;
     }
     RaftLog log = node.state().log();
@@ -83,13 +81,13 @@ final class LogLoader {
         loaded.add(entry);
       }
     }
-    failed = asked == end() + 1;
+    failed = pendingIndex == end() + 1;
     failedNanos = node.monotonicNanos();
-    asked = 0;
+    pendingIndex = 0;
     return true;
   }
 
-  /** True once after each failure, when the journal may be asked again. */
+  /** Returns true once after each failed read, when the retry is due. */
   boolean endsPause() {
     boolean ends =
         failed && node.monotonicNanos() - failedNanos >= node.settings().electionTimeoutNanos();

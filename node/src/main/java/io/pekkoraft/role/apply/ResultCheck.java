@@ -11,7 +11,7 @@ import io.pekkoraft.role.identity.PeerCheck;
 import io.pekkoraft.role.request.Forwards;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out whether this member's commands have had other results than the leader's. */
+/** Detects commands whose results on this member differ from those on the leader. */
 public final class ResultCheck {
   private final NodeContext node;
   private final ResultHashes hashes = new ResultHashes();
@@ -19,10 +19,10 @@ public final class ResultCheck {
   private final long ownFeatures;
   private final Forwards forwards;
 
-  /** The newest results from a leader, while this member has yet to apply some of their entries. */
-  private @Nullable Told ahead;
+  /** The leader's latest results, kept until this member has applied all of their entries. */
+  private @Nullable LeaderResults ahead;
 
-  private record Told(NodeId leader, Heartbeat heartbeat) {}
+  private record LeaderResults(NodeId leader, Heartbeat heartbeat) {}
 
   public ResultCheck(NodeContext node, long ownFeatures, Forwards forwards) {
     this.node = node;
@@ -30,7 +30,7 @@ public final class ResultCheck {
     this.forwards = forwards;
   }
 
-  /** Of this member's recent results. */
+  /** Returns the hashes of this member's recent results. */
   public ResultHashes hashes() {
     return hashes;
   }
@@ -48,8 +48,7 @@ public final class ResultCheck {
   }
 
   /**
-   * A leader sends its results if it has seen a difference, so that the first one can be named, or
-   * if a snapshot keeps it from comparing them itself.
+   * Compares the results in a heartbeat with this member's. A leader sends them to locate the first difference, or when a snapshot prevents it from doing the comparison itself.
    */
   public void compare(Header header, Heartbeat heartbeat) {
     NodeId leader = header.from();
@@ -58,12 +57,12 @@ public final class ResultCheck {
     }
     if (!Feature.SINGLE_RESULTS.isIn(ownFeatures & header.features())) {
       found(hashes.compare(leader, heartbeat.resultsThrough(), heartbeat.results()), leader);
-    } else if (PeerCheck.namesBootId(header)) { // else the leader may go by other features
-      compareSingles(new Told(leader, heartbeat), 0);
+    } else if (PeerCheck.namesBootId(header)) { // else the leader may assume outdated features
+      compareSingles(new LeaderResults(leader, heartbeat), 0);
     }
   }
 
-  private void compareSingles(Told told, long after) {
+  private void compareSingles(LeaderResults told, long after) {
     long through = told.heartbeat().resultsThrough();
     long differs = hashes.compareSingles(told.leader(), after, through, told.heartbeat().results());
     ahead = differs == 0 && through > hashes.newest() ? told : null;

@@ -10,13 +10,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects recorded events into one batch while the batch before is being written: writes batch by
- * themselves.
+ * Collects recorded events into one batch while the previous batch is being written.
  */
 final class EventBatchBuilder {
   /**
-   * One persisted event stays so small that its copies in the journal cost little; a larger backlog
-   * is several batches.
+   * Limits the size of a batch, so that copying it on the way to disk is cheap. A larger backlog is split into several batches.
    */
   private static final long MAX_BYTES = 1024 * 1024;
 
@@ -35,8 +33,7 @@ final class EventBatchBuilder {
   }
 
   /**
-   * True if the event can follow, in one batch, what is there; a batch is replayed as snapshot,
-   * truncation, entries.
+   * Returns whether the event can be added to this batch. A batch is replayed in a fixed order: snapshot, truncation, entries.
    */
   boolean takes(RaftEvent event) {
     return empty
@@ -78,13 +75,13 @@ final class EventBatchBuilder {
     }
   }
 
-  /** What is above {@code index} was removed from the log, though this batch still writes it. */
+  /** Notes that the entries after {@code index} were removed from the log, although this batch still writes them. */
   void removedAbove(long index) {
     through = Math.min(through, index);
   }
 
   /**
-   * Up to where the log, as it is now, is durable once this batch is; 0 if it adds nothing to it.
+   * Returns the last index of the current log that this batch makes durable, or 0 if there is none.
    */
   long through() {
     return through;

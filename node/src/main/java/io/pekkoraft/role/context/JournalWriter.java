@@ -6,8 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * The way of recorded events to the disk: one write is in flight, and what is recorded meanwhile
- * forms the next. Knows what a crash now would leave.
+ * Writes recorded events to disk, and tracks which of them are durable. Only one write is in flight at a time. Events that are recorded meanwhile form the next batch.
  */
 final class JournalWriter {
   private final NodePorts ports;
@@ -24,7 +23,7 @@ final class JournalWriter {
     this.ports = ports;
   }
 
-  /** The journal holds this, from an earlier run. */
+  /** Sets the durable state that was read from disk at startup. */
   void recovered(HardState hardState, long lastIndex) {
     durableHardState = hardState;
     durableIndex = lastIndex;
@@ -38,12 +37,12 @@ final class JournalWriter {
     return durableIndex;
   }
 
-  /** Of the last batch that is on disk. */
+  /** Returns the ticket of the last batch that is on disk. */
   long durableTicket() {
     return durableTicket;
   }
 
-  /** Of the batch that holds what was recorded last. */
+  /** Returns the ticket of the batch that contains the latest event. */
   long newestTicket() {
     return nextTicket - 1;
   }
@@ -60,7 +59,7 @@ final class JournalWriter {
     last.add(event, after);
   }
 
-  /** Neither what is durable, nor what is being written or waits for it, is this log above it. */
+  /** Notes a truncation, so that no completed or pending write counts for the entries after this index. */
   void removedAbove(long index) {
     durableIndex = Math.min(durableIndex, index);
     writingThrough = Math.min(writingThrough, index);
@@ -87,7 +86,7 @@ final class JournalWriter {
     return true;
   }
 
-  /** The write in flight is durable. */
+  /** Marks the write in flight as durable. */
   void persisted(long ticket) {
     if (!writing || ticket <= durableTicket) {
       throw new IllegalStateException("ticket " + ticket + " was not being written");
@@ -98,7 +97,7 @@ final class JournalWriter {
     durableIndex = Math.max(durableIndex, writingThrough);
   }
 
-  /** What waits is never written. */
+  /** Discards the pending batches. */
   void stop() {
     waiting.clear();
   }

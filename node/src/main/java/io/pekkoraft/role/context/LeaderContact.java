@@ -6,8 +6,7 @@ import io.pekkoraft.rules.StickinessRule;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When a leader was last heard, in any role and term since this process started, and until when
- * this member therefore refuses votes. The start itself counts as the first contact.
+ * Tracks the last contact with a leader, across roles and terms, and the time until which leader stickiness makes this member refuse votes. The start of the member counts as a contact.
  */
 public final class LeaderContact {
   private final long startNanos;
@@ -27,7 +26,7 @@ public final class LeaderContact {
     owes(electionTimeoutNanos);
   }
 
-  /** A restart forgets which leader was heard, but not for how long votes were promised to it. */
+  /** Refuses votes for this long after the start, because the member may have promised that to a leader before it restarted. */
   public void owes(long stickyNanos) {
     earlierRunsUntilNanos = startNanos + stickyNanos;
     othersUntilNanos = earlierRunsUntilNanos;
@@ -35,11 +34,11 @@ public final class LeaderContact {
   }
 
   /**
-   * A message of the leader of {@code inTerm} was accepted.
+   * Records an accepted message from the leader of {@code inTerm}.
    *
-   * @param sentNanos the leader's clock when it was sent
-   * @param named the transfer that it names, or none
-   * @param stickyNanos for how long nobody else gets a vote now
+   * @param sentNanos the send time, on the leader's clock
+   * @param named the id of the leadership transfer in the message, or {@code NO_TRANSFER}
+   * @param stickyNanos how long to refuse votes for other members
    */
   public void heard(
       NodeId from, long inTerm, long nowNanos, long sentNanos, long named, long stickyNanos) {
@@ -55,8 +54,7 @@ public final class LeaderContact {
   }
 
   /**
-   * This member has slept, and sticks to its leader as if it had just heard it. The leader learns
-   * nothing of this, so no lease rests on it.
+   * Renews leader stickiness after sleep, as if the leader had just sent a message. The leader is not told, so no lease depends on the renewal.
    */
   public void resume(long nowNanos, long stickyNanos) {
     untilNanos = later(untilNanos, nowNanos + stickyNanos);
@@ -77,8 +75,7 @@ public final class LeaderContact {
   }
 
   /**
-   * What was sent last counts, in whatever order messages come: one from before a transfer was
-   * aborted must not bring it back. Of two sent at once, nobody knows which was the last.
+   * Keeps the transfer id of the most recently sent message, so that a delayed message cannot revive an aborted transfer. If two messages with the same send time disagree, no transfer is assumed.
    */
   private void noteTransfer(boolean first, long sentNanos, long named) {
     long order = sentNanos - newestSentNanos;
@@ -91,11 +88,11 @@ public final class LeaderContact {
   }
 
   /**
-   * This node itself has led this term until now.
+   * Records that this member was itself the leader until now.
    *
-   * @param quorumHeardNanos when it was sent what a majority acknowledged last
-   * @param handedOver the transfer under way, or none
-   * @param stickyNanos for how long from then nobody else gets a vote
+   * @param quorumHeardNanos the send time of the latest message that a majority acknowledged
+   * @param handedOver the id of the transfer in progress, or {@code NO_TRANSFER}
+   * @param stickyNanos how long after that send time to refuse votes for other members
    */
   public void led(
       NodeId self, long ownTerm, long quorumHeardNanos, long handedOver, long stickyNanos) {
@@ -107,7 +104,7 @@ public final class LeaderContact {
     transferId = handedOver;
   }
 
-  /** Up to where the log was found to match that of the leader heard last, in its term. */
+  /** Returns the last index at which the log is known to match that of the most recent leader. */
   public long matchedIndex() {
     return matchedIndex;
   }
@@ -116,7 +113,7 @@ public final class LeaderContact {
     matchedIndex = Math.max(matchedIndex, index);
   }
 
-  /** The leader of this term, or null if none was heard in it. */
+  /** Returns the leader of the given term, or null if it is not known. */
   public @Nullable NodeId leaderOf(long ofTerm) {
     return term == ofTerm ? leader : null;
   }
@@ -125,17 +122,16 @@ public final class LeaderContact {
     return atNanos;
   }
 
-  /** What the newest message of that leader shows, by its clock. */
+  /** Returns the send time of the leader's latest message, on the leader's clock. */
   public long sentNanos() {
     return newestSentNanos;
   }
 
-  /** {@link StickinessRule}, with this contact. */
   public boolean permitsVoteFor(NodeId asker, long nowNanos) {
     return StickinessRule.permits(asker, leader, untilNanos, othersUntilNanos, nowNanos);
   }
 
-  /** {@link StickinessRule#isLifted}, with this contact. */
+  /** Returns whether a leadership transfer overrides leader stickiness. */
   public boolean isLiftedFor(long transfer, long askedTerm, long nowNanos) {
     return StickinessRule.isLifted(
         transfer, askedTerm, transferId, term, earlierRunsUntilNanos, nowNanos);

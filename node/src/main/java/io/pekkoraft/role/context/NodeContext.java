@@ -20,11 +20,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What every part of a member needs: its state, the clock, {@link #record} and {@link #send}. What
- * a handler records and sends takes effect after it has returned, or not at all if it throws.
+ * The services that all components of a member share: its state, the clock, {@link #record} and {@link #send}. A handler's writes and messages are flushed after it returns, and are discarded if it throws.
  *
- * <p>Runs unchanged in production and in simulations, on other {@link NodePorts}; belongs to the
- * node's actor.
+ * <p>Production and simulations run the same code, with different {@link NodePorts}. Confined to the member's actor.
  */
 public final class NodeContext {
   private final NodeIdentity identity;
@@ -66,7 +64,7 @@ public final class NodeContext {
     return identity.self();
   }
 
-  /** Whether this node keeps neither commands nor a state. */
+  /** Returns whether this member is a witness, which stores neither commands nor state. */
   public boolean isWitness() {
     return identity.witness();
   }
@@ -75,28 +73,27 @@ public final class NodeContext {
     return settings;
   }
 
-  // --- state and journal
+  // --- state and storage
 
-  /** Takes over what the journal holds; all of it is durable. */
+  /** Adopts the state that was read from disk at startup. */
   public void recovered(NodeState recovered) {
     state = recovered;
     journal.recovered(recovered.hardState(), recovered.log().lastIndex());
   }
 
-  /** Its persistent part is changed only by {@link #record}. */
+  /** Returns the member's state. Only {@link #record} may change its persistent part. */
   public NodeState state() {
     return state;
   }
 
-  /** The newest accepted message of a leader. */
   public LeaderContact contact() {
     return contact;
   }
 
-  /** Folds an event into {@link #state} at once, and adds it to the journal's next batch. */
+  /** Applies an event to {@link #state} at once, and adds it to the next batch for the disk. */
   public void record(RaftEvent event) {
     if (event instanceof RaftEvent.SnapshotInstalled) {
-      // The log starts again: nothing that is on disk is this log, until a new batch says so.
+      // The snapshot replaces the log, so no entry is durable until the new batch is written.
       journal.removedAbove(0);
     }
     LogPosition membersBefore = state.configurationPosition();
@@ -110,34 +107,34 @@ public final class NodeContext {
       outbox.truncatedFrom(truncated.fromIndex());
       journal.removedAbove(truncated.fromIndex() - 1);
     } else if (event instanceof RaftEvent.LogCompacted) {
-      return; // the journal keeps the descriptor by itself
+      return; // NodePorts.compact stores the descriptor
     }
     journal.add(event, state.hardState());
   }
 
-  /** What a crash now would leave of term and vote. */
+  /** Returns the term and vote that would survive a crash now. */
   public HardState durableHardState() {
     return journal.durableHardState();
   }
 
-  /** What a crash now would leave of the log, as far as it is still this log. */
+  /** Returns the last index of the current log that would survive a crash now. */
   public long durableIndex() {
     return journal.durableIndex();
   }
 
-  /** The write in flight is durable. */
+  /** Marks the write in flight as durable, and releases the messages that waited for it. */
   public void persisted(long ticket) {
     journal.persisted(ticket);
     outbox.durable(ticket);
   }
 
-  /** Sends the messages that may leave, and begins the next write; true if it began one. */
+  /** Sends the messages that are ready, and starts the next write. Returns whether a write was started. */
   public boolean flush() {
-    outbox.flush(ports::transmit); // first: the others' disks are farther away than this one
+    outbox.flush(ports::transmit); // first, because remote writes take longer than the local one
     return journal.writeNext();
   }
 
-  /** What waits to be sent or written is dropped. */
+  /** Discards all pending messages and writes. */
   public void fail() {
     failed = true;
     outbox.clear();
@@ -151,9 +148,7 @@ public final class NodeContext {
   // --- messages
 
   /**
-   * Sends to the process of a member that was heard last. A message that promises waits until all
-   * that is recorded so far is durable; it is dropped if a new term or a truncation makes it
-   * obsolete first.
+   * Sends a message to the peer's most recently seen process. A message that makes a promise, such as a vote or an acknowledgement, waits until all events recorded so far are durable. It is dropped if a new term or a truncation makes it obsolete first.
    */
   public void send(NodeId to, PeerMessage message) {
     outbox.add(
@@ -162,19 +157,19 @@ public final class NodeContext {
         journal.durableTicket());
   }
 
-  /** Sends a message that promises nothing at once, even if the handler fails afterwards. */
+  /** Sends a message at once, even if the handler fails afterwards. The message must not depend on durable state. */
   public void sendNow(NodeId to, PeerMessage message) {
     ports.transmit(new Envelope(headerTo(to, bootIds.of(to)), message));
   }
 
-  /** The same as {@link #send}, to all other members. */
+  /** Calls {@link #send} for each other member. */
   public void sendToOthers(PeerMessage message) {
     for (NodeId other : state.configuration().others(self())) {
       send(other, message);
     }
   }
 
-  /** Sends to any process that has this name, whatever its boot id. */
+  /** Sends a message to any process with this member id, whatever its boot id. */
   public void sendToAnyProcess(NodeId to, PeerMessage message) {
     outbox.add(
         new Envelope(headerTo(to, Header.UNKNOWN_LIFE), message),
@@ -182,19 +177,18 @@ public final class NodeContext {
         journal.durableTicket());
   }
 
-  /** Takes back the messages that have not left. */
+  /** Discards the messages that have not been sent yet. */
   public void dropMessages() {
     outbox.clear();
   }
 
-  /** A header from this node to itself, with which incoming ones are compared. */
+  /** Returns a header from this member to itself, against which incoming headers are checked. */
   public Header ownHeader() {
     return own;
   }
 
   /**
-   * The peer that spoke last is addressed by the incarnation that it gave: if this member lags, its
-   * configuration may lack that peer, or have it with an earlier data directory.
+   * Builds the header for a peer. The sender of the latest message is addressed by the incarnation in that message, because a lagging member's configuration may omit the sender or have an older incarnation.
    */
   public Header headerTo(NodeId to, long bootId) {
     Member member = state.configuration().member(to);
@@ -215,15 +209,13 @@ public final class NodeContext {
     return bootIds;
   }
 
-  /** The boot id that messages to a peer are addressed to. */
+  /** Returns the boot id to which messages for the peer are addressed. */
   public long bootIdOf(NodeId peer) {
     return bootIds.of(peer);
   }
 
   /**
-   * Whether both this node and a peer understand a feature, as far as is known. Heartbeats, and
-   * messages that are not {@linkplain PeerMessage#isOfMembersOnly of members only}, must not need
-   * any feature: they reach a peer that has been downgraded.
+   * Returns whether both this member and the peer are known to support a feature. Heartbeats, and messages that are not {@linkplain PeerMessage#isOfMembersOnly restricted to members}, must not require any feature, because they can reach a peer that has been downgraded.
    */
   public boolean isUnderstoodBy(NodeId peer, Feature feature) {
     Member member = state.configuration().member(peer);
@@ -231,49 +223,49 @@ public final class NodeContext {
     return isHeard && feature.isIn(ports.features() & bootIds.featuresOf(peer));
   }
 
-  /** Whether the peer was heard, and did not name this feature. */
+  /** Returns whether the peer has sent a message, and did not advertise this feature. */
   public boolean isKnownToLack(NodeId peer, Feature feature) {
     return bootIds.of(peer) != Header.UNKNOWN_LIFE && !feature.isIn(bootIds.featuresOf(peer));
   }
 
-  /** Whether this node understands it; the configuration may have switched it off. */
+  /** Returns whether this member supports the feature and has it enabled. */
   public boolean understands(Feature feature) {
     return feature.isIn(ports.features());
   }
 
-  /** {@link NodePorts#keyRoom}. */
+  /** See {@link NodePorts#keyRoom}. */
   public KeyRoom keyRoom() {
     return ports.keyRoom();
   }
 
-  /** {@link NodePorts#takeElectionTurn}. */
+  /** See {@link NodePorts#takeElectionTurn}. */
   public boolean takeElectionTurn() {
     return ports.takeElectionTurn();
   }
 
-  /** {@link NodePorts#hasManyElections}. */
+  /** See {@link NodePorts#hasManyElections}. */
   public boolean hasManyElections() {
     return ports.hasManyElections();
   }
 
-  /** {@link NodePorts#isWatched}. */
+  /** See {@link NodePorts#isWatched}. */
   public boolean isWatched(NodeId peer) {
     return ports.isWatched(peer);
   }
 
-  // --- time and chance
+  // --- time and randomness
 
-  /** {@link NodePorts#keepsLease}. */
+  /** See {@link NodePorts#keepsLease}. */
   public boolean keepsLease() {
     return ports.keepsLease();
   }
 
-  /** {@link NodePorts#sleepAfterNanos}. */
+  /** See {@link NodePorts#sleepAfterNanos}. */
   public long sleepAfterNanos() {
     return ports.sleepAfterNanos();
   }
 
-  /** The autopilot counts how long members answer or are silent, so it needs heartbeats. */
+  /** A group with an autopilot never sleeps, because the autopilot needs heartbeats to track liveness. */
   public boolean maySleep() {
     return sleepAfterNanos() > 0 && settings.autopilot().equals(AutopilotSettings.OFF);
   }
@@ -286,7 +278,7 @@ public final class NodeContext {
     ports.cancel(timer);
   }
 
-  /** Read it for every decision: the process may have been paused since the last one. */
+  /** Read the clock again for each decision, because the process may have been paused. */
   public long monotonicNanos() {
     return ports.monotonicNanos();
   }
@@ -295,29 +287,29 @@ public final class NodeContext {
     return ports.random();
   }
 
-  /** A number, above 0, that no earlier round or transfer of this run had. */
+  /** Returns a positive id for a round or a transfer, which is unique until the member restarts. */
   public long nextRound() {
     return ++round;
   }
 
   // --- the application
 
-  /** The newest version that the state machine knows. */
+  /** Returns the newest version that the state machine supports. */
   public int version() {
     return ports.version();
   }
 
-  /** The newest version that this node may put in force as the leader. */
+  /** Returns the newest version that this member may activate as leader. */
   public int allowedVersion() {
     return Math.min(ports.version(), ports.allowedVersion());
   }
 
-  /** {@link NodePorts#carryOutEffects}. */
+  /** See {@link NodePorts#carryOutEffects}. */
   public void carryOutEffects() {
     ports.carryOutEffects();
   }
 
-  /** {@link NodePorts#leading}. */
+  /** See {@link NodePorts#leading}. */
   public void leading(@Nullable Leadership leadership) {
     Leadership shown = leadership == null ? null : ports.shown(leadership);
     ports.leading(shown);

@@ -5,14 +5,13 @@ import io.pekkoraft.log.GroupIdentity;
 import io.pekkoraft.log.NodeId;
 
 /**
- * Who this node is, in this run.
+ * Identifies one run of a member.
  *
- * @param group the group
- * @param self its name
- * @param incarnation identity of its data directory
+ * @param self the member's id
+ * @param incarnation the id of its data directory
  * @param bootId a random number that is drawn at each start; never 0
  * @param configuration the members that the group was formed with
- * @param witness true if it keeps neither commands nor a state, and so may never lead
+ * @param witness true if the member stores neither commands nor state, and so may never lead
  */
 public record NodeIdentity(
     GroupIdentity group,
@@ -22,7 +21,7 @@ public record NodeIdentity(
     Configuration configuration,
     boolean witness) {
 
-  /** One of those that the group was formed with. */
+  /** Creates the identity of a founding member. */
   public NodeIdentity(
       GroupIdentity group,
       NodeId self,

@@ -23,62 +23,55 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node stands on: the outside world, bound to actors in production and to virtual time in
- * simulations. Called from the node's own actor; no method blocks; answers come back as {@link
- * NodeCommand}s.
+ * A member's interface to the network, disk, clock and state machine. It is implemented with actors in production, and on virtual time in simulations. The methods are called from the member's actor and never block. Results come back as {@link NodeCommand}s.
  *
  * <p>No method has a default, so that the compiler finds an implementation that omits one.
  */
 public interface NodePorts {
 
   /**
-   * Sends to another member; at most once, in order at best. An unreachable or unknown receiver is
-   * loss. May be called from any thread: the state machine's actor answers forwarded requests.
+   * Sends a message at most once, without a guarantee of order. A message to an unreachable or unknown peer is dropped. This method is thread-safe, because the state machine's actor replies to forwarded requests.
    */
   void transmit(Envelope envelope);
 
   /**
-   * A message has come, and is about to be handled.
+   * Reports an incoming message before it is handled.
    *
-   * @param isLetIn false if it is dropped
-   * @param committedIndex of this node
+   * @param accepted false if the message will be dropped
+   * @param committedIndex this member's commit index
    */
-  void heard(Envelope envelope, boolean isLetIn, long committedIndex);
+  void heard(Envelope envelope, boolean accepted, long committedIndex);
 
   /**
-   * Whether a peer's process answers on a connection. If the result changes after this call, the
-   * node gets {@code ContactChanged}.
+   * Returns whether the peer's process responds on a connection. If the result changes after this call, the member receives {@code ContactChanged}.
    */
   boolean isWatched(NodeId peer);
 
   /**
-   * Whether the node may begin a round of pre-votes now. The groups of a process take turns at
-   * that. If it has to wait, its election timer fires again when its turn has come, unless it arms
-   * or cancels that timer first.
+   * Returns whether the member may start a pre-vote now. The groups of a process take turns. If the member has to wait, its election timer fires again when its turn comes, unless it arms or cancels that timer first.
    */
   boolean takeElectionTurn();
 
-  /** Whether this group takes turns at elections with many other groups of its process. */
+  /** Returns whether this group takes turns at elections with many other groups of its process. */
   boolean hasManyElections();
 
-  /** For how long a group must be idle before this node, as its leader, lets it sleep; 0: never. */
+  /** Returns how long the group must be idle before the leader puts it to sleep, or 0 for never. */
   long sleepAfterNanos();
 
-  /** Whether this node has to keep its lease as a leader, although its group may sleep. */
+  /** Returns whether this member must keep its lease as leader, even if its group could sleep. */
   boolean keepsLease();
 
   /**
-   * Starts to make a batch durable; answered by {@code Persisted} or {@code StorageFailed}. One at
-   * a time.
+   * Starts writing a batch. The reply is {@code Persisted} or {@code StorageFailed}. Only one write may be in flight.
    */
   void write(long ticket, LogBatch batch);
 
   /**
-   * What stays on disk though a newer snapshot makes it needless here: other members need it.
+   * The data that compaction must keep on disk, because other members need it.
    *
-   * @param firstIndex the log from this entry on
-   * @param snapshots the files of the snapshots of these indexes
-   * @param forAbsent older entries, which stay only as far as there is room
+   * @param firstIndex the first log entry to keep
+   * @param snapshots the indexes of the snapshot files to keep
+   * @param forAbsent older entries for absent members, which are kept only while there is space
    */
   record Kept(long firstIndex, Set<Long> snapshots, KeptLog forAbsent) {
     public Kept(long firstIndex, Set<Long> snapshots) {
@@ -91,146 +84,127 @@ public interface NodePorts {
   }
 
   /**
-   * Keeps the descriptor of a durable snapshot and drops batches and snapshot files that it makes
-   * needless. Best effort.
+   * Stores the descriptor of a durable snapshot, and deletes the batches and snapshot files that it supersedes. Best effort.
    */
   void compact(SnapshotDescriptor snapshot, Kept kept);
 
   /**
-   * Reads the log back from the journal, from an entry on: that one, the next, and more up to
-   * {@code maxBytes}. Answered by {@code LogRead}.
+   * Reads log entries back from disk: the given entry, the next one, and more up to {@code maxBytes}. The reply is {@code LogRead}.
    */
   void readLog(long firstIndex, long maxBytes);
 
   /**
-   * Reports how much heap the log takes, and returns how much the other groups of the process leave
-   * to it. The result is positive, and may fall below what the log has.
+   * Reports the log's heap usage, and returns its share of the budget that all groups of the process use. The share is positive, but may be less than the current usage.
    *
-   * @param multiple of the process's budget that all logs together may take
+   * @param multiple the multiple of the process's budget that all logs together may use
    */
   long logAllowance(long logBytes, int multiple);
 
-  /** Schedules the timer's message to this node, in place of an earlier one of the same timer. */
+  /** Starts the timer, replacing any pending timeout of the same kind. */
   void arm(Timeout timer, long afterNanos);
 
   void cancel(Timeout timer);
 
   /**
-   * A clock that never goes back and goes on while the process is paused. Its zero means nothing.
+   * Reads a monotonic clock that keeps running while the process is paused. Its origin is arbitrary.
    */
   long monotonicNanos();
 
   RandomGenerator random();
 
-  /** The newest version of its behaviour that the state machine knows. */
+  /** Returns the newest version that the state machine supports. */
   int version();
 
-  /** {@link io.pekkoraft.machine.SystemMachine#allowedVersion}. */
+  /** See {@link io.pekkoraft.machine.SystemMachine#allowedVersion}. */
   int allowedVersion();
 
-  /** {@link Applier#storedIndex}. */
+  /** See {@link Applier#storedIndex}. */
   long storedIndex();
 
-  /** {@link Applier#keyRoom}. */
+  /** See {@link Applier#keyRoom}. */
   KeyRoom keyRoom();
 
-  /** {@link Applier#storedBytes}. */
+  /** See {@link Applier#storedBytes}. */
   long storedBytes();
 
-  /** {@link io.pekkoraft.machine.CheckedState#needsCheck}. The check follows a later message. */
+  /** See {@link io.pekkoraft.machine.CheckedState#needsCheck}. The check runs after a later message. */
   boolean awaitsStateCheck();
 
-  /** {@link io.pekkoraft.machine.CheckedState#finding}. */
+  /** See {@link io.pekkoraft.machine.CheckedState#finding}. */
   String stateFinding();
 
   /**
-   * Which features it may use, one bit each, as {@link Feature} has them. It may gain {@link
-   * Feature#SLEEP} while it runs.
+   * Returns the bit set of the {@link Feature}s that this member may use. {@link Feature#SLEEP} may be added at run time.
    */
   long features();
 
   /**
-   * Hands committed entries to the state machine; answered by {@code Applied} or {@code
-   * StateMachineFailed}. In the order of the calls, {@link #restore} and {@link #takeSnapshot}
-   * included.
+   * Passes committed entries to the state machine. The reply is {@code Applied} or {@code StateMachineFailed}. Calls of this method, {@link #restore} and {@link #takeSnapshot} are executed in order.
    *
-   * @param requests per entry the request that waits for its result, or null; it is answered when
-   *     the entry is applied
+   * @param requests for each entry, the request to complete when the entry is applied, or null
    */
   void apply(List<LogEntry> entries, List<@Nullable ClientRequest> requests);
 
   /**
-   * Has the state machine answer reads, each once, in the order of the calls as {@link #apply}: it
-   * holds what it was given before, and nothing that it is given later.
+   * Passes reads to the state machine, which answers each once. They see the entries of all earlier calls of {@link #apply}, and none of later calls.
    */
   void query(List<ReadRequest> reads);
 
   /**
-   * Has the state machine go on with its effects; what becomes of them comes as {@code Proposals}.
+   * Tells the state machine to run its pending effects. Their outcomes come back as {@code Proposals}.
    */
   void carryOutEffects();
 
   /**
-   * Lets the state machine write its state to a file; answered by {@code SnapshotTaken} or {@code
-   * SnapshotNotTaken}.
+   * Tells the state machine to take a snapshot. The reply is {@code SnapshotTaken} or {@code SnapshotNotTaken}.
    */
   void takeSnapshot();
 
   /**
-   * The same of a state machine that keeps its state in a store of its own, and so writes files for
-   * other members alone: this one is such a file.
+   * Like {@link #takeSnapshot}, but always writes a file. A state machine with its own store needs such a file only to send its state to others.
    */
   void takeSnapshotToSend();
 
-  /** The same, but never as a list of files. */
+  /** Like {@link #takeSnapshotToSend}, but writes a single stream and never a list of files. */
   void takeStreamToSend();
 
-  /** A snapshot that is being written or sent cannot give way to requests for so long. */
+  /** Stops snapshot writes and transfers from yielding to requests for the given time. */
   void hurrySnapshots(long forNanos);
 
-  /** Of all captured states of this member so far: grows while the writing of one gets on. */
+  /** Returns the total bytes of captured state written so far. Growth shows that a snapshot is making progress. */
   long capturedBytesWritten();
 
   /**
-   * Puts the state of a local snapshot file in place of the state machine's; answered by {@code
-   * Applied} or a failure.
+   * Replaces the state machine's state with a local snapshot. The reply is {@code Applied} or a failure.
    *
-   * @param snapshot of index 0, and without a file, for the state before any command
+   * @param snapshot the snapshot; index 0 without a file stands for the initial state
    */
   void restore(SnapshotDescriptor snapshot);
 
   /**
-   * All that a handler has asked for was asked. What the state machine is to do may happen in here:
-   * the others and the disk are busy already.
+   * Called after a handler's messages and writes have been flushed. The state machine may run inside this call, because the peers and the disk are already working.
    */
   void handlerReturned();
 
   /**
-   * Reads a part of a local snapshot file so that it can be sent; answered by {@code
-   * SnapshotPartRead}, with no bytes if the file is no longer there.
+   * Reads a part of a local snapshot file for sending. The reply is {@code SnapshotPartRead}, which is empty if the file no longer exists.
    */
   void readSnapshotPart(NodeId follower, SnapshotDescriptor snapshot, long offset, int maxBytes);
 
   /**
-   * Stores a received part. Parts of another content hash than the one before start a new file; a
-   * part that does not continue what is there changes nothing. Answered by {@code
-   * SnapshotPartStored}, each, in the order of the calls; after the last part only when all is
-   * verified and durable.
+   * Stores a received part of a snapshot. A part with a new content hash starts a new file, and a part at an unexpected offset is ignored. Each call is answered by {@code SnapshotPartStored}, in order. The last part is answered only when the whole snapshot is verified and durable.
    */
   void storeSnapshotPart(SnapshotDescriptor snapshot, long offset, Bytes bytes);
 
   /**
-   * This node leads from now on, for all to see; or, null, it leads no longer. Called before
-   * anything leaves that could let another one be elected.
+   * Publishes this member's leadership, or withdraws it if the argument is null. The withdrawal precedes any message that could let another member be elected.
    */
   void leading(@Nullable Leadership leadership);
 
-  /** Returns the view of this node's leadership that others in its process get. */
+  /** Returns the view of this member's leadership that is published within its process. */
   Leadership shown(Leadership own);
 
-  /** Whom the application has trace its requests. */
   RequestTracer tracer();
 
-  /** Told of everything worth counting or logging. */
   NodeObserver observer();
 }

@@ -10,10 +10,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Messages on their way out. They leave when the handler that said them has returned; one that
- * promises something durable waits here, beyond that, until the journal has confirmed all that was
- * recorded before it was said (Raft, Figure 2: "updated on stable storage before responding"). A
- * promise that a new term or a truncation makes obsolete is dropped.
+ * Buffers outgoing messages until their handler has returned. A message that promises durability waits longer, until all events recorded before it are on disk (Raft, Figure 2: "updated on stable storage before responding"). It is dropped if a new term or a truncation makes it obsolete.
  */
 final class Outbox {
   private record Held(long ticket, Envelope envelope) {}
@@ -51,7 +48,7 @@ final class Outbox {
     return message instanceof AppendReply reply && reply.success() && reply.index() >= index;
   }
 
-  /** Gives away what may leave, in the order it was said. */
+  /** Sends the messages that are ready, in order. */
   void flush(Consumer<Envelope> transmit) {
     for (int i = 0; i < ready.size(); i++) {
       transmit.accept(ready.get(i));
@@ -59,7 +56,6 @@ final class Outbox {
     ready.clear();
   }
 
-  /** The node has failed: nothing leaves any more. */
   void clear() {
     held.clear();
     ready.clear();

@@ -9,21 +9,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The boot id that each peer gave last; messages to the peer are addressed to it. A boot id is a
- * random number that names one run of a process, from its start to its end.
+ * Tracks the latest boot id of each peer, to which messages are addressed. A boot id is a random number that identifies one run of a process.
  *
- * <p>Boot ids have no order, so a late message of an earlier run looks like a restart. It is
- * accepted: its term, round and promises are checked as usual, and the next message of the present
- * run corrects the address. To reject a boot id for good would be a guess, and a wrong guess would
- * silence the peer until its next restart. {@code DuplicateProcesses} detects two processes that
- * run at the same time.
+ * <p>Boot ids are unordered, so a late message from an earlier run looks like a restart. Such a message is accepted: its term, round and promises are checked as usual, and the next message from the current run corrects the address. Rejecting a boot id permanently would be a guess, and a wrong guess would exclude the peer until its next restart. {@code DuplicateProcesses} detects two processes that run at the same time.
  */
 public final class PeerBootIds {
-  /** More than a group has members; strangers push each other out. */
-  private static final int REMEMBERED = 64;
+  /** Larger than any group. It bounds the memory that senders outside the group can use. */
+  private static final int MAX_PEERS = 64;
 
-  /** Late messages are of the newest few. */
-  private static final int STARTS_REMEMBERED = 8;
+  /** Late messages come only from a peer's last few runs. */
+  private static final int MAX_RUNS_PER_PEER = 8;
 
   private static final class Peer {
     private long incarnation;
@@ -36,15 +31,16 @@ public final class PeerBootIds {
     private long numberedBootId;
     private long introducedIncarnation;
     private @Nullable LogPosition introducedBy;
-    private final Map<Long, LogPosition> promised = LeastRecentlyUsed.map(STARTS_REMEMBERED);
+    private final Map<Long, LogPosition> promised = LeastRecentlyUsed.map(MAX_RUNS_PER_PEER);
   }
 
-  private final Map<NodeId, Peer> peers = LeastRecentlyUsed.map(REMEMBERED);
+  private final Map<NodeId, Peer> peers = LeastRecentlyUsed.map(MAX_PEERS);
   private @Nullable NodeId spokeLast;
 
   /**
-   * @param features {@link Header#features}
-   * @return true if the peer was known by another run until now
+   * Records a message from a peer, and returns whether its boot id has changed.
+   *
+   * @param features see {@link Header#features}
    */
   public boolean heard(NodeId id, long incarnation, long bootId, long features, long nowNanos) {
     Peer peer = peers.computeIfAbsent(id, unknown -> new Peer());
@@ -67,12 +63,12 @@ public final class PeerBootIds {
     return restarted;
   }
 
-  /** This peer's message is being handled. */
+  /** Records the sender of the message that is being handled. */
   public void spoke(NodeId id) {
     spokeLast = id;
   }
 
-  /** This leader has admitted the peer, so no message goes to an earlier data directory of it. */
+  /** Records that this leader has admitted the peer, so that no message is addressed to its earlier incarnation. */
   public void admitted(NodeId id, long incarnation) {
     if (hasSpokenLast(id) && incarnationOf(id) != incarnation) {
       spokeLast = null;
@@ -83,25 +79,25 @@ public final class PeerBootIds {
     return id.equals(spokeLast);
   }
 
-  /** The features of the run that was heard last; none if the peer was not heard. */
+  /** Returns the features in the peer's latest message, or 0 if there was none. */
   long featuresOf(NodeId id) {
     Peer peer = peers.get(id);
     return peer == null ? 0 : peer.features;
   }
 
-  /** {@link Header#UNKNOWN_LIFE} if it was not heard. */
+  /** Returns the peer's latest boot id, or {@link Header#UNKNOWN_LIFE}. */
   public long of(NodeId id) {
     Peer peer = peers.get(id);
     return peer == null ? Header.UNKNOWN_LIFE : peer.bootId;
   }
 
-  /** Of the data directory of that run, or as it was introduced; 0 if nobody knows. */
+  /** Returns the incarnation from the peer's latest message or else its introduction, or 0 if it is unknown. */
   public long incarnationOf(NodeId id) {
     Peer peer = peers.get(id);
     return peer == null ? 0 : peer.incarnation == 0 ? peer.introducedIncarnation : peer.incarnation;
   }
 
-  /** The present run has said which number its start has. */
+  /** Records that the peer's current run has reported its start number (see {@code StaleDiskCheck}). */
   public void numbered(NodeId id) {
     Peer peer = peers.get(id);
     if (peer != null) {
@@ -109,13 +105,13 @@ public final class PeerBootIds {
     }
   }
 
-  /** False if a peer has restarted, and has not said which number that start has. */
+  /** Returns false if the peer has restarted, and has not reported its new start number. */
   public boolean isNumbered(NodeId id) {
     Peer peer = peers.get(id);
     return peer == null || !peer.hasRestarted || peer.numberedBootId == peer.bootId;
   }
 
-  /** The present run has this on disk; see {@link LossRule}. */
+  /** Records that the peer's current run has acknowledged this position as durable. See {@link LossRule}. */
   public void promised(NodeId id, LogPosition promised) {
     Peer peer = peers.get(id);
     if (peer != null) {
@@ -123,7 +119,7 @@ public final class PeerBootIds {
     }
   }
 
-  /** The newest position that earlier runs had on disk. */
+  /** Returns the highest position that the peer's earlier runs have acknowledged. */
   public LogPosition promisedBefore(NodeId id) {
     Peer peer = peers.get(id);
     LogPosition newest = LogPosition.ZERO;
@@ -139,7 +135,7 @@ public final class PeerBootIds {
     return one.compareTo(other) >= 0 ? one : other;
   }
 
-  /** Two processes have promised in this name: none of it says what either has. */
+  /** Discards the acknowledged positions, which are meaningless if two processes have used this id. */
   public void forgetPromises(NodeId id) {
     Peer peer = peers.get(id);
     if (peer != null) {
@@ -147,14 +143,14 @@ public final class PeerBootIds {
     }
   }
 
-  /** It says that it is a member by the configuration that stands there. */
+  /** Records a peer's claim to be a member of the configuration at the given position. */
   public void introduced(NodeId id, long incarnation, LogPosition members) {
     Peer peer = peers.computeIfAbsent(id, unknown -> new Peer());
     peer.introducedIncarnation = incarnation;
     peer.introducedBy = members;
   }
 
-  /** Whether it has said so of this configuration, or of a newer one. */
+  /** Returns whether the peer has claimed membership in this configuration or a newer one. */
   public boolean isIntroduced(NodeId id, long incarnation, LogPosition members) {
     Peer peer = peers.get(id);
     return peer != null
@@ -163,19 +159,19 @@ public final class PeerBootIds {
         && peer.introducedBy.compareTo(members) >= 0;
   }
 
-  /** When the present run was heard last; 0 if it was not heard. */
+  /** Returns when the peer's latest message arrived, or 0 if there was none. */
   public long heardNanos(NodeId id) {
     Peer peer = peers.get(id);
     return peer == null ? 0 : peer.heardNanos;
   }
 
-  /** The run before the present one; {@link Header#UNKNOWN_LIFE} if none was heard. */
+  /** Returns the peer's previous boot id, or {@link Header#UNKNOWN_LIFE}. */
   public long formerOf(NodeId id) {
     Peer peer = peers.get(id);
     return peer == null ? Header.UNKNOWN_LIFE : peer.formerBootId;
   }
 
-  /** When {@link #formerOf} was heard last. */
+  /** Returns when the last message with the previous boot id arrived. */
   public long formerHeardNanos(NodeId id) {
     Peer peer = peers.get(id);
     return peer == null ? 0 : peer.formerHeardNanos;

@@ -1,6 +1,5 @@
 /**
- * The state, clock, journal and outbox that every role uses. Start at {@link
- * io.pekkoraft.role.context.NodeContext}.
+ * The state, clock, log writer and outbox that every role uses. Start at {@link io.pekkoraft.role.context.NodeContext}.
  */
 @InternalApi
 @NullMarked

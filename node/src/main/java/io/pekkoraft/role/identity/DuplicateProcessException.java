@@ -3,8 +3,7 @@ package io.pekkoraft.role.identity;
 import io.pekkoraft.log.NodeId;
 
 /**
- * Two processes had the name of this member, and a copy of one data directory: the group has
- * decided for the other one, which it had known before. This one never takes part again.
+ * Signals that two processes ran with this member's id, on copies of one data directory. The group has kept the process that it knew first, so this process is excluded permanently.
  */
 public final class DuplicateProcessException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -16,39 +16,32 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects that two processes use one member's id, as when its data directory was copied and both
- * copies run. Their promises may contradict each other, so neither is counted.
+ * Detects two processes that use the same member id, for example after a data directory was copied. Their votes and acknowledgements may conflict, so the id is then <em>in doubt</em>, and neither process counts towards a majority. The leader stops the process that appeared later.
  *
- * <p>A late message of an earlier run looks the same as a second process. So a member that hears a
- * new boot id of a peer just after another one tells all members, and each passes that on to the
- * process of that peer that it reaches. A process answers that it is running after the other boot
- * ids have begun. If two processes say so of each other, they run at the same time: no reordering
- * of messages can cause that.
+ * <p>A late message from an earlier run looks like a second process. So a member that sees two boot ids of a peer in quick succession reports them to all members, which forward the report to that peer. Each process that receives the report confirms that it is still running after the other boot id appeared. If both processes confirm this, they run concurrently, because reordered messages cannot produce both confirmations.
  *
- * <p>The doubt ends when so many members have heard only one process for some time that the other
- * could not form a majority. Silence on one side of a partition proves nothing.
+ * <p>The doubt ends when enough members have seen only one process for some time, so that the other could not form a majority. Silence on one side of a partition proves nothing.
  */
 public final class DuplicateProcesses {
-  /** A process that was silent for so many election timeouts has stopped. */
+  /** A process counts as stopped after this many election timeouts of silence. */
   private static final int SILENT_TIMEOUTS = 10;
 
   /**
-   * A process that no member reaches cannot answer; it is told from late messages by patience
-   * alone. No network keeps a message for so long.
+   * The longest assumed network delay. A duplicate that can send but not receive never confirms a report, so it is detected only by sending messages for longer than this.
    */
-  private static final long LATEST_NANOS = 30_000_000_000L;
+  private static final long MAX_DELAY_NANOS = 30_000_000_000L;
 
-  /** A running process without a leader asks for an election within two election timeouts. */
+  /** A live process sends a message within this many election timeouts, because without a leader it starts a pre-vote within two. */
   private static final int ALIVE_TIMEOUTS = 3;
 
   private final NodeContext node;
   private final PeerBootIds bootIds;
   private final Consumer<NodeId> onOutlived;
   private final long electionTimeoutNanos;
-  private final Map<NodeId, KnownBootIds> names = new TreeMap<>();
-  private long lookedNanos;
+  private final Map<NodeId, KnownBootIds> byPeer = new TreeMap<>();
+  private long checkedNanos;
 
-  // what this process was told of itself
+  // State from reports about this member's own id.
   private boolean shared;
   private long toldNanos;
   private List<Long> answered = List.of();
@@ -66,26 +59,26 @@ public final class DuplicateProcesses {
     this.bootIds = bootIds;
     this.onOutlived = onOutlived;
     this.electionTimeoutNanos = node.settings().electionTimeoutNanos();
-    this.lookedNanos = node.monotonicNanos();
-    this.answeredNanos = lookedNanos - electionTimeoutNanos;
+    this.checkedNanos = node.monotonicNanos();
+    this.answeredNanos = checkedNanos - electionTimeoutNanos;
   }
 
   private long silentNanos() {
     return SILENT_TIMEOUTS * electionTimeoutNanos;
   }
 
-  /** Two processes have this peer's name: neither is to be counted. */
+  /** Returns whether two processes use this peer's id, so that neither may be counted. */
   public boolean doubts(NodeId peer) {
-    KnownBootIds known = names.isEmpty() ? null : names.get(peer);
+    KnownBootIds known = byPeer.isEmpty() ? null : byPeer.get(peer);
     return known != null && known.isDoubted();
   }
 
-  /** Another process has this one's name: others count neither. */
+  /** Returns whether another process uses this member's own id. */
   public boolean isShared() {
     return shared;
   }
 
-  /** True if the run before the present one may go on beside it. */
+  /** Returns whether the peer's previous process may still be running beside its current one. */
   boolean mayHaveTwo(NodeId peer) {
     return doubts(peer)
         || (bootIds.formerOf(peer) != Header.UNKNOWN_LIFE
@@ -93,15 +86,15 @@ public final class DuplicateProcesses {
                 < ALIVE_TIMEOUTS * electionTimeoutNanos);
   }
 
-  // --- what is heard
+  // --- incoming messages
 
   /**
-   * A peer has spoken.
+   * Records a message from a peer.
    *
-   * @param changed whether it was another run that spoke before
+   * @param changed whether the peer's previous message had a different boot id
    */
   void heard(NodeId peer, long bootId, boolean changed, long nowNanos) {
-    KnownBootIds known = names.get(peer);
+    KnownBootIds known = byPeer.get(peer);
     if (known == null) {
       if (!changed || !mayHaveTwo(peer)) {
         return;
@@ -112,11 +105,11 @@ public final class DuplicateProcesses {
     boolean isBack = changed && known.lately(nowNanos, silentNanos()).contains(bootId);
     known.heard(bootId, nowNanos, silentNanos());
     if (changed && !known.isDoubted()) {
-      if (known.isTwoProcesses(bootId, nowNanos, silentNanos(), LATEST_NANOS)) {
+      if (known.isTwoProcesses(bootId, nowNanos, silentNanos(), MAX_DELAY_NANOS)) {
         doubt(peer, known);
       } else if (isBack && known.isTimeToAsk(bootId, nowNanos, electionTimeoutNanos / 2)) {
-        toAllOthers(
-            word(peer, known)); // what was said while the other one spoke may have missed it
+        // The earlier report may have reached only the other process.
+        toAllOthers(report(peer, known));
       } else {
         tell(peer, known);
       }
@@ -124,11 +117,9 @@ public final class DuplicateProcesses {
   }
 
   /**
-   * A process has spoken as this peer that is not where the peer is known to be. It may be the
-   * peer, which has moved: then the known one is silent. That is asked. If it answers, this one is
-   * a copy.
+   * Handles a message with a peer's id from an unexpected address, by probing the known process. If that process stays silent, the peer may have moved. If it replies, the new process is a duplicate.
    *
-   * @return what to tell that process; null: nothing
+   * @return the reply to the new process, or null
    */
   @Nullable LivesHeard heardElsewhere(NodeId peer, long bootId) {
     long present = bootIds.of(peer);
@@ -150,7 +141,7 @@ public final class DuplicateProcesses {
   }
 
   private KnownBootIds known(NodeId peer) {
-    return names.computeIfAbsent(
+    return byPeer.computeIfAbsent(
         peer,
         unknown -> {
           KnownBootIds known = new KnownBootIds();
@@ -169,7 +160,7 @@ public final class DuplicateProcesses {
       onStillHere(from, here);
     } else if (message instanceof LivesHeard heard) {
       if (heard.member().equals(node.self())) {
-        onToldOfItself(from, heard);
+        onReportAboutSelf(from, heard);
       } else if (node.state().configuration().member(heard.member()) != null) {
         onBootIdsHeard(from, heard);
       }
@@ -182,7 +173,7 @@ public final class DuplicateProcesses {
     KnownBootIds known = known(peer);
     known.testified(from, heard.lives(), now);
     if (known.isDoubted() || (heard.doubted() && heard.lives().size() > 1)) {
-      known.end(heard.ending()); // a late word, once the doubt is over, ends nobody
+      known.end(heard.ending()); // a report that arrives after the doubt has ended stops no process
     }
     if (heard.lives().size() > 1) {
       LivesHeard passedOn =
@@ -195,7 +186,7 @@ public final class DuplicateProcesses {
       }
     }
     if (heard.doubted() && !known.isDoubted()) {
-      node.sendToAnyProcess(from, word(peer, known));
+      node.sendToAnyProcess(from, report(peer, known));
     }
   }
 
@@ -204,14 +195,14 @@ public final class DuplicateProcesses {
     long bootId = bootIds.of(peer);
     known.ranBeside(bootId, here.others());
     if (!known.isDoubted()
-        && known.isTwoProcesses(bootId, node.monotonicNanos(), silentNanos(), LATEST_NANOS)) {
+        && known.isTwoProcesses(bootId, node.monotonicNanos(), silentNanos(), MAX_DELAY_NANOS)) {
       doubt(peer, known);
     }
   }
 
-  // --- what is said
+  // --- outgoing reports
 
-  private LivesHeard word(NodeId peer, KnownBootIds known) {
+  private LivesHeard report(NodeId peer, KnownBootIds known) {
     return new LivesHeard(
         node.state().term(),
         peer,
@@ -221,9 +212,9 @@ public final class DuplicateProcesses {
   }
 
   private void tell(NodeId peer, KnownBootIds known) {
-    LivesHeard word = word(peer, known);
-    if (known.isNews(word, node.monotonicNanos(), electionTimeoutNanos / 2)) {
-      toAllOthers(word);
+    LivesHeard report = report(peer, known);
+    if (known.isNews(report, node.monotonicNanos(), electionTimeoutNanos / 2)) {
+      toAllOthers(report);
     }
   }
 
@@ -252,18 +243,18 @@ public final class DuplicateProcesses {
       "Stop the one that should not run, and delete its data directory or rename it, so that it"
           + " does not start again. When you move a member, do so before the moved one starts";
 
-  /** To be called often: looks once in an election timeout whether a doubt has ended. */
+  /** Checks whether any doubt has ended, at most once per election timeout. Call this frequently. */
   public void look() {
-    if (names.isEmpty() && !shared) {
+    if (byPeer.isEmpty() && !shared) {
       return;
     }
     long now = node.monotonicNanos();
-    if (now - lookedNanos < electionTimeoutNanos) {
+    if (now - checkedNanos < electionTimeoutNanos) {
       return;
     }
-    lookedNanos = now;
+    checkedNanos = now;
     shared &= now - toldNanos < silentNanos();
-    for (Iterator<Map.Entry<NodeId, KnownBootIds>> it = names.entrySet().iterator();
+    for (Iterator<Map.Entry<NodeId, KnownBootIds>> it = byPeer.entrySet().iterator();
         it.hasNext(); ) {
       Map.Entry<NodeId, KnownBootIds> name = it.next();
       KnownBootIds known = name.getValue();
@@ -280,41 +271,40 @@ public final class DuplicateProcesses {
     }
   }
 
-  /** Whether no majority is left without this member and these, the doubted name included. */
+  /** Returns whether a majority is impossible without this member and the agreeing ones, even with the doubted peer's vote. */
   private boolean areEnough(Set<NodeId> agreeing) {
     return !node.state()
         .configuration()
         .isMajority(voter -> !voter.equals(node.self()) && !agreeing.contains(voter));
   }
 
-  /** Whether this node leads: of two others the leader says which one stays. */
+  /** Sets whether this member is the leader, which chooses between duplicate processes. */
   public void leads(boolean now) {
     leads = now;
   }
 
   /**
-   * The leader says which of two processes has to stop: the one that came later. To be called with
-   * each heartbeat, once it has led for so long that it would know what another leader has said.
+   * Orders the later of two duplicate processes to stop. The leader calls this at each heartbeat, once it has led long enough to know an earlier leader's decision.
    */
   public void decide() {
     long now = node.monotonicNanos();
-    names.forEach(
+    byPeer.forEach(
         (peer, known) -> {
           if (known.isDoubted() && known.ending() == Header.UNKNOWN_LIFE) {
-            known.end(known.laterOfTwo(now, ALIVE_TIMEOUTS * electionTimeoutNanos, LATEST_NANOS));
+            known.end(known.laterOfTwo(now, ALIVE_TIMEOUTS * electionTimeoutNanos, MAX_DELAY_NANOS));
             tell(peer, known);
           }
         });
   }
 
-  // --- what this process is told of itself
+  // --- reports about this member's own id
 
-  /** Another process has this one's name, and the group has decided for that one. */
+  /** Returns whether the group has chosen another process with this member's id. */
   public boolean mustStop() {
     return mustStop;
   }
 
-  private void onToldOfItself(NodeId from, LivesHeard heard) {
+  private void onReportAboutSelf(NodeId from, LivesHeard heard) {
     long now = node.monotonicNanos();
     long own = node.identity().bootId();
     if (heard.ending() == own) {
@@ -344,7 +334,7 @@ public final class DuplicateProcesses {
     }
   }
 
-  /** Why this process is not counted; empty if it is. */
+  /** Explains why this process is not counted. Returns an empty string if it is counted. */
   public String reason() {
     return shared
         ? "another process calls itself "

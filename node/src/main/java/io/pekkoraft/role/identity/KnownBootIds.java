@@ -15,16 +15,16 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** What is known of the processes that have one member's name. */
+/** The boot ids that were seen for one member id, with the evidence that two of them run concurrently. */
 final class KnownBootIds {
 
-  /** One start of the member. */
+  /** One run of the member's process. */
   private static final class Run {
     private final long sinceNanos;
     private long heardNanos;
     private @Nullable Long askedNanos;
 
-    /** Starts that had begun when this one was still running. */
+    /** The boot ids of runs that had already started while this run was still alive. */
     private final Set<Long> beside = new HashSet<>();
 
     private Run(long sinceNanos) {
@@ -32,18 +32,18 @@ final class KnownBootIds {
     }
   }
 
-  /** What another member has heard itself. */
-  private record Testimony(List<Long> bootIds, long atNanos) {}
+  /** The boot ids from which another member has received messages directly. */
+  private record PeerReport(List<Long> bootIds, long atNanos) {}
 
   private final Map<Long, Run> bootIds = LeastRecentlyUsed.map(AboutNamesakes.MAX_LIVES);
-  private final Map<NodeId, Testimony> testimonies = new HashMap<>();
+  private final Map<NodeId, PeerReport> reports = new HashMap<>();
   private boolean doubted;
   private long ending = Header.UNKNOWN_LIFE;
   private @Nullable LivesHeard told;
   private long toldNanos;
 
   /**
-   * @param silentNanos a boot id that was not heard for so long counts as new
+   * @param silentNanos a boot id counts as new after this much silence
    */
   void heard(long bootId, long nowNanos, long silentNanos) {
     Run known = bootIds.get(bootId);
@@ -54,7 +54,7 @@ final class KnownBootIds {
     known.heardNanos = nowNanos;
   }
 
-  /** This start was running after those others had begun. */
+  /** Records that this run was alive after the other runs had started. */
   void ranBeside(long bootId, Collection<Long> others) {
     Run speaker = bootIds.get(bootId);
     if (speaker != null && speaker.beside.size() + others.size() <= AboutNamesakes.MAX_LIVES) {
@@ -63,24 +63,22 @@ final class KnownBootIds {
   }
 
   /**
-   * True if this start and another one heard of late ran at one time: each was running after the
-   * other had begun, which one process after another cannot bring about; or each was heard so long
-   * after the other had begun that no message is as late.
+   * Returns whether this run overlaps with another recent one. Either each has confirmed that it was alive after the other had started, or both kept sending for longer than any network delay.
    */
-  boolean isTwoProcesses(long bootId, long nowNanos, long withinNanos, long latestNanos) {
+  boolean isTwoProcesses(long bootId, long nowNanos, long withinNanos, long maxDelayNanos) {
     Run one = bootIds.get(bootId);
     if (one == null) {
       return false;
     }
     for (long other : lately(nowNanos, withinNanos)) {
-      if (other != bootId && areTwoProcesses(bootId, other, latestNanos)) {
+      if (other != bootId && areTwoProcesses(bootId, other, maxDelayNanos)) {
         return true;
       }
     }
     return false;
   }
 
-  private boolean areTwoProcesses(long bootId, long other, long latestNanos) {
+  private boolean areTwoProcesses(long bootId, long other, long maxDelayNanos) {
     Run one = bootIds.get(bootId);
     Run second = bootIds.get(other);
     if (one == null || second == null) {
@@ -88,16 +86,15 @@ final class KnownBootIds {
     }
     boolean proven = one.beside.contains(other) && second.beside.contains(bootId);
     boolean inTurns =
-        one.heardNanos - second.sinceNanos >= latestNanos
-            && second.heardNanos - one.sinceNanos >= latestNanos;
+        one.heardNanos - second.sinceNanos >= maxDelayNanos
+            && second.heardNanos - one.sinceNanos >= maxDelayNanos;
     return proven || inTurns;
   }
 
   /**
-   * Of two starts that run at one time, the one that was heard first later; {@link
-   * Header#UNKNOWN_LIFE} if there are none.
+   * Returns the boot id that appeared later among two overlapping runs, or {@link Header#UNKNOWN_LIFE} if no runs overlap.
    */
-  long laterOfTwo(long nowNanos, long withinNanos, long latestNanos) {
+  long laterOfTwo(long nowNanos, long withinNanos, long maxDelayNanos) {
     List<Long> inOrder =
         bootIds.entrySet().stream()
             .filter(bootId -> nowNanos - bootId.getValue().heardNanos < withinNanos)
@@ -106,7 +103,7 @@ final class KnownBootIds {
             .toList();
     for (int later = 1; later < inOrder.size(); later++) {
       for (int earlier = 0; earlier < later; earlier++) {
-        if (areTwoProcesses(inOrder.get(later), inOrder.get(earlier), latestNanos)) {
+        if (areTwoProcesses(inOrder.get(later), inOrder.get(earlier), maxDelayNanos)) {
           return inOrder.get(later);
         }
       }
@@ -114,7 +111,7 @@ final class KnownBootIds {
     return Header.UNKNOWN_LIFE;
   }
 
-  /** Whether this start has said that it was running after that other one had begun. */
+  /** Returns whether this run has confirmed that it was alive after the other had started. */
   boolean hasRunBeside(long bootId, long other) {
     Run known = bootIds.get(bootId);
     return known != null && known.beside.contains(other);
@@ -124,7 +121,7 @@ final class KnownBootIds {
     return bootIds.values().stream().anyMatch(bootId -> !bootId.beside.isEmpty());
   }
 
-  /** The starts heard here within so much time, in an order that does not depend on it. */
+  /** Returns the boot ids that were seen within the given time, in numerical order. */
   List<Long> lately(long nowNanos, long withinNanos) {
     return bootIds.entrySet().stream()
         .filter(bootId -> nowNanos - bootId.getValue().heardNanos < withinNanos)
@@ -133,7 +130,7 @@ final class KnownBootIds {
         .toList();
   }
 
-  // --- whether the name is in doubt
+  // --- whether the id is in doubt
 
   boolean isDoubted() {
     return doubted;
@@ -143,12 +140,12 @@ final class KnownBootIds {
     doubted = true;
   }
 
-  /** The start that has to stop for good; {@link Header#UNKNOWN_LIFE} if nobody has said which. */
+  /** Returns the boot id that must stop permanently, or {@link Header#UNKNOWN_LIFE} if that is undecided. */
   long ending() {
     return ending;
   }
 
-  /** The first word counts, so that not both are stopped. */
+  /** Records which run must stop. Only the first decision counts, so that one process survives. */
   void end(long bootId) {
     if (ending == Header.UNKNOWN_LIFE) {
       ending = bootId;
@@ -158,38 +155,37 @@ final class KnownBootIds {
   void trust() {
     doubted = false;
     ending = Header.UNKNOWN_LIFE;
-    testimonies.clear();
+    reports.clear();
   }
 
-  void testified(NodeId witness, List<Long> heard, long nowNanos) {
-    testimonies.put(witness, new Testimony(heard, nowNanos));
+  void testified(NodeId reporter, List<Long> heard, long nowNanos) {
+    reports.put(reporter, new PeerReport(heard, nowNanos));
   }
 
   /**
-   * Whether enough members agree that one process at most is left.
+   * Returns whether enough members agree that at most one process is left.
    *
-   * @param own what was heard here of late
-   * @param areEnough whether no majority is left, beside this member and these, that could count
-   *     another process of the name
-   * @param freshNanos older testimonies count for nothing
+   * @param own the boot ids that this member has seen recently
+   * @param areEnough tests whether the agreeing members rule out a majority for another process
+   * @param freshNanos the age at which a report is ignored
    */
   boolean isOneProcess(
       List<Long> own, Predicate<Set<NodeId>> areEnough, long nowNanos, long freshNanos) {
     Set<Long> heard = new HashSet<>(own);
     Set<NodeId> agreeing = new HashSet<>();
-    testimonies.forEach(
-        (witness, testimony) -> {
-          if (nowNanos - testimony.atNanos() < freshNanos) {
-            heard.addAll(testimony.bootIds());
-            agreeing.add(witness);
+    reports.forEach(
+        (reporter, report) -> {
+          if (nowNanos - report.atNanos() < freshNanos) {
+            heard.addAll(report.bootIds());
+            agreeing.add(reporter);
           }
         });
     return heard.size() <= 1 && areEnough.test(agreeing);
   }
 
-  // --- what was said of it
+  // --- rate limits
 
-  /** True at most once in {@code pauseNanos} for each start. */
+  /** Returns true at most once per {@code pauseNanos} for each boot id. */
   boolean isTimeToAsk(long bootId, long nowNanos, long pauseNanos) {
     Run known = bootIds.get(bootId);
     if (known == null || (known.askedNanos != null && nowNanos - known.askedNanos < pauseNanos)) {
@@ -199,12 +195,12 @@ final class KnownBootIds {
     return true;
   }
 
-  /** False if the same was said less than {@code pauseNanos} ago. */
-  boolean isNews(LivesHeard word, long nowNanos, long pauseNanos) {
-    if (word.equals(told) && nowNanos - toldNanos < pauseNanos) {
+  /** Returns false if an equal message was sent less than {@code pauseNanos} ago. */
+  boolean isNews(LivesHeard outgoing, long nowNanos, long pauseNanos) {
+    if (outgoing.equals(told) && nowNanos - toldNanos < pauseNanos) {
       return false;
     }
-    told = word;
+    told = outgoing;
     toldNanos = nowNanos;
     return true;
   }

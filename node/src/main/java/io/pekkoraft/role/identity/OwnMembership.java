@@ -6,12 +6,12 @@ import io.pekkoraft.message.Refusal;
 import io.pekkoraft.role.context.NodeContext;
 import org.jspecify.annotations.Nullable;
 
-/** Whether this node is a member, by its own log and by what others have told it. */
+/** Tracks whether this node is a member, according to its own log and to notices from peers. */
 public final class OwnMembership {
   private final NodeContext node;
   private final DuplicateProcesses duplicates;
 
-  /** A committed entry at which this node is no member; null while nobody has said so. */
+  /** A committed position at which this node is not a member, or null if no peer has reported one. */
   private @Nullable LogPosition removedAt;
 
   public OwnMembership(NodeContext node, DuplicateProcesses duplicates) {
@@ -19,7 +19,7 @@ public final class OwnMembership {
     this.duplicates = duplicates;
   }
 
-  /** Another member knows the log to be committed up to here, without this node. */
+  /** Records a peer's notice that the configuration at this committed position excludes this node. */
   public void removed(LogPosition committed) {
     boolean before = isRemoved();
     if (removedAt == null || committed.compareTo(removedAt) > 0) {
@@ -31,8 +31,7 @@ public final class OwnMembership {
   }
 
   /**
-   * True if this node was told that it was removed, and has no newer configuration in its log or
-   * its snapshot. A node that was admitted again has one.
+   * Returns whether this node was told of its removal, and has no newer configuration in its log or snapshot. A node that was admitted again has a newer one.
    */
   public boolean isRemoved() {
     SnapshotDescriptor snapshot = node.state().snapshot();
@@ -41,7 +40,7 @@ public final class OwnMembership {
         && (snapshot == null || removedAt.compareTo(snapshot.position()) >= 0);
   }
 
-  /** Whether this node may ask for votes. */
+  /** Returns whether this member may stand for election. */
   public boolean mayStand() {
     return !node.isWitness()
         && node.state().mayStand(node.self(), node.identity().incarnation())
@@ -49,7 +48,7 @@ public final class OwnMembership {
         && !duplicates.isShared();
   }
 
-  /** Why this node is no member; empty if it is one. */
+  /** Explains why this node is not a member. Returns an empty string if it is one. */
   public String reason(boolean fetchesSnapshot) {
     if (isRemoved()) {
       return Refusal.MEMBER_WAS_REMOVED.reason();

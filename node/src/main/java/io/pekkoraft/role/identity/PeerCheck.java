@@ -16,9 +16,7 @@ import io.pekkoraft.state.NodeState;
 import java.util.function.Consumer;
 
 /**
- * The first check of every message: whether it comes from a member of this group that runs only
- * once, and is meant for this process. {@link IdentityRule} decides; this class keeps what the rule
- * needs to know.
+ * The first check on each incoming message: it must be addressed to this process, and come from a member of this group that has no duplicate process. {@link IdentityRule} makes the decision, and this class keeps its inputs.
  */
 public final class PeerCheck {
   private final NodeContext node;
@@ -47,7 +45,7 @@ public final class PeerCheck {
    * Returns whether a message is to be handled. A member on a {@linkplain StaleDiskCheck stale
    * disk} handles only the messages that detect duplicate processes.
    *
-   * @param onRestart called first if the sender has another boot id than in its last message
+   * @param onRestart called first if the sender's boot id has changed since its last message
    */
   public boolean admit(Envelope envelope, Consumer<NodeId> onRestart) {
     Header header = envelope.header();
@@ -93,12 +91,12 @@ public final class PeerCheck {
         header, message, node.ownHeader(), state.configuration(), introduced, doubted);
   }
 
-  /** Whether the sender of an admitted message knew this process's boot id. */
+  /** Returns whether the sender of an admitted message knew this process's boot id. */
   public static boolean namesBootId(Header header) {
     return header.toLife() != Header.UNKNOWN_LIFE;
   }
 
-  /** A process at another address than the known one speaks as a member. It is not counted. */
+  /** Handles a message with a member's id from an unexpected address. It is used only to detect duplicates. */
   public void saidElsewhere(NodeCommand.SaidElsewhere said) {
     Header header = said.header();
     NodeId member = header.from();
@@ -113,24 +111,23 @@ public final class PeerCheck {
     }
   }
 
-  // --- whose acknowledgements count
+  // --- validity of acknowledgements
 
-  /** Whether two processes have this peer's name, so that neither is counted. */
+  /** Returns whether two processes use this peer's id, so that neither is counted. */
   public boolean doubts(NodeId peer) {
     return duplicates.doubts(peer);
   }
 
   /**
-   * Whether the number of a peer's present start is recorded here, so that an older copy of its
-   * disk would be detected. Its acknowledgements count only then.
+   * Returns whether the peer's current start number is recorded here, so that an old copy of its disk would be detected. Its acknowledgements count only then.
    */
   public boolean knowsStartOf(NodeId peer) {
     return bootIds.isNumbered(peer);
   }
 
-  // --- members by a configuration that the other side lacks
+  // --- peers with different configurations
 
-  /** Tells a peer that this node is a member, if the peer may have missed how it became one. */
+  /** Tells a peer that this node is a member, in case the peer has missed the membership change. */
   public void introduceTo(NodeId peer) {
     NodeState state = node.state();
     if (!state.configurationPosition().equals(LogPosition.ZERO)) {
@@ -138,12 +135,12 @@ public final class PeerCheck {
     }
   }
 
-  /** A peer says that it is a member by the configuration at this position. */
+  /** Records a peer's claim to be a member of the configuration at this position. */
   public void introduced(NodeId peer, LogPosition members) {
     bootIds.introduced(peer, bootIds.incarnationOf(peer), members);
   }
 
-  /** The leader says that this is a member; its own introduction may not have arrived. */
+  /** Accepts a member that the leader has named, even if its own introduction has not arrived. */
   public void vouchedFor(NodeId member, long incarnation) {
     NodeState state = node.state();
     if (!state.configuration().has(member, incarnation)
@@ -152,7 +149,7 @@ public final class PeerCheck {
     }
   }
 
-  /** Tells a peer if the committed configuration does not have it. */
+  /** Notifies a peer if it is not in the committed configuration. */
   public void tellIfRemoved(NodeId peer) {
     NodeState state = node.state();
     if (!state.committedConfiguration().has(peer, bootIds.incarnationOf(peer))) {

@@ -14,19 +14,14 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Detects that this member has started on an old copy of its disk. After a start it greets the
- * others, and each answers with what it knows of the member's earlier starts. A disk that is behind
- * those answers is an old copy.
+ * Detects that this member has started on an old copy of its disk. After a start it greets its peers, and each replies with its record of the member's earlier runs. A disk that is behind such a record is stale.
  *
- * <p>Starts are numbered. A member records its number once another member has found nothing wrong,
- * and then the others record it. So an old copy is detected even after all members have restarted.
+ * <p>Each start has a number. The member stores the number once a peer's reply has shown no problem, and then the peers store it too. So a stale disk is detected even after all members have restarted.
  *
- * <p>On an old copy this member handles only the messages that detect duplicate processes, because
- * a duplicate may have made the promises that are missing here. If none is found after a while, the
- * disk is given up.
+ * <p>With a stale disk, the member handles only the messages that detect duplicate processes, because the missing data may have been acknowledged by a duplicate. If no duplicate is found in time, the member is dismissed.
  */
 public final class StaleDiskCheck {
-  /** By then two processes of one name are known to all. */
+  /** The number of election timeouts after which all members would know of a duplicate process. */
   private static final int PATIENCE_TIMEOUTS = 3;
 
   private final NodeContext node;
@@ -51,9 +46,9 @@ public final class StaleDiskCheck {
   }
 
   /**
-   * This start begins with what the disk has.
+   * Notes the state that was read from disk at startup.
    *
-   * @param isFresh true if there was nothing on it, and never has been
+   * @param isFresh true if this member has never stored anything
    */
   public void recovered(boolean isFresh) {
     fresh = isFresh;
@@ -67,8 +62,7 @@ public final class StaleDiskCheck {
   }
 
   /**
-   * Tells all other members of this start, unless it is the first. A second process with this name
-   * is noticed sooner that way.
+   * Announces this start to all peers, unless it is the member's first. This also reveals a duplicate process sooner.
    */
   public void greetAll() {
     if (!fresh) {
@@ -77,10 +71,9 @@ public final class StaleDiskCheck {
   }
 
   /**
-   * Asks a peer what it knows of earlier starts of this member, unless it has said so already. It
-   * may not have run when this member started, or may have been cut off.
+   * Asks a peer about this member's earlier runs, unless it has already replied. The peer may have been down or unreachable when this member started.
    *
-   * @return true if it was asked, and its answer will count
+   * @return true if the peer was asked, and is a member whose reply will count
    */
   public boolean greetUnanswered(NodeId peer) {
     boolean mustAsk = !fresh && !answered.contains(peer);
@@ -90,7 +83,7 @@ public final class StaleDiskCheck {
     return mustAsk && node.state().configuration().has(peer, bootIds.incarnationOf(peer));
   }
 
-  /** Tells a peer that has restarted what its earlier starts have promised. */
+  /** Tells a restarted peer how much its earlier runs have acknowledged. */
   public void remind(NodeId peer) {
     NodeState state = node.state();
     LogPosition committed = state.committed();
@@ -105,7 +98,7 @@ public final class StaleDiskCheck {
             startOnDisk()));
   }
 
-  /** A peer says which start it is in, and what it knows of earlier starts of this member. */
+  /** Handles a peer's report of its own start number, and of this member's earlier runs. */
   public void onAcknowledged(NodeId from, Acknowledged known) {
     node.state().heardCommitted(known.committed());
     recordStartOf(from, known.ownStart());
@@ -113,7 +106,7 @@ public final class StaleDiskCheck {
   }
 
   /**
-   * @param number of the peer's start; 0 if it has none on its disk yet
+   * @param number the peer's start number, or 0 if it has not stored one yet
    */
   private void recordStartOf(NodeId peer, long number) {
     if (number > 0) {
@@ -125,7 +118,7 @@ public final class StaleDiskCheck {
     }
   }
 
-  /** Only a peer's first answer counts: a later one may be about another process of this name. */
+  /** Only a peer's first reply counts, because a later one may describe a duplicate of this process. */
   private void compare(NodeId from, Acknowledged known) {
     if (outlives) {
       claim(from, known.knownStart());
@@ -150,8 +143,7 @@ public final class StaleDiskCheck {
   }
 
   /**
-   * Another process of this member's name had to stop, and this peer counts the member again. It
-   * may know a later start of that one than this: from now on this one is the newest.
+   * Called when a duplicate of this process has been stopped, and the peer counts this member again. The peer may know a higher start number from the duplicate, so this process asks for that number in order to exceed it.
    */
   void outlives(NodeId peer) {
     outlives = true;
@@ -159,8 +151,7 @@ public final class StaleDiskCheck {
   }
 
   /**
-   * The leader asks for the number of this start. A first start has none, and is asked only after
-   * another process was heard under its name. It takes one now, or it would never count again.
+   * Handles the leader's request for the start number. A member has none in its first run, and is asked only after another process has used its id. It then takes a number, because its acknowledgements would otherwise never count again.
    */
   public void askedByLeader(NodeId leader) {
     long now = node.monotonicNanos();
@@ -178,12 +169,12 @@ public final class StaleDiskCheck {
       node.record(
           new RaftEvent.StartKnown(
               new MemberStart(node.self(), node.identity().incarnation(), start)));
-    } else if (known < startOnDisk()) { // or two such members would answer each other for ever
+    } else if (known < startOnDisk()) { // replying to an equal number could loop for ever
       remind(from);
     }
   }
 
-  /** All others are told the number of this start as soon as it cannot be forgotten. */
+  /** Announces the start number to all peers as soon as it is durable. */
   public void persisted() {
     if (!announced && start != 0 && startOnDisk() == start) {
       announced = true;
@@ -193,18 +184,18 @@ public final class StaleDiskCheck {
 
   public boolean isOlder() {
     if (older && duplicates.isShared()) {
-      older = false; // what the other process has promised says nothing of this one's disk
+      older = false; // a duplicate's acknowledgements say nothing about this disk
     }
     return older;
   }
 
-  /** How long to wait before the disk is given up. */
+  /** Returns the time that is left before a member with a stale disk is dismissed. */
   public long patienceNanos() {
     return PATIENCE_TIMEOUTS * node.settings().electionTimeoutNanos()
         - (node.monotonicNanos() - olderSinceNanos);
   }
 
-  /** Why this member takes no part; empty if it does. */
+  /** Describes the stale disk, or returns an empty string. */
   public String reason() {
     return isOlder()
         ? "the disk of this member is an older copy: it ends at "

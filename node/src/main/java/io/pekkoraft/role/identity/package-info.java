@@ -1,6 +1,5 @@
 /**
- * Decides whose messages count: it detects duplicate processes, and a member that has started on an
- * old copy of its disk.
+ * Checks the identity of members. It detects duplicate processes, and members that have started on an old copy of their disk.
  */
 @InternalApi
 @NullMarked

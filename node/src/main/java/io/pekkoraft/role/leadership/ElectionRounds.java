@@ -3,20 +3,16 @@ package io.pekkoraft.role.leadership;
 import io.pekkoraft.role.context.NodeContext;
 
 /**
- * How long the rounds of an election last at this member. A round that is shorter than a round trip
- * and a flush can never be won, so its length doubles in two cases:
+ * Adapts the length of this member's election rounds. A round that is shorter than a round trip plus a disk flush can never be won, so the length doubles in two cases:
  *
  * <ul>
  *   <li>A pre-vote is granted after its round has expired.
- *   <li>An election has expired while votes were overdue, and the next pre-vote is won at once. The
- *       voters are there, so their disks or this member's were too slow. No late vote would show
- *       that, because the next term cancels a vote that is still being written.
+ *   <li>An election times out with votes missing, and the next pre-vote is won at once. The voters are reachable, so a disk was too slow. Waiting for a late vote would not detect this, because the next term cancels a vote that is still being written.
  * </ul>
  *
- * <p>Both need an answer, so an outage alone lengthens nothing. A leader ends the lengthening.
+ * <p>Both cases require a reply, so a long outage does not delay the election that follows it. The length is reset when a leader is known.
  *
- * <p>Only progress depends on these times. A late grant still counts for nothing, and neither
- * leader stickiness nor a lease uses them.
+ * <p>These times affect only liveness. A late grant is still ignored, and neither leader stickiness nor leases depend on them.
  */
 public final class ElectionRounds {
   private static final int LONGEST_TIMEOUTS = 8;
@@ -27,7 +23,7 @@ public final class ElectionRounds {
   /** The newest round of pre-votes that has expired. */
   private long expiredRound;
 
-  /** The rounds up to this one began with another length, and say nothing about the present one. */
+  /** Rounds up to this one began with a different length, so their late grants are ignored. */
   private long outdatedRound;
 
   private boolean wereVotesOverdue;
@@ -38,17 +34,17 @@ public final class ElectionRounds {
     this.attemptBeganNanos = node.monotonicNanos();
   }
 
-  /** Returns how long a wait lasts now that usually lasts so long. */
+  /** Scales a timeout by the current factor. */
   public long lengthened(long usualNanos) {
     return factor * usualNanos;
   }
 
-  /** A round of pre-votes begins, or an election that needs none. */
+  /** Called when a pre-vote begins, or an election that needs no pre-vote. */
   public void attemptBegins() {
     attemptBeganNanos = node.monotonicNanos();
   }
 
-  /** The others were asked in this round, and no majority has granted it in time. */
+  /** Called when a pre-vote round has timed out without a majority. */
   public void preVoteExpired(long round) {
     expiredRound = round;
     wereVotesOverdue = false;
@@ -68,7 +64,7 @@ public final class ElectionRounds {
     wereVotesOverdue = false;
   }
 
-  /** An election has expired without the answer of a member that had granted the pre-vote. */
+  /** Called when an election has timed out without a reply from a member that granted the pre-vote. */
   public void votesOverdue() {
     wereVotesOverdue = true;
   }
@@ -78,7 +74,7 @@ public final class ElectionRounds {
     outdatedRound = node.nextRound();
   }
 
-  /** This member has heard a leader, or leads. */
+  /** Resets the length, because this member knows a leader or has become one. */
   public void leaderKnown() {
     factor = 1;
     outdatedRound = Math.max(outdatedRound, expiredRound);
@@ -86,8 +82,7 @@ public final class ElectionRounds {
   }
 
   /**
-   * How long a member that has just won waits at least for the answers to its first heartbeats:
-   * twice as long as its pre-vote and its election took together.
+   * Returns the minimum time that a new leader waits for its first heartbeat replies. It is twice the duration of the pre-vote and election, because a short round may have been won by luck.
    */
   public long firstAnswersNanos() {
     long tookNanos = node.monotonicNanos() - attemptBeganNanos;

@@ -7,9 +7,7 @@ import io.pekkoraft.role.context.RoleSettings;
 import java.util.function.LongSupplier;
 
 /**
- * How long a follower waits for its leader (Raft 5.2). A message of the leader only notes the time;
- * when the timer fires, the follower asks for {@link #leftNanos} and waits for the rest, and then
- * for {@link #extraNanos}.
+ * A follower's election timer (Raft 5.2). Messages from the leader do not restart the timer, but only record their arrival time. When the timer fires, the follower waits for any {@link #leftNanos}, and then for any {@link #extraNanos}.
  */
 public final class ElectionTimer {
   private final NodeContext node;
@@ -17,7 +15,7 @@ public final class ElectionTimer {
   private final ElectionRounds rounds;
   private final LongSupplier randomTimeout;
 
-  /** Time before {@link #start} that counts as waited. */
+  /** Time before {@link #start} that counts towards the first timeout. */
   private long waitedNanos;
 
   private long timeoutNanos;
@@ -41,9 +39,7 @@ public final class ElectionTimer {
   }
 
   /**
-   * A member that has read its journal for longer than leader stickiness lasts has waited enough,
-   * so a group that starts as a whole gets its leader sooner. It still waits for a few heartbeats,
-   * in case there is a leader, and for the random part.
+   * Shortens the first timeout if reading the log has outlasted leader stickiness, so that a group elects its leader sooner after a full restart. The member still waits for a few heartbeat intervals, in case a leader exists, and for the random part of the timeout.
    */
   public void countRecovery() {
     RoleSettings settings = node.settings();
@@ -58,22 +54,20 @@ public final class ElectionTimer {
     node.arm(Timeout.ELECTION, timeoutNanos - waitedNanos);
   }
 
-  /** The member has slept, and begins a new wait. */
+  /** Starts a new timeout after the member has slept. */
   public void resume() {
     reset();
     node.arm(Timeout.ELECTION, timeoutNanos);
   }
 
-  /** The wait begins again, with a new random length. */
+  /** Restarts the timeout with a new random length. */
   public void reset() {
     waitingSinceNanos = node.monotonicNanos();
     timeoutNanos = randomTimeout.getAsLong();
   }
 
   /**
-   * The connection to the leader has closed. The random part of the timeout is left out, but never
-   * leader stickiness. The members stand one after the other, in the order of the configuration,
-   * and a little late because the others may have heard the leader a little later.
+   * Shortens the timeout after the connection to the leader has closed. Leader stickiness still applies, but the random part is replaced: the members stand one after another, in the order of the configuration. A small margin allows for peers that heard from the leader slightly later.
    */
   public void leaderMayBeDead(NodeId leader) {
     long base = node.settings().electionTimeoutNanos();
@@ -92,12 +86,12 @@ public final class ElectionTimer {
     resignedTerm = Math.max(resignedTerm, term);
   }
 
-  /** The whole length of the present wait. */
+  /** Returns the full length of the current timeout. */
   public long timeoutNanos() {
     return timeoutNanos;
   }
 
-  /** What is left of the wait; 0 or less if it is over. */
+  /** Returns the remaining time, which is 0 or less if the timeout has expired. */
   public long leftNanos() {
     long now = node.monotonicNanos();
     return Math.max(
@@ -106,9 +100,7 @@ public final class ElectionTimer {
   }
 
   /**
-   * How much longer to wait after the usual time; 0 or less for not at all. A slow election needs
-   * more time, and so does a leader whose process still answers. Both reasons can end at any
-   * moment, so this is at most one more timeout.
+   * Returns how much longer to wait after the normal timeout, or at most 0 if there is no reason to. The reasons are a slow election, and a silent leader whose process still responds. Both can end at any moment, so the result is at most one timeout.
    */
   public long extraNanos() {
     if (isLeaderExcused()) {
@@ -126,14 +118,13 @@ public final class ElectionTimer {
         && ProcessWatch.excuses(node, leader, node.monotonicNanos() - node.contact().atNanos());
   }
 
-  /** Whether the last leader was heard within the time that this member waits for it. */
+  /** Returns whether the last leader's silence is still within the timeout. */
   public boolean isLeaderRecent() {
     return node.monotonicNanos() - node.contact().atNanos() < patienceNanos() || isLeaderExcused();
   }
 
   /**
-   * How long the leader may be silent. A timeout that is shorter than the leader's own could end
-   * between two heartbeats of an idle group.
+   * Returns how long the leader may be silent. This grows with the leader's election timeout, because a shorter time could expire between two of its heartbeats.
    */
   private long patienceNanos() {
     return timeoutNanos + stickiness.nanos() - node.settings().electionTimeoutNanos();

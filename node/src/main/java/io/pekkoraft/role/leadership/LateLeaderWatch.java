@@ -11,15 +11,11 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
- * Lets a follower ask its leader to resign if the leader's link is slow and its own is not. Such a
- * leader still hears its followers, but it holds no lease and cannot hand over.
+ * Lets a follower with fast links ask a leader with slow links to resign. Such a leader still gets replies, but too late to hold a lease or to transfer the leadership.
  *
- * <p>The proof in a heartbeat is two round trips old when it arrives. While that is more than two
- * election timeouts, the follower measures its round trips to the other voters, with a request for
- * a read that each refuses at once. If a majority without the leader is quick, it would win an
- * election. So a network that is slow everywhere keeps its leader.
+ * <p>The freshness proof in a heartbeat is two round trips old when it arrives. While that age exceeds two election timeouts, the follower measures its own round trips to the other voters, with a read index request that they refuse at once. It asks the leader to resign only if a majority without the leader replies quickly. So a network that is slow everywhere keeps its leader.
  *
- * <p>Only progress depends on this, because a leader may step down at any time.
+ * <p>This affects only liveness, because a leader may step down at any time.
  */
 public final class LateLeaderWatch {
   private final NodeContext node;

@@ -9,36 +9,33 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * How long this member refuses votes after it has heard a leader: for its own election timeout, or
- * the leader's if that is longer. So while the members' settings differ, as in a rolling change,
- * the leader's setting counts until another member leads.
+ * Determines how long this member refuses votes after a message from a leader. The time is its own election timeout, or the leader's if that is longer. The two can differ during a rolling change of the settings.
  *
- * <p>Leases rest on this promise, so it must survive a restart: only a time that is on disk is
- * promised. A shorter time is recorded only when all longer promises have expired.
+ * <p>Leases depend on this promise, so it must survive a restart: a duration is promised only once it is on disk. A shorter duration is stored only after all longer promises have expired.
  */
 public final class LeaderStickiness {
   /**
-   * No leader is waited for longer, whatever it says: it may be wrong, and this is kept on disk.
+   * Caps the timeout that a leader announces, because a wrong value would be stored on disk.
    */
   private static final long LONGEST_NANOS = Duration.ofMinutes(10).toNanos();
 
   private final NodeContext node;
   private final long ownNanos;
   private final Map<NodeId, Long> alarmed = new HashMap<>();
-  private long presentNanos;
+  private long currentNanos;
   private long sinceNanos;
 
   public LeaderStickiness(NodeContext node, long ownNanos) {
     this.node = node;
     this.ownNanos = ownNanos;
-    this.presentNanos = ownNanos;
+    this.currentNanos = ownNanos;
     this.sinceNanos = node.monotonicNanos();
   }
 
   /**
-   * A leader speaks.
+   * Records a message from a leader.
    *
-   * @param electionTimeoutNanos its own; 0: it did not say
+   * @param electionTimeoutNanos the leader's election timeout, or 0 if the message has none
    */
   public void heard(NodeId leader, long electionTimeoutNanos) {
     boolean differs = electionTimeoutNanos != 0 && electionTimeoutNanos != ownNanos;
@@ -55,31 +52,31 @@ public final class LeaderStickiness {
                   + " ms here: give all members the same, and restart those that have another;"
                   + " until then the longer one counts");
     }
-    lasts(
+    setDuration(
         electionTimeoutNanos == 0
-            ? presentNanos
+            ? currentNanos
             : Math.max(ownNanos, Math.min(electionTimeoutNanos, LONGEST_NANOS)));
   }
 
-  /** For each leader, the differing election timeout about which an alarm was raised. */
+  /** Returns, for each leader, the differing election timeout for which an alarm was raised. */
   public Map<NodeId, Long> reportedTimeouts() {
     return Collections.unmodifiableMap(alarmed);
   }
 
-  /** The journal is read: what earlier runs have promised binds this one too. */
+  /** Called after recovery, because promises from before the restart still apply. */
   public void recovered() {
     node.contact().owes(Math.max(ownNanos, recordedNanos()));
   }
 
-  /** This member leads, and sticks to itself. */
+  /** Called while this member is the leader, so that its own timeout applies. */
   public void leads() {
-    lasts(ownNanos);
+    setDuration(ownNanos);
   }
 
-  private void lasts(long nanos) {
+  private void setDuration(long nanos) {
     long now = node.monotonicNanos();
-    if (nanos != presentNanos) {
-      presentNanos = nanos;
+    if (nanos != currentNanos) {
+      currentNanos = nanos;
       sinceNanos = now;
     }
     long recorded = recordedNanos();
@@ -89,23 +86,23 @@ public final class LeaderStickiness {
     }
   }
 
-  /** How long this member sticks to the leader after its last message. */
+  /** Returns how long this member refuses votes after the leader's last message. */
   public long nanos() {
-    return presentNanos;
+    return currentNanos;
   }
 
-  /** What this or an earlier run may have promised, as far as this node knows. */
+  /** Returns the longest duration that this run or an earlier one may have promised. */
   private long recordedNanos() {
     return node.state().hardState().holdOffNanos();
   }
 
-  /** What may be promised in an answer that leaves now. */
+  /** Returns the duration that may be promised in a reply that is sent now. */
   public long promisedNanos() {
-    return Math.min(presentNanos, node.durableHardState().holdOffNanos());
+    return Math.min(currentNanos, node.durableHardState().holdOffNanos());
   }
 
-  /** What may be said in an answer that leaves when all that is recorded so far is on disk. */
+  /** Returns the duration that may be promised in a reply that waits for the pending writes. */
   public long promisedOnceDurableNanos() {
-    return Math.min(presentNanos, recordedNanos());
+    return Math.min(currentNanos, recordedNanos());
   }
 }

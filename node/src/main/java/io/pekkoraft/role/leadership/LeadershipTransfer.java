@@ -19,8 +19,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leader's side of handing its leadership over (thesis 3.10), because it was asked to or because
- * it has to give way. Clients' requests wait meanwhile in {@link HeldRequests}.
+ * The leader's side of a leadership transfer (thesis 3.10), which starts on request or because the leader cannot continue. Client requests wait in {@link HeldRequests} meanwhile.
  */
 public final class LeadershipTransfer {
   private final NodeContext node;
@@ -29,14 +28,14 @@ public final class LeadershipTransfer {
   private final LeaderClock clock;
   private final Replication replication;
   private final PublishedLeadership leadership;
-  private final Consumer<List<ClientRequest>> goOn;
+  private final Consumer<List<ClientRequest>> resume;
   private final Successors successors;
   private final StalledLeader stalled;
   private @Nullable TransferAttempt transfer;
   private boolean targetAsked;
 
   /**
-   * @param goOn takes the requests that have waited, when this member leads on
+   * @param resume handles the held requests if this member remains the leader
    */
   public LeadershipTransfer(
       NodeContext node,
@@ -47,24 +46,24 @@ public final class LeadershipTransfer {
       LeaderClock clock,
       Replication replication,
       PublishedLeadership leadership,
-      Consumer<List<ClientRequest>> goOn) {
+      Consumer<List<ClientRequest>> resume) {
     this.node = node;
     this.held = held;
     this.quorum = quorum;
     this.clock = clock;
     this.replication = replication;
     this.leadership = leadership;
-    this.goOn = goOn;
+    this.resume = resume;
     this.successors = new Successors(node, replication);
     this.stalled = new StalledLeader(node, applying, stalls, successors, this);
   }
 
-  /** This leader is new; what waited for one goes on here. */
+  /** Resumes the requests that were waiting for a leader when this member was elected. */
   public void elected() {
-    goOn.accept(held.aborted("this member was elected itself, in term " + node.state().term()));
+    resume.accept(held.aborted("this member was elected itself, in term " + node.state().term()));
   }
 
-  /** This leader is none any more. */
+  /** Called when this member stops leading. */
   public void leave() {
     node.cancel(Timeout.TRANSFER);
   }
@@ -73,11 +72,7 @@ public final class LeadershipTransfer {
     return transfer != null;
   }
 
-  /**
-   * Keeps requests while a transfer is under way.
-   *
-   * @return false if there is none: nothing was kept
-   */
+  /** Holds the requests if a transfer is in progress, and returns whether it did so. */
   public boolean holds(List<ClientRequest> requests) {
     if (transfer != null) {
       held.hold(requests);
@@ -85,22 +80,22 @@ public final class LeadershipTransfer {
     return transfer != null;
   }
 
-  /** {@link StalledLeader#mustStepDown}. */
+  /** See {@link StalledLeader#mustStepDown}. */
   public boolean mustStepDown() {
     return stalled.mustStepDown();
   }
 
-  /** Whether this is the candidate, in the term, that the transfer under way has made. */
+  /** Returns whether a vote request with this candidate, transfer id and term belongs to the current transfer. */
   public boolean made(NodeId candidate, long named, long askedTerm) {
     return transfer != null && transfer.made(candidate, named, askedTerm, node.state().term());
   }
 
-  /** An operator asks for a transfer. A leader that hears no majority refuses. */
+  /** Handles an operator's request. It is refused if the leader has no contact with a majority. */
   public void asked(NodeCommand.TransferLeadership asked) {
     start(asked, quorum.isHeard());
   }
 
-  /** This leader has to go, so it tries even if it has not heard a majority for a while. */
+  /** Starts a transfer even without recent contact with a majority, because this leader cannot continue. */
   void handOverTo(NodeId target) {
     long end = node.monotonicNanos() + node.settings().electionTimeoutNanos();
     start(new NodeCommand.TransferLeadership(target, end, outcome -> {}), true);
@@ -132,10 +127,10 @@ public final class LeadershipTransfer {
   }
 
   /**
-   * This leader has to go, and hands over to the best prepared voter.
+   * Starts a transfer to the best prepared voter.
    *
-   * @param among only these
-   * @return false if none of them can take it
+   * @param among selects the eligible voters
+   * @return false if none of them can take over
    */
   public boolean begin(Predicate<NodeId> among) {
     NodeId target = successors.bestPrepared(0, among);
@@ -153,7 +148,7 @@ public final class LeadershipTransfer {
     asked.replyTo().accept(new TransferOutcome.Refused(reason));
   }
 
-  /** The lease ends before a word leaves that lets others vote in spite of it. */
+  /** Ends the lease first, because the transfer's messages let voters ignore leader stickiness. */
   private void begin(NodeId target, long endNanos) {
     leadership.end();
     long id = node.nextRound();
@@ -162,7 +157,7 @@ public final class LeadershipTransfer {
     replication.sendHeartbeats();
   }
 
-  /** Called with each heartbeat: what was said to the target may have been lost. */
+  /** Called at each heartbeat. Repeats {@code TimeoutNow}, which may have been lost. */
   public void beat() {
     held.forgetDone();
     targetAsked = false;
@@ -170,9 +165,7 @@ public final class LeadershipTransfer {
   }
 
   /**
-   * The target is asked when it has everything, all of it committed so that no client is left in
-   * doubt, and when it and a majority know of the transfer. It is asked again with each heartbeat.
-   * When the time is over, this member leads on.
+   * Sends {@code TimeoutNow} once the target has the whole log, and both the target and a majority know of the transfer. The whole log must also be committed, so that no client is left with an unknown outcome. Aborts the transfer at its deadline.
    */
   public void proceed() {
     TransferAttempt present = transfer;
@@ -201,6 +194,6 @@ public final class LeadershipTransfer {
     clock.nameTransfer(PeerMessage.NO_TRANSFER);
     replication.sendHeartbeats();
     String reason = aborted.target() + " did not take over in time; this member goes on leading";
-    goOn.accept(held.aborted(reason));
+    resume.accept(held.aborted(reason));
   }
 }

@@ -8,7 +8,7 @@ import io.pekkoraft.rules.LeaderLease;
 import java.util.HashMap;
 import java.util.Map;
 
-/** What voters have promised a leader: no other one is elected while a majority sticks to it. */
+/** Tracks the voters' promises of leader stickiness. No other leader can be elected while the promises of a majority hold. */
 final class LeaseProof {
   private final NodeContext node;
   private final PeerCheck peers;
@@ -26,10 +26,10 @@ final class LeaseProof {
   }
 
   /**
-   * A voter has promised to stick to this leader.
+   * Records a voter's promise.
    *
-   * @param sentNanos when that was sent which it answers; of an earlier term it says nothing
-   * @param stickyNanos for how long from when it heard that
+   * @param sentNanos the send time of the acknowledged message; ignored if it precedes the election
+   * @param stickyNanos how long the voter refuses other candidates after receiving that message
    */
   void promised(NodeId from, long sentNanos, long stickyNanos) {
     if (sentNanos - electedNanos >= 0) {
@@ -44,7 +44,7 @@ final class LeaseProof {
         sentNanos, stickyNanos, settings.electionTimeoutNanos(), settings.driftBound());
   }
 
-  /** {@link LeaderLease#provenNanos} of the least promise in the best majority. */
+  /** Returns the highest {@link LeaderLease#provenNanos} that a majority has reached. */
   long quorumProvenNanos() {
     long own = proven(node.monotonicNanos(), stickiness.promisedNanos());
     return node.state()

@@ -6,20 +6,16 @@ import io.pekkoraft.message.Resignation;
 import io.pekkoraft.role.context.NodeContext;
 
 /**
- * A group that may sleep leaves it to the transport to notice a lost process, also while it is
- * awake. If a member is silent although its process answers, its messages probably wait in a queue,
- * as they do when many groups wake together. An election would only make that queue longer, so the
- * leader and its followers wait for each other for ten election timeouts instead of one.
+ * Failure detection for groups that may sleep. They rely on the transport to detect a lost process, even while they are awake. If a member is silent although its process responds, its messages are probably queued, as happens when many groups wake together. An election would lengthen that queue, so the leader and its followers wait for ten election timeouts instead of one.
  *
- * <p>Only progress depends on this wait: a follower votes for others as early as before, and a
- * lease ends as early.
+ * <p>This wait affects only liveness. It extends neither leader stickiness nor any lease.
  */
 public final class ProcessWatch {
   private static final int PATIENCE_TIMEOUTS = 10;
 
   private ProcessWatch() {}
 
-  /** Whether a peer that has been silent for so long is still waited for. */
+  /** Returns whether to keep waiting for a peer that has been silent for the given time. */
   static boolean excuses(NodeContext node, NodeId peer, long silentNanos) {
     return node.maySleep()
         && silentNanos < PATIENCE_TIMEOUTS * node.settings().electionTimeoutNanos()
@@ -28,8 +24,7 @@ public final class ProcessWatch {
   }
 
   /**
-   * Tells the followers that this member leads no longer, which the transport cannot notice. The
-   * message leaves at once, because the cause may be that this member fails or stops.
+   * Tells the followers that this member has stepped down, which the transport cannot detect. The message is sent at once, because this member may be about to fail or stop.
    */
   public static void resign(NodeContext node) {
     for (NodeId other : node.state().configuration().others(node.self())) {

@@ -10,8 +10,7 @@ import io.pekkoraft.role.replication.LeaderClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lease of a leader that others in its process may see: there once an entry of its term is
- * applied, and as long as nobody else may be elected; not while the state is being restored.
+ * Publishes the leader's lease to other code in its process. The lease is published once an entry of the current term is applied, and holds while no other leader can be elected. It is withdrawn while the state is being restored.
  */
 @SuppressWarnings("deprecation") // only this class may prolong and end a Leadership
 public final class PublishedLeadership {
@@ -23,17 +22,17 @@ public final class PublishedLeadership {
   private final long electedNanos;
   private final LeaseProof proof;
 
-  /** Where the first entry of this leader's term will be. */
+  /** The index of the first entry in this leader's term. */
   private final long ownTermIndex;
 
   private @Nullable Leadership leadership;
 
-  /** Others may have seen the state of this entry: none before it is shown again. */
+  /** The applied index before a rollback. The lease stays withdrawn until it is reached again. */
   private long seenIndex;
 
   /**
-   * @param byTransfer elected by a leadership transfer
-   * @param earlierLeasesNanos how long leases may last that rest on leaders before
+   * @param byTransfer whether a leadership transfer triggered the election
+   * @param earlierLeasesNanos how long leases that depend on earlier leaders may remain valid
    */
   public PublishedLeadership(
       NodeContext node,
@@ -53,15 +52,13 @@ public final class PublishedLeadership {
     this.proof = new LeaseProof(node, peers, stickiness, electedNanos);
   }
 
-  /** {@link LeaseProof#promised}. */
+  /** See {@link LeaseProof#promised}. */
   public void promised(NodeId from, long sentNanos, long stickyNanos) {
     proof.promised(from, sentNanos, stickyNanos);
   }
 
   /**
-   * Every answer may prove the leadership a little longer. It is published only when a majority has
-   * answered something newer than any message that named a transfer: a voter that has not may still
-   * help that transfer's target into office.
+   * Extends or publishes the lease. After an aborted transfer, a majority must first acknowledge a later message, because voters that have not seen the abort could still elect the transfer's target.
    */
   public void prove() {
     long provenNanos = proof.quorumProvenNanos();
@@ -83,20 +80,20 @@ public final class PublishedLeadership {
   }
 
   /**
-   * Whether nobody else can lead now: asked of the clock, for this process may have stood still.
+   * Returns whether the lease is valid now. Reads the clock, because the process may have been paused.
    */
   public boolean holds() {
     return leadership != null && leadership.holds(node.monotonicNanos());
   }
 
-  /** How long leases may last, from now on, that rest on this leader or on one before it. */
+  /** Returns how long leases that depend on this leader or an earlier one may remain valid. */
   long leasesNanos() {
     boolean earlierOnesAreOver = node.monotonicNanos() - electedNanos >= earlierLeasesNanos;
     long own = node.settings().electionTimeoutNanos();
     return earlierOnesAreOver ? own : Math.max(own, earlierLeasesNanos);
   }
 
-  /** To be called before the state machine goes back: it will be applying once more. */
+  /** Withdraws the lease before the state machine is rolled back. */
   public void stateGoesBack() {
     seenIndex = Math.max(seenIndex, applying.appliedIndex());
     end();

@@ -6,12 +6,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * For how long a leader has heard no majority (thesis 6.2), of the time in which it could hear:
- * however late a heartbeat comes, it counts for two intervals at most. So a process that stood
- * still first reads what waits for it, and heartbeats that are a little late all the time do not
- * keep a leader in office that is cut off.
+ * Measures how long a leader has had no reply from a majority (thesis 6.2). It counts <em>running time</em>, in which the gap between two heartbeat ticks is capped at two intervals. So a leader whose process was paused can first read its queued replies, but an isolated leader steps down even if its timer is always a little late.
  *
- * <p>No lease rests on this: leases use the send times of the acknowledged messages.
+ * <p>Leases do not depend on this class. They use the send times of acknowledged messages.
  */
 public final class QuorumWatch {
   private final NodeContext node;
@@ -39,7 +36,7 @@ public final class QuorumWatch {
   }
 
   /**
-   * The heartbeat timer has fired.
+   * Advances the running time at a heartbeat tick.
    *
    * @param quorumSentNanos the send time of the latest message that a majority has acknowledged
    */
@@ -50,36 +47,34 @@ public final class QuorumWatch {
     beatAtNanos = now;
   }
 
-  /** The leader has slept, and that time does not count at all. */
+  /** Excludes the time asleep from the running time. */
   public void resume() {
     beatAtNanos = node.monotonicNanos();
   }
 
-  /** The time up to the last heartbeat in which this leader could hear. */
+  /** Returns the running time up to the last heartbeat. */
   public long ranNanos() {
     return ranNanos;
   }
 
-  /** A member has answered, to whatever this leader has sent. */
+  /** Records a reply of any kind. */
   public void answered(NodeId from) {
     heardNanos.put(from, ranNanos);
   }
 
-  /** Whether a member has answered this leader within an election timeout of such time. */
+  /** Returns whether the member has replied within one election timeout of running time. */
   public boolean hears(NodeId member) {
     Long heard = heardNanos.get(member);
     return heard != null && ranNanos - heard < node.settings().electionTimeoutNanos();
   }
 
-  /** Whether this leader takes requests: a majority has answered recently, or is excused. */
+  /** Returns whether this leader accepts requests: a majority has replied recently, or gets more time from {@link ProcessWatch}. */
   public boolean isHeard() {
     return quietNanos() < node.settings().leaseNanos() || isMajorityExcused();
   }
 
   /**
-   * Whether this leader has waited long enough for a majority, and has to step down. A congested
-   * network delivers in bursts, so a leader that was elected on one waits for all answers as long
-   * as for its first.
+   * Returns whether this leader must step down for lack of a majority. A congested network delivers in bursts, so a leader keeps its longer initial timeout until it has seen quick replies.
    */
   public boolean isLost() {
     return quietNanos() >= node.settings().electionTimeoutNanos()
@@ -97,12 +92,12 @@ public final class QuorumWatch {
                         node, voter, ranNanos - heardNanos.getOrDefault(voter, 0L)));
   }
 
-  /** Why it takes none, for people to read. */
+  /** Explains why this leader refuses requests. */
   public String silence() {
     return "this leader has not heard a majority for " + quietNanos() / 1_000_000 + " ms";
   }
 
-  /** Until the last heartbeat; being elected counts as the first answer of all. */
+  /** Returns the running time since a majority last replied. The election counts as a reply from all voters. */
   public long quietNanos() {
     long heard =
         node.state()

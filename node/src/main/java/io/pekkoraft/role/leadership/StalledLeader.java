@@ -8,11 +8,10 @@ import io.pekkoraft.role.snapshot.StallDetector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a leader whose own disk or state machine does not go on make way, if another member is
- * better off: among members that are all slow the leadership stays where it is.
+ * Replaces a leader whose disk or state machine has stalled, provided that another member is healthier. If all members are slow, the leader stays.
  */
 final class StalledLeader {
-  /** A transfer takes one at most. */
+  /** The pause between attempts. A transfer takes at most one election timeout. */
   private static final int PAUSE_ELECTION_TIMEOUTS = 2;
 
   private final NodeContext node;
@@ -22,7 +21,7 @@ final class StalledLeader {
   private final LeadershipTransfer transfer;
   private @Nullable Long triedNanos;
 
-  /** A member that has applied this entry has not stopped before the damage was seen; or 0. */
+  /** The last log index when damage to the store was found, or 0. A successor must have applied it. */
   private long damageSeenAt;
 
   StalledLeader(
@@ -39,9 +38,9 @@ final class StalledLeader {
   }
 
   /**
-   * Called with each heartbeat. Hands over if that helps.
+   * Starts a leadership transfer if that would help. Called at each heartbeat.
    *
-   * @return true if this leader has to step down, for nobody took over from it
+   * @return true if this leader must step down, because its disk hangs and no member has taken over
    */
   boolean mustStepDown() {
 
@@ -75,7 +74,7 @@ final class StalledLeader {
     return disk && target == null;
   }
 
-  /** Only a follower gets the state of a voter. */
+  /** Transfers the leadership, because only a follower can fetch a snapshot from a voter. */
   private void makeWayForRepair() {
     if (damageSeenAt == 0) {
       damageSeenAt = node.state().log().lastIndex();

@@ -13,8 +13,7 @@ import io.pekkoraft.state.NodeState;
 import java.util.List;
 
 /**
- * A leader that needs another member's state gives way to a voter that has it ({@link
- * StalledLeader}). A learner cannot lead: its state is fetched by the leader itself.
+ * Lets a leader that has stopped applying fetch a snapshot from a learner. If a voter has the state, {@link StalledLeader} transfers the leadership instead, but a learner cannot lead.
  */
 public final class StateFromLearners {
   private final NodeContext node;
@@ -56,7 +55,7 @@ public final class StateFromLearners {
     }
   }
 
-  /** All of this snapshot is stored here. The log stays as it is. */
+  /** Restores the state from a completely fetched snapshot, and keeps the log. */
   public void fetched(SnapshotDescriptor snapshot) {
     if (snapshot.index() <= node.state().commitIndex() && applying.wants(snapshot)) {
       leadership.stateGoesBack();

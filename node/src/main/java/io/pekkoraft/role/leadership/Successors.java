@@ -8,7 +8,7 @@ import java.util.Comparator;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Who could lead in this leader's place, and how soon. */
+/** Chooses the target of a leadership transfer, and checks whether it is ready. */
 final class Successors {
   private final NodeContext node;
   private final Replication replication;
@@ -19,8 +19,7 @@ final class Successors {
   }
 
   /**
-   * Whether the target has all of the log on its disk, and it and a majority have acknowledged a
-   * message that names the transfer.
+   * Returns whether the target has the whole log on disk, and both the target and a majority have acknowledged a message with the transfer's id.
    */
   boolean isPrepared(TransferAttempt transfer) {
     Progress target = replication.progress(transfer.target());
@@ -31,17 +30,14 @@ final class Successors {
   }
 
   /**
-   * The voter that has most of the log, and of those the one heard most recently; or null.
+   * Returns the eligible voter with the highest match index, or null. The most recent reply breaks a tie.
    *
-   * @param appliedIndex its state machine is at least so far
+   * @param appliedIndex the minimum index that the voter must have applied
    */
   @Nullable NodeId bestPrepared(long appliedIndex) {
     return bestPrepared(appliedIndex, member -> true);
   }
 
-  /**
-   * @param among only these
-   */
   @Nullable NodeId bestPrepared(long appliedIndex, Predicate<NodeId> among) {
     return replication.followers().stream()
         .filter(progress -> among.test(progress.follower))
@@ -55,7 +51,7 @@ final class Successors {
         .orElse(null);
   }
 
-  /** Like {@link #bestPrepared(long)}, among those that do not wait for a state themselves. */
+  /** Like {@link #bestPrepared(long)}, but excludes voters that are waiting for a snapshot. */
   @Nullable NodeId bestUndamaged(long appliedIndex) {
     return bestPrepared(
         appliedIndex,
@@ -65,7 +61,7 @@ final class Successors {
         });
   }
 
-  /** Why this member cannot lead soon; null if it can. */
+  /** Explains why the member cannot take over soon, or returns null if it can. */
   @Nullable String whyUnable(NodeId id) {
     Progress progress = replication.progress(id);
     if (progress == null || !node.state().configuration().isStayingVoter(id)) {
@@ -88,7 +84,7 @@ final class Successors {
   }
 
   /**
-   * Whether a majority without this member would have its votes on disk before an election is over.
+   * Returns whether a majority without this member could store its votes within an election timeout.
    */
   boolean writeInTime() {
     return node.state().configuration().isMajority(this::writesInTime);

@@ -17,26 +17,25 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does what {@link AutopilotRule} decides, while this member leads, and says so. Remembers from one
- * leadership to the next to whom it has handed over.
+ * Executes and reports the decisions of {@link AutopilotRule} while this member is the leader. Its record of past leadership transfers is kept across terms.
  */
 public final class Autopilot {
   private final NodeContext node;
   private final Map<NodeId, HandedOver> handedOver = new HashMap<>();
-  private @Nullable NodeId gaveAway;
+  private @Nullable NodeId previousLeader;
 
-  /** Why this leader cannot do what it should; null if there is nothing to do. */
+  /** The reason why a needed change is blocked, or null. */
   private AutopilotRule.@Nullable Leave obstacle;
 
-  /** What it did last, for the status. */
-  private String done = "";
+  /** Describes the last action, for the status. */
+  private String lastAction = "";
 
-  /** How many members vote, and since when by {@link PeerLiveness#ranNanos}. */
   private int voters;
 
+  /** When the number of voters last changed, in {@link PeerLiveness#ranNanos} time. */
   private long votersSinceNanos;
 
-  /** How often, and when last. */
+  /** The number of transfers to one member, and the time of the latest. */
   private record HandedOver(int times, long atNanos) {}
 
   public Autopilot(NodeContext node) {
@@ -44,34 +43,34 @@ public final class Autopilot {
   }
 
   /**
-   * This member leads from now on.
+   * Called when this member becomes the leader.
    *
-   * @param handedOverBy the leader that wanted it so; null if there was none
+   * @param handedOverBy the leader that transferred the leadership, or null after an ordinary election
    */
   public void leads(@Nullable NodeId handedOverBy) {
-    gaveAway = handedOverBy;
+    previousLeader = handedOverBy;
     voters = 0;
     long kept = AutopilotRule.longestWait(node.settings().autopilot()).toNanos();
     long now = node.monotonicNanos();
     handedOver.values().removeIf(before -> now - before.atNanos() >= kept);
   }
 
-  /** This member leads no more: others see who is gone. */
+  /** Called when this member stops leading. The next leader makes its own assessment. */
   public void leave() {
     obstacle = null;
   }
 
   public void restarted(NodeId member) {
-    if (member.equals(gaveAway)) {
-      gaveAway = null;
+    if (member.equals(previousLeader)) {
+      previousLeader = null;
     }
   }
 
   /**
-   * Called with each heartbeat of a leader that hears its majority.
+   * Called at each heartbeat, while the leader has contact with a majority.
    *
-   * @param change takes a step towards these members; false if it cannot now
-   * @param handOver false if this member cannot lead now
+   * @param change starts a change to the given configuration, or returns false if it cannot now
+   * @param handOver starts a transfer to the given member, or returns false if it cannot now
    */
   public void beat(
       PeerLiveness liveness, Predicate<Configuration> change, Predicate<NodeId> handOver) {
@@ -83,18 +82,18 @@ public final class Autopilot {
     if (decision == null) {
       obstacle = null;
     } else if (decision instanceof Change wanted && change.test(wanted.wanted())) {
-      did(decision);
+      reportAction(decision);
     } else if (decision instanceof HandOver next && handOver.test(next.to())) {
       handedOver.put(
           next.to(), new HandedOver(timesHandedOver(next.to()) + 1, node.monotonicNanos()));
-      did(decision);
+      reportAction(decision);
     } else if (decision instanceof AutopilotRule.Leave leave && !leave.equals(obstacle)) {
       obstacle = leave;
       node.observer().autopilot(leave);
     }
   }
 
-  /** A member that is gone comes first, then the number of voters, then the preferred leader. */
+  /** Deals first with lost members, then with the number of voters, and then with the preferred leader. */
   private @Nullable Decision decide(AutopilotSettings settings, PeerLiveness liveness) {
     Configuration members = node.state().configuration();
     if (members.voterCount() != voters) {
@@ -117,7 +116,7 @@ public final class Autopilot {
         liveness.silentNanos(member),
         liveness.steadyNanos(member),
         timesHandedOver(member),
-        member.equals(gaveAway));
+        member.equals(previousLeader));
   }
 
   private int timesHandedOver(NodeId member) {
@@ -125,14 +124,14 @@ public final class Autopilot {
     return before == null ? 0 : before.times();
   }
 
-  private void did(Decision decision) {
+  private void reportAction(Decision decision) {
     obstacle = null;
-    done = decision.reason();
+    lastAction = decision.reason();
     node.observer().autopilot(decision);
   }
 
-  /** Why it does not do what it should, or what it did last; empty if there was nothing. */
+  /** Describes the current obstacle, or else the last action. The result is empty if there is neither. */
   public String decision() {
-    return obstacle == null ? done : obstacle.reason();
+    return obstacle == null ? lastAction : obstacle.reason();
   }
 }

@@ -14,9 +14,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the log name the group's epoch when the state first needs that, and all members understand
- * it: for the ids of effects, or because the table of sessions has refused a request. Until then
- * members of earlier versions can read the log and the snapshots. Belongs to one leadership.
+ * Writes the group's epoch to the log once the state needs it and all members support it. The state needs it for the ids of effects, or after the session table has refused a request. It is not written earlier, because older releases cannot read the entry, so it prevents a downgrade. An instance lasts for one term.
  */
 public final class EpochNaming {
 
@@ -26,15 +24,15 @@ public final class EpochNaming {
   private final PeerLiveness liveness;
   private final long electedNanos;
 
-  /** Effects before this entry may have been carried out, so they keep the ids that they have. */
+  /** Effects before this index may already have run, so their ids must not change. */
   private long fromIndex;
 
   private boolean isNeeded;
 
-  /** The log has named an epoch before, so no member can go back to an earlier version anyway. */
+  /** Whether the log already contains an epoch, so that a downgrade is impossible anyway. */
   private boolean hasEpoch;
 
-  private @Nullable InternalRequest asked;
+  private @Nullable InternalRequest pending;
 
   public EpochNaming(
       NodeContext node, Applying applying, Replication replication, PeerLiveness liveness) {
@@ -46,26 +44,23 @@ public final class EpochNaming {
     this.fromIndex = node.state().log().lastIndex() + 1;
   }
 
-  /** Called only when all that earlier leaders have left is applied. */
+  /** Called only after all entries of earlier terms have been applied. */
   public void applied(NodeCommand.Applied applied) {
     isNeeded = applied.needsEpoch() && applied.epoch() != epoch();
     hasEpoch = applied.epoch() != 0;
   }
 
-  /**
-   * @return an entry to append; null if none is due
-   */
+  /** Returns the request that writes the epoch, or null if none is due. */
   public @Nullable ClientRequest name() {
     if (!isNeeded || isUnderWay() || !appliers().allMatch(this::understands)) {
       return null;
     }
-    asked = new InternalRequest(new SessionRequest.NameEpoch(fromIndex, epoch()));
-    return asked;
+    pending = new InternalRequest(new SessionRequest.NameEpoch(fromIndex, epoch()));
+    return pending;
   }
 
   /**
-   * Whether effects may be carried out now; they wait while their ids are about to change. If they
-   * may, the ids of all that the state machine has been handed are final.
+   * Returns whether effects may run now. They wait while their ids are about to change. A result of true fixes the effect ids of all entries that the state machine has received so far.
    */
   public boolean releasesEffects() {
     if (isUnderWay() || (isNeeded && appliers().allMatch(this::mayUnderstand))) {
@@ -80,7 +75,7 @@ public final class EpochNaming {
   }
 
   private boolean isUnderWay() {
-    return asked != null && !asked.isDone();
+    return pending != null && !pending.isDone();
   }
 
   private Stream<Member> appliers() {
@@ -93,7 +88,7 @@ public final class EpochNaming {
         : node.isUnderstoodBy(member.id(), Feature.EPOCHS) && (hasEpoch || runs(member.id()));
   }
 
-  /** A member that is silent now may come back with an earlier version. */
+  /** A silent member does not count, because it may return with an older release. */
   private boolean runs(NodeId member) {
     return liveness.answers(member) && replication.version(member) != 0;
   }

@@ -14,16 +14,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Keeps the first commands of a new group out of the log until the newest version that all members
- * know is in force. Every log begins with version 1, whose bugs the later versions may have fixed.
+ * Holds back the first commands of a new group until the newest state machine version that all members support is active. Every log begins with version 1, which may have bugs that later versions fix. A group that already has commands never waits, because a member is down during every rolling upgrade.
  *
- * <p>This only delays commands, and {@link VersionUpgrade} alone decides on versions, so no member
- * meets one that it does not know. Belongs to one leadership.
+ * <p>This class only delays commands, and leaves the choice of the version to {@link VersionUpgrade}. An instance lasts for one term.
  */
 public final class FirstCommands {
   /**
-   * For so many election timeouts a leader waits for members that have not told their version. It
-   * has to be well below the timeouts of requests, because those members may be down.
+   * How many election timeouts a leader waits for members to report their versions. This must be well below the request timeouts, because those members may be down.
    */
   private static final int PATIENCE_TIMEOUTS = 4;
 
@@ -44,7 +41,7 @@ public final class FirstCommands {
     this.areToCome = node.version() > 1 && isUnused(node.state().log());
   }
 
-  /** A log that has lost its beginning is taken for a used one. */
+  /** A compacted log is assumed to have contained commands. */
   private static boolean isUnused(RaftLog log) {
     if (log.base().index() > 0) {
       return false;
@@ -69,12 +66,12 @@ public final class FirstCommands {
     }
   }
 
-  /** False once a command has passed, and in a state machine that has only one version. */
+  /** Returns false once a command has been let through, or if the state machine has only one version. */
   public boolean areToCome() {
     return areToCome;
   }
 
-  /** Whether a command would have to wait now. */
+  /** Returns whether a command would have to wait now. */
   public boolean mustWait() {
     long patienceNanos = PATIENCE_TIMEOUTS * node.settings().electionTimeoutNanos();
     return areToCome
@@ -83,39 +80,38 @@ public final class FirstCommands {
   }
 
   /**
-   * Keeps those requests that have to wait.
+   * Holds the requests that have to wait.
    *
-   * @return what the leader may append now, beginning with the commands whose wait is over
+   * @return the requests that the leader may append now, starting with any that were held
    */
   public List<ClientRequest> pass(List<ClientRequest> requests) {
     if (!areToCome) {
       return requests;
     }
     if (mustWait()) {
-      held.hold(requests.stream().filter(FirstCommands::isOfClient).toList());
-      return requests.stream().filter(request -> !isOfClient(request)).toList();
+      held.hold(requests.stream().filter(FirstCommands::isClientCommand).toList());
+      return requests.stream().filter(request -> !isClientCommand(request)).toList();
     }
     List<ClientRequest> passing = new ArrayList<>(release());
     passing.addAll(requests);
-    areToCome = passing.stream().noneMatch(FirstCommands::isOfClient);
+    areToCome = passing.stream().noneMatch(FirstCommands::isClientCommand);
     return passing;
   }
 
-  private static boolean isOfClient(ClientRequest request) {
+  private static boolean isClientCommand(ClientRequest request) {
     return request.kind().mayHoldCommand() && !(request instanceof InternalRequest);
   }
 
-  /** Returns the waiting commands in their order, and keeps them no longer. */
+  /** Removes and returns the held commands, in order. */
   public List<ClientRequest> release() {
     return held.aborted("");
   }
 
-  /** Forgets commands whose deadline has answered them. */
+  /** Drops the commands that have timed out. */
   public void forgetDone() {
     held.forgetDone();
   }
 
-  /** Whether the request waits here. */
   public boolean has(ClientRequest request) {
     return !held.awaited(request).isEmpty();
   }

@@ -11,12 +11,9 @@ import io.pekkoraft.role.replication.Replication;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the log name this leader's limit on idempotency keys. Members take the limit from the log and
- * never from their own settings, so they all refuse the same commands.
+ * Writes this leader's limit on idempotency keys to the log. Members take the limit from the log and never from their own settings, so they all refuse the same commands.
  *
- * <p>The first such entry waits until a quarter of the room is used, because no member can go back
- * to 0.3.0 after it. Witnesses have to understand it too, because they are sent all short entries.
- * Belongs to one leadership.
+ * <p>The first such entry waits until a quarter of the capacity is used, because it prevents a downgrade to 0.3.0. Witnesses must support it too, because they receive short entries in full. An instance lasts for one term.
  */
 public final class KeyLimitNaming {
   private static final int USED_PART = 4;
@@ -25,7 +22,7 @@ public final class KeyLimitNaming {
   private final Replication replication;
   private final PeerLiveness liveness;
   private KeyRoom room = KeyRoom.UNUSED;
-  private @Nullable InternalRequest asked;
+  private @Nullable InternalRequest pending;
 
   public KeyLimitNaming(NodeContext node, Replication replication, PeerLiveness liveness) {
     this.node = node;
@@ -33,14 +30,12 @@ public final class KeyLimitNaming {
     this.liveness = liveness;
   }
 
-  /** Called only when all that earlier leaders have left is applied. */
+  /** Called only after all entries of earlier terms have been applied. */
   public void applied() {
     room = node.keyRoom();
   }
 
-  /**
-   * @return an entry to append; null if none is due
-   */
+  /** Returns the request that writes the limit, or null if none is due. */
   public @Nullable ClientRequest name() {
     long wanted = node.settings().keyLimitBytes();
     boolean isNeeded =
@@ -48,12 +43,12 @@ public final class KeyLimitNaming {
             ? room.limitBytes() != wanted
             : room.usedBytes() >= Math.min(wanted, room.limitBytes()) / USED_PART;
     if (!isNeeded
-        || (asked != null && !asked.isDone())
+        || (pending != null && !pending.isDone())
         || !node.state().configuration().members().stream().allMatch(this::understands)) {
       return null;
     }
-    asked = new InternalRequest(new SessionRequest.LimitKeys(wanted));
-    return asked;
+    pending = new InternalRequest(new SessionRequest.LimitKeys(wanted));
+    return pending;
   }
 
   private boolean understands(Member member) {
@@ -62,7 +57,7 @@ public final class KeyLimitNaming {
         : node.isUnderstoodBy(member.id(), Feature.KEY_LIMIT) && (room.isNamed() || runs(member));
   }
 
-  /** A member that is silent now may come back with an earlier version. */
+  /** A silent member does not count, because it may return with an older release. */
   private boolean runs(Member member) {
     return liveness.answers(member.id()) && replication.version(member.id()) != 0;
   }

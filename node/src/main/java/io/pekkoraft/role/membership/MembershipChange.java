@@ -27,44 +27,37 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * A leader's side of changing the members, step by step as {@link MembershipRule} decides. A joint
- * configuration is finished even if no client asks for it, because the leader that began it may be
- * gone.
+ * Executes membership changes on the leader, one step at a time, as {@link MembershipRule} decides. A joint configuration is completed even without a request, because an earlier leader may have begun it.
  *
- * <p>Several changes may be requested at once. Each takes its next step when it can, and {@link
- * MembershipRule} refuses those that started from an outdated configuration. So a newcomer that is
- * catching up delays only the change that makes it a voter.
+ * <p>Several changes may be pending at once. Each takes its next step when it can, and {@link MembershipRule} refuses those that are based on an outdated configuration. So a new member that is catching up delays only its own promotion.
  *
- * <p>A leader that is to lose its vote first hands its leadership to a voter that stays, which then
- * gets the request. If no voter can take over, it makes the change itself, and hands over or steps
- * down at the end.
+ * <p>A leader that would lose its vote first transfers the leadership to a remaining voter, which then gets the request. If no voter can take over, the leader makes the change itself, and afterwards transfers the leadership or steps down.
  */
 public final class MembershipChange {
 
-  /** What is being done. */
-  private static final class Asked {
+  private static final class PendingChange {
     final MembershipRequest request;
     final WantedMembers members;
 
-    /** When it was asked for first. */
+    /** When the change was first requested. */
     long sinceNanos;
 
-    /** The same, by {@link QuorumWatch#ranNanos}. */
+    /** The same moment, in {@link QuorumWatch#ranNanos} time. */
     long sinceRanNanos;
 
     final long endNanos;
-    boolean triedToGiveAway;
+    boolean triedTransfer;
 
-    /** {@link MembershipRule#isBegun} has been true at some time. */
+    /** Whether {@link MembershipRule#isBegun} has ever been true. */
     boolean isBegun;
 
-    /** All wanted members have been members at some time, at least as learners. */
+    /** Whether the configuration has ever contained all wanted members, at least as learners. */
     boolean hadAll;
 
-    /** When it last waited for something other than a majority. */
+    /** The last time at which the change was not blocked by the lack of a live majority. */
     long majorityNanos;
 
-    Asked(MembershipRequest request, long nowNanos, long ranNanos) {
+    PendingChange(MembershipRequest request, long nowNanos, long ranNanos) {
       this.request = request;
       this.members = request.members();
       this.sinceNanos = nowNanos;
@@ -73,7 +66,7 @@ public final class MembershipChange {
       this.endNanos = nowNanos + members.patienceNanos();
     }
 
-    boolean isForTheSame(WantedMembers other) {
+    boolean isSameChange(WantedMembers other) {
       return members.expected().isSameAs(other.expected())
           && members.wanted().isSameAs(other.wanted());
     }
@@ -87,16 +80,16 @@ public final class MembershipChange {
   private final TrialWrite trial;
   private final Consumer<Configuration> append;
   private final List<NodeId> leaving = new ArrayList<>();
-  private final List<Asked> asked = new ArrayList<>();
+  private final List<PendingChange> asked = new ArrayList<>();
   private boolean gaveAway;
 
-  /** Who has the log up to here within an election timeout from then on has caught up. */
+  /** A member has caught up if it reaches this index within an election timeout of {@link #roundNanos}. */
   private long roundIndex;
 
   private long roundNanos;
 
   /**
-   * @param append puts a configuration into the log, and so in force
+   * @param append appends a configuration to the log, where it takes effect at once
    */
   public MembershipChange(
       NodeContext node,
@@ -116,15 +109,15 @@ public final class MembershipChange {
     beginRound();
   }
 
-  /** {@link #proceed} begins it. */
+  /** Queues a change, which {@link #proceed} then starts. */
   public void asked(MembershipRequest request) {
     if (request.onlyInTerm() != 0 && request.onlyInTerm() != node.state().term()) {
       request.complete(new Outcome.NotLeader(node.self()));
       return;
     }
-    Asked next = new Asked(request, node.monotonicNanos(), liveness.ranNanos());
-    for (Asked other : asked) {
-      if (!other.request.isDone() && other.isForTheSame(next.members)) {
+    PendingChange next = new PendingChange(request, node.monotonicNanos(), liveness.ranNanos());
+    for (PendingChange other : asked) {
+      if (!other.request.isDone() && other.isSameChange(next.members)) {
         other.request.complete(new MembershipOutcome.Unknown("the change is still under way"));
         next.sinceNanos = other.sinceNanos;
         next.sinceRanNanos = other.sinceRanNanos;
@@ -140,22 +133,22 @@ public final class MembershipChange {
 
   private void noteBegun() {
     Configuration present = node.state().configuration();
-    for (Asked one : asked) {
+    for (PendingChange one : asked) {
       one.isBegun |= MembershipRule.isBegun(present, one.members.expected(), one.members.wanted());
       one.hadAll |= missing(one).isEmpty();
     }
   }
 
-  private List<NodeId> missing(Asked one) {
+  private List<NodeId> missing(PendingChange one) {
     return one.members.wanted().members().stream()
         .filter(member -> !node.state().configuration().has(member.id(), member.incarnation()))
         .map(Member::id)
         .toList();
   }
 
-  /** The leadership is over. */
+  /** Completes the pending changes with an unknown outcome, because this member stops leading. */
   public void leave() {
-    for (Asked present : asked) {
+    for (PendingChange present : asked) {
       present.request.complete(
           new MembershipOutcome.Unknown("the leader changed while the members did; ask again"));
     }
@@ -163,18 +156,18 @@ public final class MembershipChange {
 
   // --- step by step
 
-  /** Called when something is committed, and with each heartbeat. */
+  /** Advances the pending changes. Called after a commit, and at each heartbeat. */
   public void proceed() {
     if (transfer.isUnderWay()) {
-      return; // it ends with all of the log committed, and the next leader goes on
+      return; // a transfer needs the whole log committed; the next leader continues the change
     }
     tellLeaving();
     Configuration next = MembershipRule.unfinished(node.state());
     if (next != null) {
       put(next);
     } else if (!asked.isEmpty()) {
-      for (Asked present : List.copyOf(asked)) {
-        if (ends(present)) {
+      for (PendingChange present : List.copyOf(asked)) {
+        if (advance(present)) {
           asked.remove(present);
         }
       }
@@ -182,8 +175,7 @@ public final class MembershipChange {
   }
 
   /**
-   * Takes the first step to other members, without a client, if that can be done now; what follows
-   * is {@link MembershipRule#unfinished}.
+   * Starts a change that has no client, and returns false if that is not possible now. {@link MembershipRule#unfinished} supplies the remaining steps.
    */
   public boolean begin(Configuration wanted) {
     NodeState state = node.state();
@@ -202,12 +194,12 @@ public final class MembershipChange {
     return false;
   }
 
-  /** Takes the next step of a change, if it can. */
-  private boolean ends(Asked present) {
+  /** Takes the next step of a change if possible. Returns true if this leader is done with the request. */
+  private boolean advance(PendingChange present) {
     if (present.request.isDone() || transfer.isUnderWay()) {
       return present.request.isDone();
     }
-    if (present.hadAll && !missing(present).isEmpty()) { // or it would admit them again
+    if (present.hadAll && !missing(present).isEmpty()) { // do not add removed members again
       refuse(present, Refusal.OTHER_MEMBERS, missing(present) + " have been removed meanwhile");
       return true;
     }
@@ -229,14 +221,14 @@ public final class MembershipChange {
               Refusal.NO_LIVE_MAJORITY, "too few members have stored the newest entry in time");
     }
     if (verdict instanceof MembershipRule.Append step) {
-      boolean givesAway = givesAway(present);
-      if (!givesAway) {
+      boolean handsOver = handsOver(present);
+      if (!handsOver) {
         put(step.next());
       }
-      return givesAway;
+      return handsOver;
     }
     if (verdict instanceof MembershipRule.Wait wait) {
-      boolean over = isOver(present, wait) && !node.state().configuration().isJoint();
+      boolean over = hasTimedOut(present, wait) && !node.state().configuration().isJoint();
       if (over) {
         String lacking =
             wait.why() == Refusal.NOT_CAUGHT_UP ? version.lacking(members.wanted()) : "";
@@ -255,8 +247,8 @@ public final class MembershipChange {
     return true;
   }
 
-  /** Members are given an election timeout to answer, and to store what they were sent. */
-  private boolean isOver(Asked present, MembershipRule.Wait wait) {
+  /** A change that lacks a live majority gets only one election timeout, instead of its full deadline. */
+  private boolean hasTimedOut(PendingChange present, MembershipRule.Wait wait) {
     long now = node.monotonicNanos();
     boolean silent =
         wait.why() == Refusal.NO_LIVE_MAJORITY
@@ -264,8 +256,8 @@ public final class MembershipChange {
     return silent || now - present.endNanos >= 0;
   }
 
-  /** A refusal promises that the voters are as before, so a change that has begun gets none. */
-  private static void refuse(Asked present, Refusal why, String explanation) {
+  /** A refusal guarantees that the voters are unchanged, so a change that has begun ends as unknown instead. */
+  private static void refuse(PendingChange present, Refusal why, String explanation) {
     present.request.complete(
         present.isBegun
             ? new MembershipOutcome.Unknown(
@@ -286,7 +278,7 @@ public final class MembershipChange {
     beginRound();
   }
 
-  /** Whether a change was asked for, or is not finished. */
+  /** Returns whether a change is pending or unfinished. */
   public boolean isUnderWay() {
     return !asked.isEmpty()
         || !leaving.isEmpty()
@@ -294,8 +286,7 @@ public final class MembershipChange {
   }
 
   /**
-   * A removed member gets no more of the log, so it is told. If it misses that, it is told when it
-   * asks for a pre-vote.
+   * Notifies removed members, which receive no more entries. A member that misses the notice gets it again when it requests a pre-vote.
    */
   private void tellLeaving() {
     if (!leaving.isEmpty() && node.state().isConfigurationCommitted()) {
@@ -306,14 +297,14 @@ public final class MembershipChange {
     }
   }
 
-  // --- newcomers (thesis 4.2.1)
+  // --- catching up new members (thesis 4.2.1)
 
   private void beginRound() {
     roundIndex = node.state().log().lastIndex();
     roundNanos = node.monotonicNanos();
   }
 
-  /** The end of the log, as it was at most an election timeout ago. */
+  /** Returns the last log index as of at most one election timeout ago. */
   private long roundIndex() {
     if (node.monotonicNanos() - roundNanos >= node.settings().electionTimeoutNanos()) {
       beginRound();
@@ -357,7 +348,7 @@ public final class MembershipChange {
     return all;
   }
 
-  /** Whether a request waits here for other members. */
+  /** Returns whether the request is one of the pending changes. */
   public boolean isAsked(ClientRequest request) {
     return asked.stream().anyMatch(present -> RaftRequest.original(present.request) == request);
   }
@@ -367,7 +358,7 @@ public final class MembershipChange {
   }
 
   /** A member that answers a message sent after its replacement arrived is still running. */
-  private ReplacedMember replacedMember(Asked present, NodeId member) {
+  private ReplacedMember replacedMember(PendingChange present, NodeId member) {
     Progress progress = replication.progress(member);
     long beatNanos = node.settings().heartbeatInterval().toNanos(); // stamps may run a little ahead
     if (member.equals(node.self())
@@ -379,15 +370,15 @@ public final class MembershipChange {
         : ReplacedMember.GONE;
   }
 
-  // --- a leader that is to go
+  // --- removing the leader
 
-  /** True if another member is being made the leader, and will be asked. */
-  private boolean givesAway(Asked present) {
+  /** Returns true if a leadership transfer has begun, after which the new leader gets the request. */
+  private boolean handsOver(PendingChange present) {
     Configuration wanted = present.members.wanted();
-    if (wanted.isVoter(node.self()) || present.triedToGiveAway) {
+    if (wanted.isVoter(node.self()) || present.triedTransfer) {
       return false;
     }
-    present.triedToGiveAway = true;
+    present.triedTransfer = true;
     if (!transfer.begin(wanted::isVoter)) {
       return false;
     }
@@ -395,8 +386,7 @@ public final class MembershipChange {
   }
 
   /**
-   * Called with each heartbeat. True if this leader is no voter any more, which is committed, and
-   * nobody has taken over from it.
+   * Returns true if a committed configuration has removed this leader's vote, and no member has taken over. Called at each heartbeat.
    */
   public boolean mustStepDown() {
     NodeState state = node.state();

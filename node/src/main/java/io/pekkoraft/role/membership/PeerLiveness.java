@@ -11,21 +11,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * For how long each member has answered this leader and kept up with the log, or has been silent.
- * Only the time since the election in which the leader could hear counts. So no member seems gone
- * because the leader itself was cut off, was paused, or is new.
+ * Tracks how long each follower has been responsive and up to date, or silent. It counts only the leader's running time since the election (see {@link QuorumWatch}). So a member does not appear lost merely because the leader was isolated, was paused, or is new.
  */
 public final class PeerLiveness {
 
-  /** By {@link QuorumWatch#ranNanos}. */
+  /** The record for one follower. Times are in {@link QuorumWatch#ranNanos} unless noted. */
   private static final class Seen {
-    /** Another one is of another member, though of the same name. */
+    /** Compared by identity, because a member that rejoins under the same id gets a new instance. */
     final Progress progress;
 
     long answeredNanos;
     @Nullable Long steadyNanos;
 
-    /** Since when it has also kept up with applying, by the monotonic clock, so sleep counts. */
+    /** Since when the follower has also kept up with applying. Uses the monotonic clock, so sleep counts. */
     @Nullable Long fitSinceNanos;
 
     Seen(Progress progress, long nowNanos) {
@@ -40,12 +38,13 @@ public final class PeerLiveness {
   private final QuorumWatch quorum;
   private final Map<NodeId, Seen> seen = new HashMap<>();
 
-  /** The commit index when this round began, and when the one before it began. */
+  /** The commit index at the start of this round. A round lasts one election timeout. */
   private long roundCommitIndex;
 
+  /** The commit index at the start of the previous round. */
   private long dueAppliedIndex;
 
-  /** Who lacks what was the end of the log an election timeout ago is behind (thesis 4.2.1). */
+  /** A follower lags if it has not reached this index by the end of the round (thesis 4.2.1). */
   private long roundIndex;
 
   private long roundNanos;
@@ -90,7 +89,7 @@ public final class PeerLiveness {
     }
   }
 
-  /** A sleeping leader would be woken by a member that returns, so an absent one stays silent. */
+  /** Starts timing the sleep. It counts as silence of the absent members, because their return would wake the leader. */
   public void fallAsleep() {
     asleepSinceNanos = node.monotonicNanos();
   }
@@ -113,7 +112,7 @@ public final class PeerLiveness {
     return replication.progress(known.progress.follower) == known.progress;
   }
 
-  /** Its new run has yet to show how steady it is. */
+  /** A restarted member has to prove again that it is stable. */
   public void restarted(NodeId member) {
     Seen known = seen.get(member);
     if (known != null) {
@@ -129,8 +128,7 @@ public final class PeerLiveness {
   }
 
   /**
-   * For how long each follower has answered, and has stored and applied the committed entries
-   * within about an election timeout. Followers that do not are left out.
+   * Returns how long each follower has been fit, which means that it replies, and stores and applies committed entries within about an election timeout. Other followers are omitted.
    */
   public Map<NodeId, Long> fitNanos() {
     Map<NodeId, Long> fit = new HashMap<>();
@@ -146,12 +144,12 @@ public final class PeerLiveness {
     return member.equals(node.self()) || (quorum.hears(member) && !peers.doubts(member));
   }
 
-  /** {@link QuorumWatch#ranNanos}. */
+  /** See {@link QuorumWatch#ranNanos}. */
   long ranNanos() {
     return quorum.ranNanos();
   }
 
-  /** 0 if it answers. */
+  /** Returns how long the member has been silent, or 0 if it is responsive. */
   long silentNanos(NodeId member) {
     Seen known = seen.get(member);
     return known == null || !isPresent(known) || answers(member)
@@ -159,7 +157,7 @@ public final class PeerLiveness {
         : Math.max(1, quorum.ranNanos() - known.answeredNanos) + sleptNanos();
   }
 
-  /** 0 if it does not answer, or lacks a part of the log. */
+  /** Returns how long the member has been responsive and has kept up with the log, or 0. */
   long steadyNanos(NodeId member) {
     Seen known = seen.get(member);
     return known == null || !isPresent(known) || known.steadyNanos == null || !answers(member)

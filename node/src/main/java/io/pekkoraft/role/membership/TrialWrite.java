@@ -10,14 +10,14 @@ import io.pekkoraft.role.replication.Replication;
  * such a disk looks healthy until it has something to store.
  */
 public final class TrialWrite {
-  /** A trial that no change has asked about for so long says nothing about the disks any more. */
+  /** A trial expires if no change has checked it for this many election timeouts. */
   private static final int VALID_ELECTION_TIMEOUTS = 2;
 
   private final NodeContext node;
   private final Replication replication;
   private final Runnable appendEmpty;
 
-  /** 0 if there is no trial. */
+  /** The index of the trial entry, or 0 if there is none. */
   private long index;
 
   private long askedNanos;

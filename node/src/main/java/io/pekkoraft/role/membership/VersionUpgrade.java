@@ -12,24 +12,23 @@ import io.pekkoraft.role.replication.Replication;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the log say that the next version of the state machine is in force, once all members know it
- * that apply commands: those that are being added or removed, and learners, included. A word of an
- * earlier start does not count, nor that of a member which is silent now: it may come back with an
- * older state machine.
+ * Activates the next state machine version with a log entry, once all members that apply commands support it. That includes learners, and members that are joining or leaving. If a majority were enough, members that a rolling upgrade has not reached would stop.
+ *
+ * <p>A reported version does not count if the member has since restarted or gone silent, because it may return with an older state machine.
  */
 public final class VersionUpgrade {
   private final NodeContext node;
   private final Replication replication;
   private final PeerLiveness liveness;
-  private @Nullable InternalRequest asked;
+  private @Nullable InternalRequest pending;
 
-  /** 0 until all that earlier leaders have left is applied here. */
-  private int inForce;
+  /** The active version, or 0 until all entries of earlier terms have been applied. */
+  private int activeVersion;
 
-  /** The log has named an epoch, which a member must understand to apply it. */
+  /** Whether the log contains an epoch, which a member must support in order to apply it. */
   private boolean hasEpoch;
 
-  /** The same for a limit on keys, which witnesses must understand too. */
+  /** Whether the log contains a key limit, which even witnesses must support. */
   private boolean hasKeyLimit;
 
   public VersionUpgrade(NodeContext node, Replication replication, PeerLiveness liveness) {
@@ -39,31 +38,29 @@ public final class VersionUpgrade {
   }
 
   public void applied(NodeCommand.Applied applied) {
-    inForce = applied.version();
+    activeVersion = applied.version();
     hasEpoch = applied.epoch() != 0;
     hasKeyLimit = node.keyRoom().isNamed();
   }
 
   /**
-   * Called with each heartbeat, and sooner while {@link FirstCommands} wait.
-   *
-   * @return an entry to append; null if there is none to
+   * Returns the request that activates the next version, or null if none is due. Called at each heartbeat, and more often while {@link FirstCommands} holds commands.
    */
   public @Nullable ClientRequest raise() {
-    if (inForce == 0 || (asked != null && !asked.isDone()) || !allKnow(inForce + 1)) {
+    if (activeVersion == 0 || (pending != null && !pending.isDone()) || !allKnow(activeVersion + 1)) {
       return null;
     }
-    asked = new InternalRequest(new SessionRequest.RaiseVersion(inForce + 1));
-    return asked;
+    pending = new InternalRequest(new SessionRequest.RaiseVersion(activeVersion + 1));
+    return pending;
   }
 
   /**
-   * Whether a further version is about to come into force, as far as this leader knows.
+   * Returns whether this leader expects to activate a newer version soon.
    *
-   * @param expectsSilent whether to count on the members that have not answered yet
+   * @param expectsSilent whether members that have not replied yet are assumed to support it
    */
   boolean mayRise(boolean expectsSilent) {
-    int next = Math.max(1, inForce) + 1;
+    int next = Math.max(1, activeVersion) + 1;
     return expectsSilent ? noneLacks(next) : allKnow(next);
   }
 
@@ -76,15 +73,14 @@ public final class VersionUpgrade {
   }
 
   /**
-   * Whether a newcomer can apply what is in force here. One that cannot would take a vote, and with
-   * it a part of the group's safety from failures, without having the state.
+   * Returns whether a new member supports the active version and features. Otherwise it would be a voter without the state, and reduce the group's fault tolerance.
    */
   boolean canApply(Member newcomer) {
     return lackedFeature(newcomer) == null
-        && (newcomer.witness() || (inForce != 0 && replication.version(newcomer.id()) >= inForce));
+        && (newcomer.witness() || (activeVersion != 0 && replication.version(newcomer.id()) >= activeVersion));
   }
 
-  /** A feature that the log uses and the member has not named; null if there is none. */
+  /** Returns a feature that the log uses and the member has not advertised, or null. */
   private @Nullable Feature lackedFeature(Member member) {
     if (member.id().equals(node.self())) {
       return null;
@@ -96,10 +92,10 @@ public final class VersionUpgrade {
   }
 
   /**
-   * @return empty if all newcomers can apply what is in force, or have not said what they know
+   * Describes the wanted voters that are known to lack the active version or a feature. The result is empty if there are none.
    */
   String lacking(Configuration wanted) {
-    if (inForce == 0) {
+    if (activeVersion == 0) {
       return "; this leader is still applying the entries of earlier leaders";
     }
     StringBuilder lacking = new StringBuilder();
@@ -111,7 +107,7 @@ public final class VersionUpgrade {
                 ? "; the log uses the feature '%s': start %s with a pekko-raft that has it"
                     .formatted(lackedFeature(member), member.id())
                 : "; version %d of the state machine is in force, and the one of %s knows %d: start %s with a newer one"
-                    .formatted(inForce, member.id(), known, member.id()));
+                    .formatted(activeVersion, member.id(), known, member.id()));
       }
     }
     return lacking.toString();

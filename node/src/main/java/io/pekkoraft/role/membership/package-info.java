@@ -1,7 +1,5 @@
 /**
- * Changes of the members by joint consensus (Raft 6), and what a leader changes by itself: the
- * autopilot, the version of the state machine and the epoch. Start at {@link
- * io.pekkoraft.role.membership.MembershipChange}.
+ * Membership changes by joint consensus (Raft 6), and the changes that a leader makes automatically: the autopilot, the state machine version and the epoch. Start at {@link io.pekkoraft.role.membership.MembershipChange}.
  */
 @InternalApi
 @NullMarked

@@ -12,8 +12,7 @@ import io.pekkoraft.role.context.NodeContext;
 import java.util.List;
 
 /**
- * Reads of a member that does not lead: the leader says which entry they have to see, and the own
- * state machine answers them. One question is for all that wait.
+ * A follower's side of ReadIndex (thesis 6.4). The leader supplies the index that the reads must see, and the local state machine answers them. One request to the leader serves a whole batch of reads.
  */
 public final class FollowerReads {
   private final NodeContext node;
@@ -52,8 +51,7 @@ public final class FollowerReads {
   }
 
   /**
-   * The leader was heard: if it owes an answer for long, that or the question may have been lost.
-   * The number stays: any answer to it is newer than the reads that it is for.
+   * Called at each heartbeat, and resends the request if its reply is overdue. The round number stays the same, because a reply to either copy is recent enough for these reads.
    */
   public void heard(NodeId leader) {
     long patienceNanos = 2 * node.settings().heartbeatInterval().toNanos();
@@ -66,14 +64,14 @@ public final class FollowerReads {
     begin(leader);
   }
 
-  /** What the leader before was asked it will not answer any more. */
+  /** Retries all pending reads with the new leader. */
   public void leaderChanged(NodeId leader) {
     take(takeAll(), leader);
   }
 
   public void answered(NodeId from, ReadIndexReply reply) {
     if (!rounds.isUnderWay() || reply.round() != round) {
-      return; // late: there are other reads now
+      return; // a stale reply from an earlier round
     }
     List<ReadRequest> reads = rounds.end();
     if (reply.index() == 0) {
@@ -93,7 +91,7 @@ public final class FollowerReads {
     return rounds.hasAny(held -> RaftRequest.original(held) == read);
   }
 
-  /** All that wait; they do no longer. */
+  /** Removes and returns all pending reads. */
   public List<ReadRequest> takeAll() {
     return rounds.takeAll();
   }

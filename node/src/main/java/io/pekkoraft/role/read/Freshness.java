@@ -7,32 +7,29 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An upper bound on the age of this member's state. The leader proves it: its commit index at the
- * time when a majority last confirmed its leadership covers all that had been answered until then.
- * A follower knows that time on its own clock, because the leader echoes the follower's latest
- * clock reading, which was taken before the leader's message was sent.
+ * An upper bound on the age of this member's state. The leader supplies the proof: its commit index covers all writes that were completed before a majority last confirmed its leadership. The leader expresses that time on the follower's clock, using the clock reading in the follower's latest reply.
  */
 final class Freshness {
 
-  /** A state with {@code index} has all that was answered up to then, by this member's clock. */
+  /** The state at {@code index} includes all writes completed before {@code atNanos}, on this member's clock. */
   private record Proof(long index, long atNanos) {}
 
-  /** In place of an index. */
+  /** Returned instead of an index if no proof is recent enough. */
   static final long UNKNOWN = -1;
 
-  private static final long OLDEST_IN_SLEEP_NANOS = 1_000_000_000;
+  private static final long MAX_AGE_ASLEEP_NANOS = 1_000_000_000;
 
   private final NodeContext node;
   private final LongSupplier reached;
   private @Nullable Proof newest;
 
-  /** Of an entry that is not here yet; until it is, no other one is looked at. */
-  private @Nullable Proof coming;
+  /** A proof for an index that the state has not reached yet. Newer proofs are ignored meanwhile. */
+  private @Nullable Proof pending;
 
   private @Nullable Long pausedNanos;
 
   /**
-   * @param reached the last entry that the state holds, or will hold before anything is read
+   * @param reached supplies the last index that a read would see
    */
   Freshness(NodeContext node, LongSupplier reached) {
     this.node = node;
@@ -40,17 +37,17 @@ final class Freshness {
   }
 
   void proven(long index, long atNanos) {
-    look();
-    if (coming == null) {
-      coming = new Proof(index, atNanos);
-      look();
+    adoptPendingProof();
+    if (pending == null) {
+      pending = new Proof(index, atNanos);
+      adoptPendingProof();
     }
   }
 
-  private void look() {
-    Proof next = coming;
+  private void adoptPendingProof() {
+    Proof next = pending;
     if (next != null && next.index() <= reached.getAsLong()) {
-      coming = null;
+      pending = null;
       if (newest == null || next.atNanos() - newest.atNanos() > 0) {
         newest = next;
       }
@@ -58,22 +55,21 @@ final class Freshness {
   }
 
   /**
-   * The age does not grow from now on. The result then proves nothing, so no read may use it.
+   * Freezes the age while the member sleeps. The age is then no longer a true bound, so reads must not use it.
    *
-   * <p>A group sleeps only when each member has applied everything. A high age then comes from late
-   * messages, and would keep the member from being ready for its whole sleep, so it is cut.
+   * <p>The age is also capped. A group sleeps only when all members have applied everything, so a high age is due to late messages, and would keep the member unready for the whole sleep.
    */
   void pause() {
     long now = node.monotonicNanos();
     pausedNanos = now;
-    look();
+    adoptPendingProof();
     Proof proof = newest;
-    if (proof != null && now - proof.atNanos() > OLDEST_IN_SLEEP_NANOS) {
-      newest = new Proof(proof.index(), now - OLDEST_IN_SLEEP_NANOS);
+    if (proof != null && now - proof.atNanos() > MAX_AGE_ASLEEP_NANOS) {
+      newest = new Proof(proof.index(), now - MAX_AGE_ASLEEP_NANOS);
     }
   }
 
-  /** The age grows again, from where it was at {@link #pause}. */
+  /** Lets the age grow again, from its value at {@link #pause}. */
   void resume() {
     Proof proof = newest;
     if (proof != null && pausedNanos != null) {
@@ -83,8 +79,7 @@ final class Freshness {
   }
 
   /**
-   * The entry whose state holds all that was answered until {@code age} ago, whatever the clocks
-   * are within the drift bound; or {@link #UNKNOWN}.
+   * Returns an index that covers all writes completed more than {@code age} ago, or {@link #UNKNOWN}. Allows for clock drift.
    */
   long indexNoOlderThan(Duration age) {
     Duration oldest = age();
@@ -93,10 +88,10 @@ final class Freshness {
   }
 
   /**
-   * How old the state is at most, whatever the clocks are within the drift bound; null: unknown.
+   * Returns the maximum age of the state, allowing for clock drift, or null if it is unknown.
    */
   @Nullable Duration age() {
-    look();
+    adoptPendingProof();
     Proof proof = newest;
     if (proof == null) {
       return null;

@@ -18,26 +18,22 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A leader's side of reads that add no entry to the log (ReadIndex, thesis 6.4). A read has to see
- * the commit index of the time when it arrives, provided that this member still led then. So a
- * majority has to answer a message that was sent after the read arrived. A new leader waits until
- * an entry of its own term is committed, because it does not know the commit index before.
+ * The leader's side of ReadIndex (thesis 6.4), which serves reads without a log entry. A read must see the commit index as of its arrival, and this member must still have been the leader then. So a majority has to acknowledge a message that was sent after the read arrived. A new leader first commits an entry of its own term, because until then its commit index may be too low.
  */
 public final class LeaderReads {
   private static final byte[] NOTHING = {};
 
-  /** Who waits to be told an index. */
-  interface Asker {
-    /** The state that is read has to hold this entry. */
-    void told(long index);
+  /** A client or a peer that waits for a read index. */
+  interface Requester {
+    /** Delivers the index that the read must see. */
+    void onReadIndex(long index);
 
     boolean isDone();
   }
 
-  /** A client of this node. */
-  private record Own(Reads confirmed, ReadRequest read) implements Asker {
+  private record LocalClient(Reads confirmed, ReadRequest read) implements Requester {
     @Override
-    public void told(long index) {
+    public void onReadIndex(long index) {
       confirmed.await(index, read);
     }
 
@@ -48,14 +44,14 @@ public final class LeaderReads {
   }
 
   /**
-   * Another member, for its clients.
+   * A peer that requests a read index for its clients.
    *
-   * @param bootId of the member that asked; after a restart it has other reads
+   * @param bootId the peer's boot id; a reply must not reach a later run, which has different reads
    */
   private record Member(NodeContext node, NodeId id, long bootId, long round, RequestTrace trace)
-      implements Asker {
+      implements Requester {
     @Override
-    public void told(long index) {
+    public void onReadIndex(long index) {
       trace.ended(new Outcome.Committed(index, NOTHING));
       if (!isDone()) {
         node.send(id, new ReadIndexReply(node.state().term(), round, index));
@@ -72,7 +68,7 @@ public final class LeaderReads {
   private final Reads confirmed;
   private final Replication replication;
   private final PublishedLeadership leadership;
-  private final ReadRounds<Asker> rounds = new ReadRounds<>();
+  private final ReadRounds<Requester> rounds = new ReadRounds<>();
   private long askedNanos;
   private long readIndex;
 
@@ -86,21 +82,21 @@ public final class LeaderReads {
 
   public void take(List<ReadRequest> reads) {
     for (ReadRequest read : reads) {
-      join(new Own(confirmed, read), read.consistency() instanceof ReadConsistency.Lease);
+      join(new LocalClient(confirmed, read), read.consistency() instanceof ReadConsistency.Lease);
     }
     proceed();
   }
 
-  /** While nobody else can lead, nobody has to be asked. */
-  private void join(Asker asker, boolean byLease) {
+  /** A lease read needs no confirmation from the voters while the lease is valid. */
+  private void join(Requester requester, boolean byLease) {
     if (byLease && leadership.holds()) {
-      asker.told(node.state().commitIndex());
+      requester.onReadIndex(node.state().commitIndex());
     } else {
-      rounds.join(asker);
+      rounds.join(requester);
     }
   }
 
-  /** What is committed now is all that had been answered when a majority last confirmed it. */
+  /** Records that the commit index covers all writes completed before a majority last confirmed this leader. */
   public void proveFreshness() {
     NodeState state = node.state();
     if (state.committed().term() == state.term()) {
@@ -108,7 +104,6 @@ public final class LeaderReads {
     }
   }
 
-  /** Another member asks, for its clients. */
   public void take(NodeId sender, ReadIndexRequest request) {
     RequestTrace trace = node.tracer().heard(RequestTracer.Part.CONFIRM, request.trace());
     join(
@@ -116,11 +111,11 @@ public final class LeaderReads {
     proceed();
   }
 
-  /** Called when somebody asks, when voters have answered, and when more is committed. */
+  /** Advances the rounds. Called after a new read, a reply from a voter, or a commit. */
   public void proceed() {
     begin();
     if (rounds.isUnderWay() && replication.ledUntilNanos() - askedNanos >= 0) {
-      rounds.end().forEach(asker -> asker.told(readIndex));
+      rounds.end().forEach(requester -> requester.onReadIndex(readIndex));
       begin();
     }
   }
@@ -135,24 +130,24 @@ public final class LeaderReads {
 
   public boolean has(ClientRequest read) {
     return rounds.hasAny(
-        asker -> asker instanceof Own own && RaftRequest.original(own.read()) == read);
+        requester -> requester instanceof LocalClient own && RaftRequest.original(own.read()) == read);
   }
 
   public void forgetDone() {
-    rounds.removeIf(Asker::isDone);
+    rounds.removeIf(Requester::isDone);
   }
 
   /**
-   * This member leads no longer. Other members ask the next leader by themselves.
+   * Called when this member stops leading. Peers retry with the next leader on their own.
    *
-   * @return the reads of this node's clients that still wait
+   * @return the pending reads of local clients
    */
   public List<ReadRequest> leave() {
     List<ReadRequest> own = new ArrayList<>();
-    for (Asker asker : rounds.takeAll()) {
-      if (asker instanceof Own client) {
+    for (Requester requester : rounds.takeAll()) {
+      if (requester instanceof LocalClient client) {
         own.add(client.read());
-      } else if (asker instanceof Member member) {
+      } else if (requester instanceof Member member) {
         member.trace().ended(new Outcome.NotLeader(null));
       }
     }

@@ -6,63 +6,60 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Reads that wait to be told up to where the state has to be applied. One round of asking is under
- * way at a time; a read that arrives meanwhile joins the next one. It never joins a round whose
- * question has been sent, because that answer may be older than the read.
+ * Batches the reads that wait for a read index. Only one round is in flight at a time, and a read that arrives meanwhile joins the next one. It must not join the round in flight, because that round's index may be older than the read.
  */
 final class ReadRounds<T> {
-  private List<T> joining = new ArrayList<>();
-  private List<T> asking = new ArrayList<>();
+  private List<T> queued = new ArrayList<>();
+  private List<T> inFlight = new ArrayList<>();
 
   void join(T read) {
-    joining.add(read);
+    queued.add(read);
   }
 
   boolean isUnderWay() {
-    return !asking.isEmpty();
+    return !inFlight.isEmpty();
   }
 
   /**
-   * @return true if a question has to be sent now: somebody waits, and none is under way
+   * Starts a round if reads are queued and none is in flight. Returns true if the caller must now send the request.
    */
   boolean begin() {
-    if (isUnderWay() || joining.isEmpty()) {
+    if (isUnderWay() || queued.isEmpty()) {
       return false;
     }
-    List<T> none = asking;
-    asking = joining;
-    joining = none;
+    List<T> none = inFlight;
+    inFlight = queued;
+    queued = none;
     return true;
   }
 
-  /** For whom the question was that has been answered. */
+  /** Ends the current round, and returns its reads. */
   List<T> end() {
-    List<T> answered = asking;
-    asking = new ArrayList<>();
+    List<T> answered = inFlight;
+    inFlight = new ArrayList<>();
     return answered;
   }
 
-  /** All who wait, in the order in which they came; nobody waits any more. */
+  /** Removes and returns all reads, in order of arrival. */
   List<T> takeAll() {
     List<T> all = end();
-    all.addAll(joining);
-    joining.clear();
+    all.addAll(queued);
+    queued.clear();
     return all;
   }
 
   void removeIf(Predicate<T> isDone) {
-    asking.removeIf(isDone);
-    joining.removeIf(isDone);
+    inFlight.removeIf(isDone);
+    queued.removeIf(isDone);
   }
 
-  /** Whether anybody like this waits. */
-  boolean hasAny(Predicate<T> like) {
-    return asking.stream().anyMatch(like) || joining.stream().anyMatch(like);
+  boolean hasAny(Predicate<T> matches) {
+    return inFlight.stream().anyMatch(matches) || queued.stream().anyMatch(matches);
   }
 
-  /** The context of the first one that is traced of those who ask now; empty if none is. */
+  /** Returns the first trace context in the current round, or an empty string. */
   String firstTrace(Function<T, String> context) {
-    for (T read : asking) {
+    for (T read : inFlight) {
       String trace = context.apply(read);
       if (!trace.isEmpty()) {
         return trace;
@@ -71,8 +68,8 @@ final class ReadRounds<T> {
     return "";
   }
 
-  /** Whether this holds for all who ask now. */
+  /** Returns whether all reads of the current round satisfy the condition. */
   boolean allAsking(Predicate<T> condition) {
-    return asking.stream().allMatch(condition);
+    return inFlight.stream().allMatch(condition);
   }
 }

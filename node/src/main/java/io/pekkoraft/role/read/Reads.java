@@ -18,9 +18,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads of this node's clients of which it is known what the state has to hold. They go to the
- * state machine behind the entries that they wait for, so that it has applied those when it is
- * asked.
+ * Holds local reads whose read index is known. Each is passed to the state machine after the entries up to that index, so it sees them applied.
  */
 public final class Reads {
 
@@ -29,7 +27,7 @@ public final class Reads {
   private final Freshness handedFreshness;
   private final Freshness appliedFreshness;
 
-  /** By the index that they wait for, and then in the order of their arrival. No list is empty. */
+  /** The reads by read index, each list in order of arrival. No list is empty. */
   private final NavigableMap<Long, List<ReadRequest>> waiting = new TreeMap<>();
 
   public Reads(NodeContext node, NodePorts ports, Applying applying) {
@@ -40,9 +38,9 @@ public final class Reads {
   }
 
   /**
-   * Takes a read if this member knows by itself which entry the read has to see.
+   * Accepts a read if this member can determine its read index locally.
    *
-   * @param proveFreshness called before the age of the state is looked at
+   * @param proveFreshness called before the age of the state is checked
    * @return false if the leader has to be asked
    */
   public boolean takeWithoutLeader(ReadRequest read, Runnable proveFreshness) {
@@ -62,13 +60,13 @@ public final class Reads {
     return index != Freshness.UNKNOWN;
   }
 
-  /** A state with this entry has all that was answered up to then, by this member's clock. */
+  /** Records that the index covers all writes completed before the given time, on this member's clock. */
   public void provenFresh(long index, long atNanos) {
     handedFreshness.proven(index, atNanos);
     appliedFreshness.proven(index, atNanos);
   }
 
-  /** The member falls asleep, or wakes. Reads count the time between, but the status does not. */
+  /** Called when the member falls asleep or wakes. Time asleep ages the state for reads, but not for the status. */
   public void sleeps(boolean asleep) {
     if (asleep) {
       appliedFreshness.pause();
@@ -77,19 +75,18 @@ public final class Reads {
     }
   }
 
-  /** How old the applied state is at most, without the time asleep; null if that is not known. */
+  /** Returns the maximum age of the applied state, excluding time asleep, or null if it is unknown. */
   public @Nullable Duration appliedAge() {
     return appliedFreshness.age();
   }
 
-  /** The read is answered when the state holds the entry at {@code index}. */
+  /** Queues the read until the state includes the entry at {@code index}. */
   void await(long index, ReadRequest read) {
     waiting.computeIfAbsent(index, absent -> new ArrayList<>()).add(read);
   }
 
   /**
-   * Called when a message has been handled: the state machine may have been given more. No read
-   * sees an older state than one before.
+   * Releases the reads whose index has been reached. Called after each message. Reads also wait during the replay after a rollback, so that they never go back in time.
    */
   public void proceed() {
     if (waiting.isEmpty()) {
@@ -119,7 +116,7 @@ public final class Reads {
     }
   }
 
-  /** What a read waits for that is held here. */
+  /** Describes why the read is pending, or returns an empty string if it is not held here. */
   public String awaited(ClientRequest read) {
     return waiting.entrySet().stream()
         .filter(at -> at.getValue().stream().anyMatch(one -> RaftRequest.original(one) == read))
@@ -128,7 +125,7 @@ public final class Reads {
         .orElse("");
   }
 
-  /** Forgets those whose deadline has answered them. */
+  /** Drops the reads that have timed out. */
   public void forgetDone() {
     waiting.values().forEach(reads -> reads.removeIf(ReadRequest::isDone));
     waiting.values().removeIf(List::isEmpty);

@@ -14,7 +14,7 @@ import io.pekkoraft.state.RaftLog;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Which requests of clients a leader appends. */
+/** Decides whether the leader appends a client request or refuses it. */
 public final class CommandAdmission {
   private final NodeContext node;
   private final Applying applying;
@@ -30,10 +30,10 @@ public final class CommandAdmission {
   }
 
   /**
-   * Answers the request itself if it cannot be taken.
+   * Returns whether the request may be appended. A refused request is completed here.
    *
-   * @param uncommittedBytes of all commands that wait to be committed
-   * @param before what is about to be appended before it
+   * @param uncommittedBytes the total size of the uncommitted commands
+   * @param before the earlier entries of the batch that is about to be appended
    */
   public boolean admits(ClientRequest request, long uncommittedBytes, List<LogEntry> before) {
     if (request.isDone()) {
@@ -68,14 +68,14 @@ public final class CommandAdmission {
     }
     boolean tooManyWait = uncommittedBytes + bytes > settings.maxUncommittedBytes();
     if (!tooManyWait && budget.awaitsRepair()) {
-      // Overloaded has no room for the cause, and would make clients repeat the command.
+      // Overloaded cannot carry the cause, and would make clients retry.
       return budget.takesForRepair(bytes) ? null : new Outcome.MemberFailed(budget.trouble());
     }
     boolean full = tooManyWait || !budget.isLeft();
     return full ? new Outcome.Overloaded(settings.heartbeatInterval()) : null;
   }
 
-  /** Taken also where commands are not: it may be what they wait for. */
+  /** A skip is accepted even while commands are refused, because it may be what unblocks them. */
   private @Nullable Outcome refusalOfSkip(SkippedEntry skip, List<LogEntry> before) {
     for (LogEntry entry : before) {
       if (entry.kind() == LogEntry.Kind.SKIP
@@ -92,7 +92,7 @@ public final class CommandAdmission {
     return obstacle == null ? refusalOfOld(skip) : new Outcome.Rejected(obstacle);
   }
 
-  /** Members need all commands since the skipped one in their heaps at once. */
+  /** Refuses to skip a very old command, because members would need all later commands in the heap at once. */
   private @Nullable Outcome refusalOfOld(SkippedEntry skip) {
     RaftLog log = node.state().log();
     long since = log.payloadBytes(skip.index(), log.unloadedIndex());

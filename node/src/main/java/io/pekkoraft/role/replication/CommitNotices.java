@@ -34,7 +34,7 @@ public final class CommitNotices {
     replication.announceCommit();
   }
 
-  /** Call it when the member stops leading. */
+  /** Called when the member stops leading. */
   public void cancel() {
     if (isArmed) {
       node.cancel(Timeout.COMMIT_NOTICE);

@@ -16,11 +16,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Tells a follower to fetch a snapshot by itself: how new it has to be, and which members have one.
+ * Tells a follower to fetch a snapshot, with the minimum index and a list of sources.
  *
- * <p>Members that have such a snapshot are asked first, and other followers before this leader:
- * they have more time, and the leader may change. No snapshot is written for this while a member
- * has one.
+ * <p>Members that already have a suitable snapshot come first, so that none is written needlessly. Followers are preferred to the leader, because they are less busy and the leader may change.
  */
 final class FetchOrder implements SnapshotDelivery {
   private static final long UNKNOWN = Long.MAX_VALUE;
@@ -30,12 +28,12 @@ final class FetchOrder implements SnapshotDelivery {
   private final Replication replication;
   private final NodeId follower;
   private final long begunNanos;
-  private long saidNanos;
-  private boolean said;
+  private long sentNanos;
+  private boolean sent;
   private LogPosition last;
   private long stored;
 
-  /** So new that the leader's log follows it. */
+  /** Orders a snapshot that is recent enough for the leader's log to continue from it. */
   FetchOrder(NodeContext node, Retention retention, Replication replication, NodeId follower) {
     this(node, retention, replication, follower, LogPosition.ZERO);
   }
@@ -54,7 +52,7 @@ final class FetchOrder implements SnapshotDelivery {
     this.begunNanos = node.monotonicNanos();
   }
 
-  /** For the state machine alone: the follower has the log. */
+  /** Orders a snapshot that replaces only the state, because the follower has the log. */
   static FetchOrder ofState(
       NodeContext node, Retention retention, Replication replication, NodeId follower, long index) {
     return new FetchOrder(node, retention, replication, follower, position(node, index));
@@ -76,22 +74,22 @@ final class FetchOrder implements SnapshotDelivery {
     stored = reply.nextOffset();
   }
 
-  /** A leader that was just elected does not know yet who has one: it soon will. */
+  /** Sends the order. If no other source is known, waits briefly first, because a new leader has yet to learn of the followers' snapshots. */
   @Override
   public void proceed() {
     List<Progress> others = others();
     long now = node.monotonicNanos();
     if (!others.isEmpty()
         || now - begunNanos >= 2 * node.settings().heartbeatInterval().toNanos()) {
-      said = true;
-      saidNanos = now;
-      keepWhatFollows(others);
+      sent = true;
+      sentNanos = now;
+      chooseSnapshot(others);
       node.send(follower, new FetchSnapshot(node.state().term(), last, sources(others)));
     }
   }
 
-  /** What it has begun to fetch does, as long as the log above it is there. */
-  private void keepWhatFollows(List<Progress> others) {
+  /** Keeps the snapshot that the follower is already fetching if the log after it still exists. Otherwise picks a newer one. */
+  private void chooseSnapshot(List<Progress> others) {
 
     SnapshotDescriptor own = node.state().snapshot();
     SnapshotDescriptor begun = retention.of(follower);
@@ -107,8 +105,7 @@ final class FetchOrder implements SnapshotDelivery {
   }
 
   /**
-   * One of them may lead next. The follower asks them too, once it knows its snapshot: a process
-   * that has just started may take longer for that than their logs reach back.
+   * Asks the other followers to keep the log after the snapshot, because one of them may be the next leader. The fetching follower asks them too, but a process that has just started may be too slow to do so before they compact.
    */
   private void askToKeep(SnapshotDescriptor snapshot, List<Progress> others) {
     for (Progress other : others) {
@@ -120,14 +117,13 @@ final class FetchOrder implements SnapshotDelivery {
 
   @Override
   public void repeatLost() {
-    if (!said || node.monotonicNanos() - saidNanos >= node.settings().electionTimeoutNanos()) {
+    if (!sent || node.monotonicNanos() - sentNanos >= node.settings().electionTimeoutNanos()) {
       proceed();
     }
   }
 
   /**
-   * Up to where the newest snapshot of another follower goes that this leader's log follows; else
-   * its own.
+   * Returns the index of the newest follower snapshot from which this leader's log continues, or else the index of the leader's own snapshot.
    */
   private long newest() {
     long newest = 0;
@@ -144,12 +140,12 @@ final class FetchOrder implements SnapshotDelivery {
         && index >= Math.min(log.unloadedIndex(), node.state().snapshotIndex());
   }
 
-  /** The followers that can give one, the newest first. */
+  /** Returns the followers that can serve a snapshot, with the newest snapshot first. */
   private List<Progress> others() {
     List<Progress> others = new ArrayList<>();
     for (Progress other : replication.followers()) {
       if (!other.isWitness()
-          && other.delivery() == null // else it waits for one itself, perhaps from this follower
+          && other.delivery() == null // otherwise it is waiting for a snapshot itself
           && replication.snapshotIndex(other.follower) != UNKNOWN
           && node.isUnderstoodBy(other.follower, Feature.FETCHED_SNAPSHOTS)) {
         others.add(other);
@@ -159,7 +155,7 @@ final class FetchOrder implements SnapshotDelivery {
     return others;
   }
 
-  /** Those that have one already, then this leader, then those that would have to write it. */
+  /** Lists the followers with a suitable snapshot, then this leader, and then the followers that would have to write one. */
   private List<Source> sources(List<Progress> others) {
     List<Source> from = new ArrayList<>();
     int have = 0;

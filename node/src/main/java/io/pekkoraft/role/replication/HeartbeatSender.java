@@ -19,7 +19,7 @@ import java.util.function.Predicate;
  * the hashes by which the results of commands are compared.
  */
 final class HeartbeatSender {
-  private static final int MOST_RESULTS_AHEAD = 256;
+  private static final int MAX_RESULTS_AHEAD = 256;
 
   private final NodeContext node;
   private final PeerCheck peers;
@@ -41,8 +41,7 @@ final class HeartbeatSender {
   }
 
   /**
-   * A heartbeat says how far the log is committed also to those that lack a part of it: they vote
-   * for nobody who lacks it. So that they know the entry's term, it is one of this leader's.
+   * Sends a heartbeat to the chosen followers. Even lagging followers get the full commit index, so that they can refuse candidates that lack it. The index is sent only if its entry is from the current term, which lets them infer the entry's term.
    */
   void sendTo(Predicate<Progress> chosen) {
     long now = clock.stamp();
@@ -67,9 +66,7 @@ final class HeartbeatSender {
   }
 
   /**
-   * Groups that sleep can wake in great numbers, and must not answer a delay with more messages. So
-   * while a heartbeat is unanswered, the next one follows after up to half an election timeout.
-   * That is still in time for a follower that waits only for the usual timeout.
+   * Backs off while a heartbeat is unanswered, in groups that may sleep. Many such groups can wake at once, and more messages would worsen the delay. The next heartbeat follows within half an election timeout, so no follower times out.
    */
   boolean isDue(Progress progress) {
     RoleSettings settings = node.settings();
@@ -92,7 +89,7 @@ final class HeartbeatSender {
         nowNanos,
         clock.transferId(),
         node.settings().electionTimeoutNanos(),
-        // The follower's clock showed this time before the leader heard it.
+        // The follower took this clock reading before now, so the result errs on the early side.
         knowsCommitted && heard != null
             ? heard - (nowNanos - replication.ledUntilNanos())
             : Heartbeat.NOTHING_PROVEN,
@@ -107,8 +104,7 @@ final class HeartbeatSender {
   }
 
   /**
-   * Single results run ahead of what the follower is known to have applied. So the heartbeat that
-   * begins a leadership transfer lets the successor compare all that this leader has confirmed.
+   * Returns the result hashes for a follower. Hashes of single results are sent ahead of its known applied index, so that the target of a leadership transfer can check all results that this leader has returned.
    */
   private Results resultsFor(Progress progress, long nowNanos) {
     long differsBy = progress.differsBy();
@@ -120,7 +116,7 @@ final class HeartbeatSender {
     if (!node.isUnderstoodBy(progress.follower, Feature.SINGLE_RESULTS)) {
       return new Results(differsBy, results.since(progress.agreedIndex(), differsBy));
     }
-    long through = Math.min(results.newest(), progress.appliedIndex() + MOST_RESULTS_AHEAD);
+    long through = Math.min(results.newest(), progress.appliedIndex() + MAX_RESULTS_AHEAD);
     progress.singlesSent(through, nowNanos);
     return new Results(through, results.singles(progress.agreedIndex(), through));
   }
@@ -128,7 +124,7 @@ final class HeartbeatSender {
   /**
    * Sends the voters a heartbeat at once.
    *
-   * @return what it shows: more than all that was sent before
+   * @return the heartbeat's timestamp, which is later than that of all earlier messages
    */
   long askWhetherLeading() {
     long now = clock.stampAfter(clock.newestNanos());

@@ -14,11 +14,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a follower the entries that the leader no longer has in memory. They are read back from the
- * journal, several appends at a time, and sent as soon as they have been read.
+ * Sends a follower the entries that the leader no longer has in memory. They are read back from disk, several appends at a time, and sent as soon as they have been read.
  */
 final class JournalSender {
-  /** So many appends are read back from the journal at a time. */
+  /** The size of one disk read, in append messages. */
   private static final int APPENDS_READ = 8;
 
   private final NodeContext node;
@@ -32,14 +31,13 @@ final class JournalSender {
   }
 
   /**
-   * The first entry that has to be read for a follower which needs those after {@code previous}. An
-   * append names the term of the entry before it, so that one is read too if its term is unknown.
+   * Returns the first index to read for a follower that needs the entries after {@code previous}. An append includes the term of the preceding entry, so that entry is read too if its term is unknown.
    */
   long firstToRead(Progress progress, long previous) {
     return position(progress, previous) == null ? previous : previous + 1;
   }
 
-  /** Whether the journal may have the log from this entry on. A witness's snapshot is cheaper. */
+  /** Returns whether the log may be on disk from this index on. The log kept for absent members is not used for a witness, whose snapshot is cheaper. */
   boolean mayHaveLogFrom(Progress progress, long index) {
     return compaction.retention().hasLogFrom(index)
         || (!progress.isWitness() && compaction.absent().mayHaveLogFrom(index));
@@ -61,7 +59,7 @@ final class JournalSender {
     }
   }
 
-  /** Asks the journal, unless it was asked already or the entries could not be sent at once. */
+  /** Starts a read, unless the same read is pending or its entries could not be sent at once. */
   void read(Progress progress, long from) {
     if (progress.readFrom() != from && hasRoomForARead(progress)) {
       progress.readFrom(from);
@@ -69,7 +67,7 @@ final class JournalSender {
     }
   }
 
-  /** Of an entry before those that are read; null if it has to be read too. */
+  /** Returns the position of the entry, or null if its term has to be read from disk. */
   private @Nullable LogPosition position(Progress progress, long index) {
     RaftLog log = node.state().log();
     SnapshotDescriptor had = compaction.retention().of(progress.follower);
@@ -84,7 +82,7 @@ final class JournalSender {
     return progress.maySend(Math.max(1, node.settings().maxInflightAppends() - APPENDS_READ));
   }
 
-  /** The journal has answered: the followers that wait for these entries get them. */
+  /** Sends the entries that were read to the followers that are waiting for them. */
   void onLogRead(LogRead read) {
     List<LogEntry> entries = read.entries();
     boolean isGone = entries.isEmpty() && read.firstIndex() <= node.state().snapshotIndex();
@@ -99,14 +97,14 @@ final class JournalSender {
         if (isOfThisLog) {
           appendRead(progress, entries);
         }
-        if (isOfThisLog || isGone) { // else when it answers the next heartbeat
+        if (isOfThisLog || isGone) { // otherwise retry at the next heartbeat reply
           replication.send(progress);
         }
       }
     }
   }
 
-  /** An entry that was asked for in an earlier term may have been replaced since. */
+  /** An entry that was requested in an earlier term may have been replaced since. */
   private boolean isOfThisLog(LogEntry entry) {
     RaftLog log = node.state().log();
     return entry.index() < log.base().index() || log.holds(entry);
@@ -136,7 +134,7 @@ final class JournalSender {
     }
   }
 
-  /** As many entries as one append may have, one at least. */
+  /** Returns the exclusive end of the entries that fit into one append, which takes at least one. */
   private int endOfAppend(List<LogEntry> entries, int first, int end) {
     int most = Math.min(end, first + node.settings().maxAppendEntries());
     long bytes = entries.get(first).payload().length;

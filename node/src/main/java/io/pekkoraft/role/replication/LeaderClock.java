@@ -4,9 +4,7 @@ import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.role.context.NodeContext;
 
 /**
- * The timestamps in a leader's messages, and the leadership transfer that they name. Followers
- * order the messages by the timestamp, and echo it so that the leader knows which message is
- * answered.
+ * Supplies the timestamp and the leadership transfer id for a leader's messages. Followers order the messages by the timestamp, and echo it so that the leader can match their replies.
  */
 public final class LeaderClock {
   private final NodeContext node;
@@ -24,7 +22,7 @@ public final class LeaderClock {
     return one - other > 0 ? one : other;
   }
 
-  /** For a message that leaves now. */
+  /** Returns the timestamp for a message that is sent now. */
   public long stamp() {
     newestNanos = later(newestNanos, node.monotonicNanos());
     if (transferId != PeerMessage.NO_TRANSFER) {
@@ -34,15 +32,14 @@ public final class LeaderClock {
   }
 
   /**
-   * The same, later than another message of its kind, even if the clock is coarse or stands still:
-   * an answer has to tell which of the two it answers.
+   * Returns a timestamp that is later than the given one, even if the clock has not advanced, so that replies to the two messages can be told apart.
    */
   long stampAfter(long otherNanos) {
     newestNanos = later(newestNanos, otherNanos + 1);
     return stamp();
   }
 
-  /** What the newest message shows. */
+  /** Returns the latest timestamp. */
   long newestNanos() {
     return newestNanos;
   }
@@ -50,9 +47,9 @@ public final class LeaderClock {
   // --- leadership transfer
 
   /**
-   * All messages name this transfer from now on, or none.
+   * Sets the transfer id of all further messages.
    *
-   * @return what they show at least; those before, which name another, show less
+   * @return the minimum timestamp of those messages; all earlier messages have a smaller one
    */
   public long nameTransfer(long id) {
     transferId = id;
@@ -60,14 +57,13 @@ public final class LeaderClock {
     return newestNanos;
   }
 
-  /** The transfer that messages name, or {@link PeerMessage#NO_TRANSFER}. */
+  /** Returns the current transfer id, or {@link PeerMessage#NO_TRANSFER}. */
   public long transferId() {
     return transferId;
   }
 
   /**
-   * When the newest message was sent that named a transfer; before the election if there was none.
-   * A voter that has acknowledged nothing newer may still take part in that transfer.
+   * Returns the timestamp of the last message with a transfer id, or a time before the election if there was none. A voter that has acknowledged no later message may still take part in that transfer.
    */
   public long namedNanos() {
     return namedNanos;

@@ -12,10 +12,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time that the log says it is. A leader alone says so, in the entries that need it: it goes on
- * from the newest time in the log before its own first entry, by its own monotonic clock since it
- * applied that entry. So log time never goes back, and stands still without a leader. What ends by
- * it ends at the same entry on all members, never earlier than its time to live.
+ * The leader's source of <em>log time</em>, which it writes into the entries that need a time. Once the leader has applied its first entry, it continues from the latest time in the log, using its monotonic clock. So log time never goes back, and stands still without a leader. Sessions and timers therefore expire at the same entry on all members, and never early.
  */
 public final class LogClock {
   private final LongSupplier monotonicNanos;
@@ -27,7 +24,7 @@ public final class LogClock {
   private @Nullable InternalRequest tick;
 
   /**
-   * @param firstIndex of this leadership's first entry
+   * @param firstIndex the index of the first entry in this leader's term
    */
   public LogClock(LongSupplier monotonicNanos, long firstIndex) {
     this.monotonicNanos = monotonicNanos;
@@ -35,7 +32,7 @@ public final class LogClock {
     this.firstIndex = firstIndex;
   }
 
-  /** All entries of earlier leaders are applied before this leadership's first one is. */
+  /** Starts the clock when this term's first entry is applied, because all earlier times are known by then. */
   public void applied(NodeCommand.Applied applied) {
     if (!known && applied.index() >= firstIndex) {
       known = true;
@@ -45,7 +42,7 @@ public final class LogClock {
     dueNanos = applied.dueNanos();
   }
 
-  /** False until this leadership's first entry is applied, and all before it. */
+  /** Returns whether this term's first entry has been applied, so that log time is known. */
   public boolean isKnown() {
     return known;
   }
@@ -55,7 +52,7 @@ public final class LogClock {
   }
 
   /**
-   * Refuses what cannot be appended before log time is known: a client with a session tries again.
+   * Refuses a request that needs log time before it is known. The client's session retries it.
    */
   public boolean admits(ClientRequest request) {
     if (known
@@ -68,16 +65,14 @@ public final class LogClock {
     return false;
   }
 
-  /** How long {@link #payload} will be. */
+  /** Returns the length that {@link #payload} will have. */
   static int payloadBytes(ClientRequest request) {
     return request.command().length
         + (request.kind() == LogEntry.Kind.SESSION ? SessionEntry.LOG_TIME_BYTES : 0);
   }
 
   /**
-   * The payload that is appended for a request. Log time stands still until it is known. A command
-   * of no session therefore need not wait: it carries no time, and is applied at the newest time in
-   * the log, which is the time from which this leader will go on.
+   * Returns the payload to append for a request. A command without a session need not wait until log time is known. It then carries no time, and is applied at the latest time in the log, from which this leader will continue.
    */
   public byte[] payload(ClientRequest request) {
     return request.kind() == LogEntry.Kind.SESSION
@@ -85,15 +80,13 @@ public final class LogClock {
         : request.command();
   }
 
-  /** How long it is until something ends by log time; 0 or less if that is now, or not known. */
+  /** Returns the time until the next expiry. It is 0 or less if an expiry is due, or log time is unknown. */
   public long nanosUntilDue() {
     return known ? dueNanos - nowNanos() : 0;
   }
 
   /**
-   * Something ends by log time, and nothing in the log says yet that it is so late.
-   *
-   * @return an entry to append that does; null if there is none to
+   * Returns a request that advances log time if an expiry is due, and null otherwise.
    */
   public @Nullable ClientRequest tick() {
     if (!known || nowNanos() < dueNanos || (tick != null && !tick.isDone())) {

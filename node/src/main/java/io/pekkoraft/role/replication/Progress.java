@@ -6,15 +6,15 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/** What a leader knows of one follower's log (Raft, Figure 2, "Volatile state on leaders"). */
+/** The leader's view of one follower (Raft, Figure 2, "Volatile state on leaders"). */
 public final class Progress {
 
   public enum Mode {
-    /** It is not known where the logs meet: one append at a time. */
+    /** The last matching index is unknown, so only one append is sent at a time. */
     PROBE,
-    /** The logs meet: appends are sent ahead of their answers, in a window. */
+    /** The logs match, so appends are pipelined up to a limit. */
     REPLICATE,
-    /** What the follower needs is no longer in the log: the snapshot is sent in parts. */
+    /** The follower needs entries that have been compacted, so it is getting a snapshot. */
     SNAPSHOT
   }
 
@@ -23,7 +23,7 @@ public final class Progress {
 
   public final NodeId follower;
 
-  /** Of another one nothing is known that this one has acknowledged. */
+  /** The follower's data directory. Its acknowledgements do not carry over to another incarnation. */
   public final long incarnation;
 
   private final Deque<Sent> inflight = new ArrayDeque<>();
@@ -34,23 +34,23 @@ public final class Progress {
   private @Nullable Long clockNanos;
   private int version;
 
-  /** Up to here its commands have had the results of the leader's, as far as was compared. */
+  /** The last index up to which the follower's results are known to equal the leader's. */
   private long agreedIndex;
 
-  /** They have not up to here; 0 if they have. */
+  /** An index at or before which the results differ, or 0 if no difference is known. */
   private long differsBy;
 
   private long differsAt;
 
-  /** Whether it or the leader has no hash to compare, so that it is sent each result. */
+  /** Whether each result's hash must be sent, because one side has no cumulative hash to compare. */
   private boolean needsSingles;
 
-  /** All heartbeats since {@link #singlesNanos} have had the results up to here; or 0. */
+  /** The last index whose result was in all heartbeats since {@link #singlesNanos}, or 0. */
   private long singlesThrough;
 
   private long singlesNanos;
   private long tookNanos;
-  private boolean probeOut;
+  private boolean probeInFlight;
   private boolean probesKnownMatch;
   private boolean restarted;
   private boolean contradicted;
@@ -59,21 +59,20 @@ public final class Progress {
   private long wokeNanos;
   private long beatNanos;
 
-  /** What the first heartbeat shows that the timer has sent since the newest append. */
-  private long lookNanos;
+  /** The timestamp of the first periodic heartbeat after the latest append. */
+  private long lossCheckNanos;
 
-  /** From where on the log is being read back for it; 0 if it is not. */
   private long readFrom;
 
   private @Nullable SnapshotDelivery delivery;
   private long snapshotIndex = Long.MAX_VALUE;
   private boolean witness;
   private boolean keepsUp;
-  private long movedNanos;
+  private long progressedNanos;
 
   /**
-   * @param nextIndex the first guess: the leader's end
-   * @param neverNanos a time so long ago that an acknowledgement of then counts for nothing
+   * @param nextIndex the initial guess, which is just after the leader's last entry
+   * @param neverNanos a time far enough in the past to stand for "never"
    */
   Progress(Member follower, long nextIndex, long neverNanos) {
     this.follower = follower.id();
@@ -83,33 +82,32 @@ public final class Progress {
     this.ackedSentNanos = neverNanos;
     this.wokeNanos = neverNanos;
     this.beatNanos = neverNanos;
-    this.lookNanos = neverNanos;
-    this.movedNanos = neverNanos;
+    this.lossCheckNanos = neverNanos;
+    this.progressedNanos = neverNanos;
   }
 
   public Mode mode() {
     return mode;
   }
 
-  /** Whether it is sent entries without payload, and snapshots without state. */
+  /** Returns whether the follower gets entries without payload, and snapshots without state. */
   public boolean isWitness() {
     return witness;
   }
 
-  void isWitness(boolean so) {
-    witness = so;
+  void isWitness(boolean value) {
+    witness = value;
   }
 
   /**
-   * Whether it answers, has been sent all of the log, and gets on with that. A follower that has
-   * kept up is given time: for so long it may get nowhere.
+   * Returns whether the follower keeps up. That begins when it has been sent the whole log, and ends when it is silent or makes no progress for {@code patienceNanos}.
    */
   boolean keepsUp(long nowNanos, long lastIndex, long patienceNanos) {
     if (matchIndex >= lastIndex) {
-      movedNanos = nowNanos;
+      progressedNanos = nowNanos;
     }
     keepsUp |= hasCaughtUp(lastIndex);
-    keepsUp &= nowNanos - movedNanos < patienceNanos && quietNanos(nowNanos) < patienceNanos;
+    keepsUp &= nowNanos - progressedNanos < patienceNanos && quietNanos(nowNanos) < patienceNanos;
     return keepsUp;
   }
 
@@ -118,8 +116,7 @@ public final class Progress {
   }
 
   /**
-   * What counts for a commit: nothing of a restarted follower, until it has confirmed what it had
-   * acknowledged before.
+   * Returns the match index that counts towards a commit. It is 0 after the follower restarts, until the follower has confirmed its earlier acknowledgements.
    */
   long countedIndex() {
     return restarted ? 0 : matchIndex;
@@ -129,28 +126,27 @@ public final class Progress {
     return nextIndex;
   }
 
-  /** What the newest append shows; a time long ago if there was none. */
+  /** Returns the timestamp of the latest append, or a time in the past if there was none. */
   long appendSentNanos() {
     return appendSentNanos;
   }
 
-  /** Send time of the latest message that this follower acknowledged. */
+  /** Returns the send time of the latest message that this follower acknowledged. */
   public long ackedSentNanos() {
     return ackedSentNanos;
   }
 
   /**
-   * For how long this follower has acknowledged nothing, without the time that it slept. This
-   * proves nothing, so leases and reads use {@link #ackedSentNanos}.
+   * Returns how long the follower has been silent, excluding time asleep. This is no proof of contact, so leases and reads use {@link #ackedSentNanos}.
    */
   public long quietNanos(long nowNanos) {
     return nowNanos - LeaderClock.later(ackedSentNanos, wokeNanos);
   }
 
-  /** The leader wakes, and this follower has slept since its last acknowledgement. */
+  /** Restarts the timeouts for a follower that was asleep, when the leader wakes. */
   public void wakes(long nowNanos) {
     wokeNanos = nowNanos;
-    movedNanos = nowNanos;
+    progressedNanos = nowNanos;
   }
 
   void contact(long sentNanos) {
@@ -161,30 +157,30 @@ public final class Progress {
 
   boolean maySend(int maxInflight) {
     return switch (mode) {
-      case PROBE -> !probeOut;
+      case PROBE -> !probeInFlight;
       case REPLICATE -> inflight.size() < maxInflight;
       case SNAPSHOT -> false;
     };
   }
 
-  /** A heartbeat by whose answer it is seen whether an append was lost. */
+  /** Records a periodic heartbeat, whose reply will show whether an append was lost. */
   void beat(long nowNanos) {
     beatNanos = nowNanos;
-    if (lookNanos - appendSentNanos < 0) {
-      lookNanos = nowNanos;
+    if (lossCheckNanos - appendSentNanos < 0) {
+      lossCheckNanos = nowNanos;
     }
   }
 
-  /** Send time of the newest of those heartbeats. */
+  /** Returns the send time of the latest periodic heartbeat. */
   long beatNanos() {
     return beatNanos;
   }
 
   void sent(long lastIndex, long nowNanos) {
     appendSentNanos = nowNanos;
-    lookNanos = beatNanos;
+    lossCheckNanos = beatNanos;
     if (mode == Mode.PROBE) {
-      probeOut = true;
+      probeInFlight = true;
       probesKnownMatch = nextIndex - 1 == matchIndex;
     } else {
       nextIndex = lastIndex + 1;
@@ -193,33 +189,33 @@ public final class Progress {
   }
 
   /**
-   * The follower's log on disk matches up to {@code index}. Never takes anything back.
+   * Records that the follower's durable log matches up to {@code index}. Never lowers the match index.
    *
-   * @return true if that is news
+   * @return true if the match index has grown
    */
   boolean matched(long index, long nowNanos) {
     while (!inflight.isEmpty() && inflight.getFirst().lastIndex() <= index) {
       tookNanos = nowNanos - inflight.removeFirst().atNanos();
     }
     restarted &= index < matchIndex;
-    boolean news = index > matchIndex;
-    movedNanos = news ? nowNanos : movedNanos;
+    boolean advanced = index > matchIndex;
+    progressedNanos = advanced ? nowNanos : progressedNanos;
     matchIndex = Math.max(matchIndex, index);
     nextIndex = Math.max(nextIndex, matchIndex + 1);
-    return news;
+    return advanced;
   }
 
-  /** For how long the oldest append that is under way has waited for the follower's disk. */
+  /** Returns how long the oldest append in flight has been unacknowledged. */
   public long waitingNanos(long nowNanos) {
     return inflight.isEmpty() ? 0 : nowNanos - inflight.getFirst().atNanos();
   }
 
-  /** How long the append took that was acknowledged last. */
+  /** Returns the latency of the most recently acknowledged append. */
   public long tookNanos() {
     return tookNanos;
   }
 
-  /** How far the follower's state machine was when it said so last. */
+  /** Returns the applied index that the follower last reported. */
   public long appliedIndex() {
     return appliedIndex;
   }
@@ -228,7 +224,7 @@ public final class Progress {
     appliedIndex = index;
   }
 
-  /** The newest version that its state machine knows; 0 while its present run has not said so. */
+  /** Returns the newest state machine version that the follower supports, or 0 if it has not reported one since it started. */
   int version() {
     return version;
   }
@@ -238,7 +234,7 @@ public final class Progress {
   }
 
   /**
-   * @param same whether its results up to this entry are those of the leader
+   * @param same whether the follower's results up to this index equal the leader's
    */
   void compared(long index, boolean same) {
     agreedIndex = same ? index : agreedIndex;
@@ -247,7 +243,7 @@ public final class Progress {
     singlesThrough = 0;
   }
 
-  /** Its answer to the heartbeat of this time has no hash that the leader could compare. */
+  /** Records that the reply to the heartbeat with this timestamp had no comparable hash. */
   void notCompared(long sentNanos) {
     needsSingles = true;
     differsBy = 0;
@@ -268,7 +264,7 @@ public final class Progress {
     }
   }
 
-  /** Whether heartbeats have yet to find out if, or where, its results differ from the leader's. */
+  /** Returns whether more heartbeats are needed to find out if, or where, the results differ. */
   public boolean isLookingForDifference() {
     return differsAt == 0 && (differsBy != 0 || (needsSingles && agreedIndex < appliedIndex()));
   }
@@ -281,7 +277,7 @@ public final class Progress {
     return differsBy;
   }
 
-  /** The first command that has had another result than the leader's, as it says; 0 for none. */
+  /** Returns the first index at which the follower reports a different result, or 0. */
   public long differsAt() {
     return differsAt;
   }
@@ -290,7 +286,7 @@ public final class Progress {
     differsAt = index;
   }
 
-  /** The newest that the follower's present run has said of its clock; null if nothing. */
+  /** Returns the follower's latest clock reading since it started, or null. */
   @Nullable Long clockNanos() {
     return clockNanos;
   }
@@ -299,7 +295,7 @@ public final class Progress {
     clockNanos = clockNanos == null || nanos - clockNanos > 0 ? nanos : clockNanos;
   }
 
-  /** An append was accepted: the logs meet. */
+  /** Ends probing, because an append was accepted. */
   void accepted() {
     if (mode == Mode.PROBE) {
       nextIndex = matchIndex + 1;
@@ -309,8 +305,7 @@ public final class Progress {
   }
 
   /**
-   * True if a refusal of the append after {@code previousIndex} is about what was sent last, not
-   * about something older.
+   * Returns whether a rejection of the append after {@code previousIndex} is current rather than stale.
    */
   boolean isRefused(long previousIndex) {
     return switch (mode) {
@@ -321,8 +316,7 @@ public final class Progress {
   }
 
   /**
-   * True if the follower refuses the probe sent last, though that began where it had already
-   * acknowledged the log. No order of messages explains this.
+   * Returns whether the follower has rejected the latest probe at an index that it had already acknowledged. Reordered messages cannot explain that, so it has lost entries.
    */
   boolean contradicts(long previousIndex, long sentNanos) {
     return mode == Mode.PROBE
@@ -331,7 +325,7 @@ public final class Progress {
         && previousIndex == matchIndex;
   }
 
-  /** The follower has restarted, and has confirmed nothing yet. */
+  /** Records that the follower has restarted, and must confirm its log again. */
   void restarted() {
     restarted = true;
     contradicted = false;
@@ -341,7 +335,7 @@ public final class Progress {
   }
 
   /**
-   * @return true if this run was not yet found to contradict what it had acknowledged
+   * Records a contradiction, and returns true if it is the first since the follower started.
    */
   boolean contradicted() {
     boolean first = !contradicted;
@@ -350,19 +344,19 @@ public final class Progress {
   }
 
   /**
-   * Two processes have acknowledged in the follower's name: none of it says what either has.
+   * Discards the match index, because two processes have acknowledged under the follower's id.
    *
-   * @param index where to look first, as after an election
+   * @param index the next index to probe
    */
   void forget(long index) {
     matchIndex = 0;
     probeAt(index);
   }
 
-  /** Looks for where the logs meet, from {@code index} on; never below what is known to match. */
+  /** Starts probing at {@code index}, or just after the match index if that is higher. */
   void probeAt(long index) {
     mode = Mode.PROBE;
-    probeOut = false;
+    probeInFlight = false;
     probesKnownMatch = false; // nothing is probed until the next append is sent
     nextIndex = Math.max(index, matchIndex + 1);
     inflight.clear();
@@ -370,24 +364,22 @@ public final class Progress {
   }
 
   /**
-   * A heartbeat has been answered. Only what the timer has sent since the newest append tells: one
-   * that was sent for a read may have overtaken that append.
+   * Returns whether a heartbeat reply shows that an append was lost, or that the follower has forgotten how far the logs match. Only a periodic heartbeat after the latest append can show this, because a heartbeat for a read may overtake the append.
    *
-   * @param lastIndex up to where the follower has found the logs to match, durably or not
-   * @return true if an append has been lost, or what the follower knew of the match
+   * @param lastIndex the last index that the follower knows to match, whether durable or not
    */
   boolean lostSomething(long heartbeatSentNanos, long lastIndex) {
-    if (lookNanos - appendSentNanos < 0 || heartbeatSentNanos - lookNanos < 0) {
+    if (lossCheckNanos - appendSentNanos < 0 || heartbeatSentNanos - lossCheckNanos < 0) {
       return false;
     }
     return switch (mode) {
-      case PROBE -> probeOut;
+      case PROBE -> probeInFlight;
       case REPLICATE -> lastIndex < nextIndex - 1;
       case SNAPSHOT -> false;
     };
   }
 
-  /** From where on the log is being read back from the journal, to be sent; 0 if it is not. */
+  /** Returns the first index of the pending disk read for this follower, or 0 if there is none. */
   long readFrom() {
     return readFrom;
   }
@@ -396,7 +388,7 @@ public final class Progress {
     readFrom = index;
   }
 
-  /** Whether it has been sent all of the log. */
+  /** Returns whether the follower has been sent the whole log. */
   boolean hasCaughtUp(long lastIndex) {
     return mode == Mode.REPLICATE && nextIndex > lastIndex;
   }
@@ -409,7 +401,7 @@ public final class Progress {
     startState(started);
   }
 
-  /** The snapshot is sent beside the log, for the sake of the state alone. */
+  /** Starts delivering a snapshot that replaces only the state. Log replication continues. */
   void startState(SnapshotDelivery started) {
     delivery = started;
   }
@@ -418,7 +410,7 @@ public final class Progress {
     delivery = null;
   }
 
-  /** Up to where the follower's newest snapshot goes; beyond everything while nobody knows. */
+  /** Returns the index of the follower's newest snapshot, or {@code Long.MAX_VALUE} if it is unknown. */
   long snapshotIndex() {
     return snapshotIndex;
   }
@@ -427,7 +419,7 @@ public final class Progress {
     snapshotIndex = index;
   }
 
-  /** The snapshot that is on its way to the follower; null if there is none. */
+  /** Returns the snapshot delivery in progress, or null. */
   public @Nullable SnapshotDelivery delivery() {
     return delivery;
   }

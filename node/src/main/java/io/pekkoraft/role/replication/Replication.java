@@ -25,8 +25,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leader's side of replication: one {@link Progress} per follower, which entries to send next,
- * and what the answers say (Raft 5.3, thesis 10.2.1).
+ * The leader's side of log replication (Raft 5.3, thesis 10.2.1). It keeps one {@link Progress} per follower, chooses the entries to send, and handles the replies.
  *
  * <p>Entries in memory are sent from here. {@link JournalSender} sends those that are only on disk,
  * {@link SnapshotSender} the snapshots, and {@link HeartbeatSender} the heartbeats.
@@ -45,11 +44,11 @@ public final class Replication {
   private final SnapshotSender snapshots;
   private final WitnessLimit witnessLimit;
 
-  /** What was just sent to a follower, and may go to the next one too. */
+  /** The slices that were just sent, cached for other followers at the same index. */
   private final List<EntrySlice> runs = new ArrayList<>();
 
   /**
-   * @param nextIndex where to look first: after the log's present end
+   * @param nextIndex the first index to probe, which is just after the leader's last entry
    */
   public Replication(
       NodeContext node,
@@ -71,15 +70,15 @@ public final class Replication {
     this.witnessLimit = new WitnessLimit(node, stalls, this);
     this.electedNanos = node.monotonicNanos();
     this.neverNanos = electedNanos - 2 * node.settings().electionTimeoutNanos();
-    follow(nextIndex);
+    updateFollowers(nextIndex);
   }
 
-  /** Another configuration is in force: newcomers get the log, and those that have left do not. */
+  /** Starts replicating to added members, and stops replicating to removed ones. */
   public void membersChanged() {
-    follow(node.state().log().lastIndex() + 1);
+    updateFollowers(node.state().log().lastIndex() + 1);
   }
 
-  private void follow(long nextIndex) {
+  private void updateFollowers(long nextIndex) {
     Configuration members = node.state().configuration();
     followers.removeIf(progress -> !members.has(progress.follower, progress.incarnation));
     for (Member member : members.members()) {
@@ -92,11 +91,10 @@ public final class Replication {
     }
   }
 
-  // --- what is known
+  // --- progress of the members
 
   /**
-   * Of each voter, up to where its disk holds the leader's log; the leader's own disk counts like
-   * any other.
+   * Returns the last index of the leader's log that the voter has on disk. The leader's own disk counts like any other.
    */
   public long durableMatch(NodeId voter) {
     if (voter.equals(node.self())) {
@@ -110,8 +108,7 @@ public final class Replication {
   }
 
   /**
-   * Up to where the newest snapshot of a voter goes, or its own store; beyond everything if that is
-   * not known, or the voter does not answer.
+   * Returns the index of the voter's newest snapshot or of its store. Returns {@code Long.MAX_VALUE} if that is unknown or the voter is silent.
    */
   long snapshotIndex(NodeId voter) {
     if (voter.equals(node.self())) {
@@ -124,13 +121,13 @@ public final class Replication {
         : progress.snapshotIndex();
   }
 
-  /** The newest version that a member's state machine knows; 0 if that is not known. */
+  /** Returns the newest state machine version that the member supports, or 0 if it is unknown. */
   public int version(NodeId member) {
     Progress progress = progress(member);
     return member.equals(node.self()) ? node.version() : progress == null ? 0 : progress.version();
   }
 
-  /** Send time of the latest message that a majority, this leader included, has acknowledged. */
+  /** Returns the send time of the latest message that a majority, including this leader, has acknowledged. */
   public long quorumSentNanos(long nowNanos) {
     return node.state().configuration().reachedByMajority(voter -> ackedNanos(voter, nowNanos));
   }
@@ -143,9 +140,7 @@ public final class Replication {
   }
 
   /**
-   * Until when this member certainly led: the send time of the latest message that a majority has
-   * answered, among the voters that count for a commit. No newer leader had committed anything
-   * before that.
+   * Returns a time before which no newer leader can have committed anything. It is the send time of the latest message that a majority has acknowledged, counting only the voters that also count for a commit.
    */
   public long ledUntilNanos() {
     long now = node.monotonicNanos();
@@ -175,7 +170,7 @@ public final class Replication {
     return null;
   }
 
-  /** An answer to what this node sent as the leader of an earlier term says nothing of this one. */
+  /** Runs the handler with the sender's progress. Ignores replies to messages from before this election. */
   private void withSender(NodeId from, long sentNanos, Consumer<Progress> handler) {
     Progress progress = progress(from);
     if (progress != null && sentNanos - electedNanos >= 0) {
@@ -189,8 +184,7 @@ public final class Replication {
   // --- sending
 
   /**
-   * A follower that lacks the present configuration may not know this leader; nor may any, once the
-   * leader has left.
+   * Introduces this leader to a follower that may not recognize it, because the follower lacks the current configuration or the leader is no longer a voter in it.
    */
   void introduceTo(Progress progress) {
     NodeState state = node.state();
@@ -200,7 +194,7 @@ public final class Replication {
     }
   }
 
-  /** Those that are equally far get the same run of entries, which is laid out once. */
+  /** Sends new entries to all followers. Followers at the same index share a slice, which is serialized once. */
   public void sendEntries() {
     for (Progress progress : followers) {
       sendRuns(progress);
@@ -217,7 +211,7 @@ public final class Replication {
     }
   }
 
-  /** Up to where this follower may have the log now. */
+  /** Returns the last index that may be sent to this follower now. */
   long mayHave(Progress progress) {
     return progress.isWitness() ? witnessLimit.lastIndex() : node.state().log().lastIndex();
   }
@@ -229,7 +223,7 @@ public final class Replication {
 
   private void sendRuns(Progress progress) {
     if (peers.doubts(progress.follower)) {
-      return; // whatever it answers is not counted
+      return; // its replies would not be counted
     }
     long mayHave = mayHave(progress);
     while (progress.maySend(node.settings().maxInflightAppends())) {
@@ -289,20 +283,19 @@ public final class Replication {
     return placements.of(to, node.bootIdOf(to), progress.matchIndex(), slice);
   }
 
-  // --- what is no longer in memory
+  // --- entries that are no longer in memory
 
-  /** From the journal if it has the log from there on, else by a snapshot. */
+  /** Sends the entries from disk if they are still there, and a snapshot otherwise. */
   private void sendFromDisk(Progress progress, long previous) {
     long from = journal.firstToRead(progress, previous);
     if (!journal.mayHaveLogFrom(progress, from)) {
       snapshots.startSnapshot(progress);
     } else if (previous < mayHave(progress)) {
-      // For a witness that may have no more yet, each read would only lead to the next one.
+      // The condition prevents endless reads for a witness that may not get more entries yet.
       journal.read(progress, from);
     }
   }
 
-  /** {@link JournalSender#onLogRead}. */
   public void onLogRead(LogRead read) {
     journal.onLogRead(read);
   }
@@ -323,12 +316,12 @@ public final class Replication {
     heartbeats.announceCommit();
   }
 
-  /** {@link HeartbeatSender#askWhetherLeading}. */
+  /** See {@link HeartbeatSender#askWhetherLeading}. */
   public long askWhetherLeading() {
     return heartbeats.askWhetherLeading();
   }
 
-  // --- answers
+  // --- replies
 
   public void onHeartbeatReply(NodeId from, HeartbeatReply reply) {
     withSender(
@@ -375,7 +368,7 @@ public final class Replication {
                           + " take no part any more; its own log says what helps");
             }
             peers.staleDisk().remind(progress.follower);
-            return; // heartbeats go on asking; at once would be at the speed of the network
+            return; // retry after the next heartbeat, to avoid a busy loop
           } else if (progress.isRefused(reply.previousIndex())) {
             long meet =
                 node.state().log().lastIndexWithTermAtMost(reply.conflictTerm(), reply.index());
@@ -386,7 +379,7 @@ public final class Replication {
         });
   }
 
-  /** What was under way to the follower's old process will not arrive. */
+  /** Probes the follower again, because messages in flight to its old process are lost. */
   public void onRestarted(NodeId follower) {
     Progress progress = progress(follower);
     if (progress != null) {
@@ -399,7 +392,7 @@ public final class Replication {
 
   // --- snapshots
 
-  /** {@link SnapshotSender#lookWhoCatchesUp}. */
+  /** See {@link SnapshotSender#lookWhoCatchesUp}. */
   public void lookWhoCatchesUp() {
     snapshots.lookWhoCatchesUp();
   }

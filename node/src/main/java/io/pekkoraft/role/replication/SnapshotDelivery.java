@@ -2,17 +2,17 @@ package io.pekkoraft.role.replication;
 
 import io.pekkoraft.message.PeerMessage.InstallSnapshotReply;
 
-/** A snapshot that a follower is getting, as its leader sees it (Raft 7). */
+/** The leader's view of a snapshot that is being delivered to a follower (Raft 7). */
 public interface SnapshotDelivery {
 
-  /** What the follower has not confirmed yet. */
+  /** Returns the number of bytes that the follower has not acknowledged yet. */
   long leftBytes();
 
   void proceed();
 
-  /** The follower has stored a part, and more is missing. */
+  /** Called when the follower has stored a part, and the snapshot is still incomplete. */
   void answered(InstallSnapshotReply reply);
 
-  /** Called with each heartbeat: what may be lost is said again. */
+  /** Resends messages that may have been lost. Called at each heartbeat. */
   void repeatLost();
 }

@@ -9,9 +9,7 @@ import io.pekkoraft.state.RaftLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leader's side of InstallSnapshot (Raft 7): chooses how a follower gets a snapshot. Usually it
- * is {@linkplain FetchOrder told to fetch one}; a witness, or a member of an older version, is
- * {@linkplain SnapshotTransfer sent one}.
+ * Chooses how a follower gets a snapshot (Raft 7). Most followers are {@linkplain FetchOrder told to fetch one}. The leader {@linkplain SnapshotTransfer sends one} to a witness, and to a member that runs an older release.
  */
 final class SnapshotSender {
   private final NodeContext node;
@@ -27,7 +25,7 @@ final class SnapshotSender {
     this.replication = replication;
   }
 
-  /** The follower needs entries that the log no longer has. */
+  /** Starts a delivery to a follower that needs compacted entries. */
   void startSnapshot(Progress progress) {
     SnapshotDescriptor newest = node.state().snapshot();
     SnapshotDescriptor had = compaction.retention().of(progress.follower);
@@ -36,7 +34,7 @@ final class SnapshotSender {
     SnapshotDelivery delivery =
         progress.isWitness() && newest != null
             ? send(progress, newest.withoutState())
-            : fetches(progress)
+            : canFetch(progress)
                 ? new FetchOrder(node, compaction.retention(), replication, progress.follower)
                 : send(progress, begun == null ? compaction.withState() : begun);
     if (delivery != null) {
@@ -45,8 +43,7 @@ final class SnapshotSender {
     }
   }
 
-  /** Whether it fetches a snapshot by itself. */
-  private boolean fetches(Progress progress) {
+  private boolean canFetch(Progress progress) {
     return node.isUnderstoodBy(progress.follower, Feature.FETCHED_SNAPSHOTS);
   }
 
@@ -57,10 +54,10 @@ final class SnapshotSender {
         : new SnapshotTransfer(node, compaction, clock, progress.follower, snapshot);
   }
 
-  /** The follower has the log, and needs another state: entries go on being sent meanwhile. */
+  /** Starts a delivery to a follower that has the log but needs a new state. Log replication continues. */
   void sendState(Progress progress, long index) {
     SnapshotDelivery delivery =
-        fetches(progress)
+        canFetch(progress)
             ? FetchOrder.ofState(
                 node, compaction.retention(), replication, progress.follower, index)
             : send(progress, compaction.reaching(index));
@@ -71,9 +68,7 @@ final class SnapshotSender {
   }
 
   /**
-   * Looks who needs more of the log than the next snapshot would leave. For one that was sent a
-   * snapshot it stays on disk; for others that answer the next snapshot waits. Their share of the
-   * log is reckoned from the number of entries.
+   * Protects the entries that lagging followers need from compaction. For a follower that was sent a snapshot, the entries stay on disk. For any other responsive follower, the next snapshot is postponed. The lag in bytes is estimated from the number of entries.
    */
   void lookWhoCatchesUp() {
     RaftLog log = node.state().log();

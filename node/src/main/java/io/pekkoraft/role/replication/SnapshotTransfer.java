@@ -14,17 +14,16 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot on its way to one follower that does not {@linkplain FetchOrder fetch} it, in parts
- * that are sent in order and ahead of their answers.
+ * Sends a snapshot to a follower that does not {@linkplain FetchOrder fetch} it. The parts are sent in order, and pipelined.
  */
 final class SnapshotTransfer implements SnapshotDelivery {
   private static final long NOTHING = -1;
   private static final Bytes NO_BYTES = new Bytes(new byte[0]);
 
   /**
-   * A part that is not answered is sent again after an election timeout, then after two, then four.
+   * An unacknowledged part is resent after one election timeout, then after two, and then after four.
    */
-  private static final int MOST_DOUBLINGS = 2;
+  private static final int MAX_DOUBLINGS = 2;
 
   private record Part(long sentNanos, long end) {}
 
@@ -33,14 +32,14 @@ final class SnapshotTransfer implements SnapshotDelivery {
   private final LeaderClock clock;
   private final NodeId follower;
   private final PartWindow window;
-  private final Deque<Part> underWay = new ArrayDeque<>();
+  private final Deque<Part> inFlight = new ArrayDeque<>();
   private SnapshotDescriptor snapshot;
   private long readingFrom = NOTHING;
   private long next;
   private long answered;
   private long lastSentNanos;
-  private long movedNanos;
-  private int repetitions;
+  private long progressedNanos;
+  private int retries;
 
   SnapshotTransfer(
       NodeContext node,
@@ -54,8 +53,8 @@ final class SnapshotTransfer implements SnapshotDelivery {
     this.follower = follower;
     this.snapshot = snapshot;
     this.window = new PartWindow(node);
-    this.movedNanos = node.monotonicNanos();
-    this.lastSentNanos = movedNanos - 1;
+    this.progressedNanos = node.monotonicNanos();
+    this.lastSentNanos = progressedNanos - 1;
     compaction.retention().needs(follower, snapshot);
   }
 
@@ -64,11 +63,11 @@ final class SnapshotTransfer implements SnapshotDelivery {
     return snapshot.length() - answered;
   }
 
-  /** Has the next part read, if it may be sent: one at a time, so that they leave in order. */
+  /** Reads the next part if the window has room. Only one read is pending, so parts are sent in order. */
   @Override
   public void proceed() {
-    boolean fits = underWay.isEmpty() || window.fits(next - answered);
-    boolean more = next < snapshot.length() || underWay.isEmpty();
+    boolean fits = inFlight.isEmpty() || window.fits(next - answered);
+    boolean more = next < snapshot.length() || inFlight.isEmpty();
     if (readingFrom == NOTHING && more && fits) {
       readingFrom = next;
       if (snapshot.hasState()) {
@@ -84,14 +83,14 @@ final class SnapshotTransfer implements SnapshotDelivery {
       return;
     }
     readingFrom = NOTHING;
-    movedNanos = node.monotonicNanos();
+    progressedNanos = node.monotonicNanos();
     if (read.bytes().length() == 0 && snapshot.length() > 0) {
       replace();
       return;
     }
     lastSentNanos = clock.stampAfter(lastSentNanos);
     next = read.offset() + read.bytes().length();
-    underWay.addLast(new Part(lastSentNanos, next));
+    inFlight.addLast(new Part(lastSentNanos, next));
     node.send(
         follower,
         new InstallSnapshot(
@@ -105,11 +104,11 @@ final class SnapshotTransfer implements SnapshotDelivery {
   }
 
   /**
-   * The file cannot be read: the newest takes its place. If it is that, it is tried again later.
+   * Switches to the newest snapshot, because the current file cannot be read. If it already is the newest, the read is retried later.
    */
   private void replace() {
     SnapshotDescriptor newest = compaction.withState();
-    goOnFrom(0);
+    resumeAt(0);
     if (newest != null && !newest.equals(snapshot)) {
       snapshot = newest;
       compaction.retention().needs(follower, newest);
@@ -117,8 +116,8 @@ final class SnapshotTransfer implements SnapshotDelivery {
     }
   }
 
-  private void goOnFrom(long offset) {
-    underWay.clear();
+  private void resumeAt(long offset) {
+    inFlight.clear();
     readingFrom = NOTHING;
     next = offset;
     answered = offset;
@@ -131,44 +130,43 @@ final class SnapshotTransfer implements SnapshotDelivery {
     }
     Part part = take(reply.sentNanos());
     if (part != null && reply.nextOffset() < part.end()) {
-      goOnFrom(reply.nextOffset()); // one before it was lost, or all that was there
+      resumeAt(reply.nextOffset()); // an earlier part or the partial file was lost
     } else if (reply.nextOffset() > answered) {
       answered = reply.nextOffset();
       next = Math.max(next, answered);
     } else {
       return;
     }
-    movedNanos = node.monotonicNanos();
-    repetitions = 0;
+    progressedNanos = node.monotonicNanos();
+    retries = 0;
     if (part != null) {
-      window.answered(movedNanos - part.sentNanos(), part.sentNanos());
+      window.answered(progressedNanos - part.sentNanos(), part.sentNanos());
     }
     proceed();
   }
 
-  /** The part that was sent then, and no longer those before it; null if it is not waited for. */
+  /** Removes and returns the part with this timestamp, or null if it is not in flight. Drops all earlier parts. */
   private @Nullable Part take(long sentNanos) {
-    while (!underWay.isEmpty() && underWay.getFirst().sentNanos() - sentNanos < 0) {
-      underWay.removeFirst();
+    while (!inFlight.isEmpty() && inFlight.getFirst().sentNanos() - sentNanos < 0) {
+      inFlight.removeFirst();
     }
-    return underWay.isEmpty() || underWay.getFirst().sentNanos() != sentNanos
+    return inFlight.isEmpty() || inFlight.getFirst().sentNanos() != sentNanos
         ? null
-        : underWay.removeFirst();
+        : inFlight.removeFirst();
   }
 
   /**
-   * If what is sent again is not answered either, it takes longer the next time: it would make a
-   * slow link slower.
+   * Resends with exponential backoff, because frequent retries would make a slow link slower.
    */
   @Override
   public void repeatLost() {
     long patienceNanos =
-        node.settings().electionTimeoutNanos() << Math.min(repetitions, MOST_DOUBLINGS);
-    if (readingFrom == NOTHING && node.monotonicNanos() - movedNanos >= patienceNanos) {
-      movedNanos = node.monotonicNanos();
-      repetitions++;
+        node.settings().electionTimeoutNanos() << Math.min(retries, MAX_DOUBLINGS);
+    if (readingFrom == NOTHING && node.monotonicNanos() - progressedNanos >= patienceNanos) {
+      progressedNanos = node.monotonicNanos();
+      retries++;
       window.lost();
-      goOnFrom(answered);
+      resumeAt(answered);
       proceed();
     }
   }

@@ -6,15 +6,14 @@ import io.pekkoraft.role.apply.Applying;
 import io.pekkoraft.role.context.NodeContext;
 
 /**
- * Follows one command at a time on its way through this leader, and tells how long that took. So it
- * costs the same however many there are.
+ * Measures the time that a command spends in each stage on the leader. It samples one command at a time, so the cost does not grow with the load.
  */
 public final class TimedCommand {
   private final NodeContext node;
   private final Applying applying;
   private final Replication replication;
 
-  /** Of the command's entry; 0 if none is followed. */
+  /** The index of the sampled command, or 0 if there is none. */
   private long index;
 
   private long appendedNanos;
@@ -42,7 +41,7 @@ public final class TimedCommand {
     }
   }
 
-  /** Looks how far it is. */
+  /** Records the stages that the command has reached, and reports the times after the last one. */
   public void proceed() {
     if (index == 0) {
       return;
@@ -69,7 +68,7 @@ public final class TimedCommand {
     }
   }
 
-  /** Whether at most the own disk is missing for a majority. */
+  /** Returns whether enough followers have the entry to form a majority with the leader. */
   private boolean isReplicated() {
     return node.state()
         .configuration()

@@ -6,7 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;
 
-/** Tells the traces of commands how far these are on their way through this leader. */
+/** Reports to a command's trace when the leader has appended, stored and committed the command. */
 public final class TracedCommands {
 
   private record Traced(long index, RequestTrace trace) {}
@@ -24,7 +24,7 @@ public final class TracedCommands {
     }
   }
 
-  /** To be called before the state machine is given what is committed, which ends the traces. */
+  /** Must be called before the committed entries are applied, because applying ends their traces. */
   public void proceed(long durableIndex, long commitIndex) {
     reached(notDurable, durableIndex, RequestTrace::durable);
     reached(notCommitted, commitIndex, RequestTrace::committed);

@@ -4,9 +4,7 @@ import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.snapshot.StallDetector;
 
 /**
- * How much of the log a leader may send to a witness. A witness votes for nobody whose log is
- * shorter than its own, so it gets only what is on the disk of every full voter that keeps up, this
- * leader included, and never what is on the disk of none.
+ * Limits the entries that a leader sends to a witness. A witness writes the least, so it would usually be ahead of the others, and after a crash it would refuse to vote for any of them. It therefore gets an entry only once all full voters that keep up have it on disk, including the leader. At least one full voter must have the entry in any case.
  */
 final class WitnessLimit {
   private final NodeContext node;
@@ -19,7 +17,7 @@ final class WitnessLimit {
     this.replication = replication;
   }
 
-  /** The last entry that a witness may have now. */
+  /** Returns the last index that may be sent to a witness now. */
   long lastIndex() {
     long last = node.state().log().lastIndex();
     long now = node.monotonicNanos();

@@ -1,6 +1,5 @@
 /**
- * What a leader appends and sends to each follower (Raft 5.3). Start at {@link
- * io.pekkoraft.role.replication.Replication}.
+ * The leader's side of appending and replicating entries (Raft 5.3). Start at {@link io.pekkoraft.role.replication.Replication}.
  */
 @InternalApi
 @NullMarked

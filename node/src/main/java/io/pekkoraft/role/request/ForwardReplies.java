@@ -12,10 +12,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Collects the outcomes of forwarded requests, and sends them back in batches. The state machine
- * adds them one by one. They are sent when a batch is full, or when the member has handled its next
- * message; at the latest that is the report of the state machine that it has applied the entries.
- * Thread-safe.
+ * Collects the outcomes of forwarded requests, and sends them back in batches. A batch is sent when it is full, or after the member has handled its next message. There always is such a message, because the state machine reports the entries that it has applied. Thread-safe.
  */
 public final class ForwardReplies {
   private final NodePorts ports;
@@ -24,13 +21,13 @@ public final class ForwardReplies {
   private long waitingBytes;
   private boolean stopped;
 
-  private record Waiting(Way way, Answered answered) {}
+  private record Waiting(Route route, Answered answered) {}
 
-  /** Outcomes that may share a message. */
-  private record Way(Header back, long term) {}
+  /** Outcomes with the same route can share a message. */
+  private record Route(Header back, long term) {}
 
   /**
-   * @param maxBytes in one message, unless a single outcome has more
+   * @param maxBytes the maximum size of a message, unless a single outcome is larger
    */
   public ForwardReplies(NodePorts ports, int maxBytes) {
     this.ports = ports;
@@ -40,7 +37,7 @@ public final class ForwardReplies {
   void add(Header back, long term, Answered answered) {
     boolean enough;
     synchronized (this) {
-      waiting.add(new Waiting(new Way(back, term), answered));
+      waiting.add(new Waiting(new Route(back, term), answered));
       waitingBytes += answered.carriedBytes();
       enough = stopped || waiting.size() >= Bundles.MOST || waitingBytes >= maxBytes;
     }
@@ -49,7 +46,7 @@ public final class ForwardReplies {
     }
   }
 
-  /** The node handles no more messages, and the state machine may still answer. */
+  /** Stops batching, because the member has stopped but its state machine may still produce outcomes. */
   public void stopWaiting() {
     synchronized (this) {
       stopped = true;
@@ -62,18 +59,18 @@ public final class ForwardReplies {
     if (leaving.isEmpty()) {
       return;
     }
-    Map<Way, List<Answered>> ways = new LinkedHashMap<>();
+    Map<Route, List<Answered>> byRoute = new LinkedHashMap<>();
     for (Waiting one : leaving) {
-      ways.computeIfAbsent(one.way(), first -> new ArrayList<>()).add(one.answered());
+      byRoute.computeIfAbsent(one.route(), first -> new ArrayList<>()).add(one.answered());
     }
-    ways.forEach(
-        (way, all) ->
+    byRoute.forEach(
+        (route, all) ->
             Bundles.send(
                 all,
                 Answered::carriedBytes,
                 maxBytes,
                 some ->
-                    ports.transmit(new Envelope(way.back(), new ForwardReply(way.term(), some)))));
+                    ports.transmit(new Envelope(route.back(), new ForwardReply(route.term(), some)))));
   }
 
   private synchronized List<Waiting> take() {

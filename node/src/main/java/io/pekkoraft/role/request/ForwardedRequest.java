@@ -16,9 +16,7 @@ import io.pekkoraft.message.RequestTrace;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A request that another member has forwarded; that member keeps its deadline. It is appended in
- * the term in which it was forwarded, or never, so that the other member can see in its log what
- * became of it ({@link Forwards}).
+ * A request that a peer has forwarded to this leader. The peer enforces the deadline. The request is appended only in the term in which it was forwarded, so that the peer can determine the outcome from its own log (see {@link Forwards}).
  */
 abstract class ForwardedRequest implements ClientRequest {
   private final ForwardReplies answers;
@@ -45,10 +43,10 @@ abstract class ForwardedRequest implements ClientRequest {
   }
 
   /**
-   * Gives a request from the wire its type.
+   * Creates a command request or a membership request from the received message.
    *
-   * @param term the only one in which it may be appended
-   * @param maxResultBytes a message may carry so much
+   * @param term the only term in which the request may be appended
+   * @param maxResultBytes the size of the largest result that fits into a reply
    */
   static ForwardedRequest of(
       ForwardReplies answers,
@@ -100,12 +98,12 @@ abstract class ForwardedRequest implements ClientRequest {
     return back.to();
   }
 
-  /** The boot id of the member that forwarded it. */
+  /** Returns the boot id of the forwarding member. */
   long bootId() {
     return back.toLife();
   }
 
-  /** Unique for that boot id. */
+  /** Returns an id that is unique within one run of the forwarding member. */
   long requestId() {
     return forwarded.requestId();
   }
@@ -148,7 +146,7 @@ abstract class ForwardedRequest implements ClientRequest {
     }
   }
 
-  /** The other member's own state machine has a result that is too large to be sent. */
+  /** Replaces a result that is too large to send. The peer then gets it from its own state machine. */
   private Outcome sendable(Outcome outcome) {
     return outcome instanceof Outcome.Committed done && done.result().length > maxResultBytes
         ? new Outcome.Indeterminate(

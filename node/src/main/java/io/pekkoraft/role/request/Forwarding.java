@@ -35,7 +35,7 @@ public final class Forwarding {
 
   // --- at the follower
 
-  /** The leader decides; each request keeps its deadline here. */
+  /** Sends the requests to the leader. Their deadlines are still enforced on this member. */
   public void forward(List<ClientRequest> requests, NodeId leader) {
     List<Forwarded> forwarded = new ArrayList<>(requests.size());
     for (ClientRequest request : requests) {
@@ -56,7 +56,7 @@ public final class Forwarding {
     send(leader, forwarded);
   }
 
-  /** Sends again what the leader has not mentioned for too long. */
+  /** Resends the requests that the leader has not acknowledged in time. */
   public void repeatLost(NodeId leader) {
     send(leader, forwards.seemingLost(node.state().term(), node.monotonicNanos()));
   }
@@ -89,10 +89,9 @@ public final class Forwarding {
   }
 
   /**
-   * A witness has neither commands nor results, so it could not tell what became of a command when
-   * the leader is lost. It can tell that of a membership change.
+   * Refuses all requests except membership changes. A witness stores neither commands nor results, so it could not determine a command's outcome after the loss of the leader.
    *
-   * @return the requests that it takes
+   * @return the membership changes
    */
   public static List<ClientRequest> refuseAsWitness(
       List<ClientRequest> requests, @Nullable NodeId leader) {
@@ -112,7 +111,7 @@ public final class Forwarding {
 
   // --- at the leader
 
-  /** The requests that a member has forwarded, without those that have arrived before. */
+  /** Returns the requests in a forwarded batch, without duplicates of earlier ones. */
   public List<ClientRequest> requestsOf(NodeId sender, ForwardProposal forward) {
     Header back = node.headerTo(sender, node.bootIdOf(sender));
     List<ClientRequest> requests = new ArrayList<>(forward.requests().size());

@@ -24,37 +24,31 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests of this node's clients that it has forwarded, until it is known what became of them.
- * Mostly the leader answers. If it cannot any more, the log does:
+ * Tracks the requests that this member has forwarded, until their outcomes are known. Usually the leader replies. If the leader is lost, the outcome is derived from the log:
  *
  * <ul>
- *   <li>A leader appends a forwarded request in the term that it was forwarded in, or never. So
- *       once an entry of a newer term is committed, it is settled which of them are committed.
- *   <li>With the entries of its term the leader says which of them are this node's requests ({@link
- *       Placed}). Such a one is answered by this node's own state machine when it is committed.
- *   <li>All others were not appended, or their entries are lost for good: they may be proposed
- *       again without taking effect twice.
- *   <li>Nobody knows of the entries that came only from a later leader, or in a snapshot. A request
- *       that could be one of those ends as indeterminate.
+ *   <li>A forwarded request can be appended only in the term in which it was forwarded. So its outcome is final once an entry of a newer term is committed.
+ *   <li>The leader marks the entries that hold this member's requests ({@link Placed}). The local state machine answers such a request when its entry is committed.
+ *   <li>Entries that arrive from a later leader, or in a snapshot, have no such marks. A request that could be among them ends as indeterminate.
+ *   <li>Any other request was not appended, or its entry was discarded. It can be retried without taking effect twice.
  * </ul>
  */
 public final class Forwards {
 
   /**
-   * A request that two may answer: its leader, and this node's own state machine. Only when neither
-   * can say how it ended is it indeterminate.
+   * A request that either the leader or the local state machine can answer. It is indeterminate only if neither knows the outcome.
    */
   private static final class Forward implements ClientRequest {
     final ClientRequest client;
     private final AtomicReference<@Nullable String> doubt = new AtomicReference<>();
 
-    /** Its entry; 0 if the leader has not told. */
+    /** The index of the request's entry, or 0 if the leader has not reported it. */
     long index;
 
-    /** In the hands of this node's state machine. */
+    /** Whether the entry was passed to the local state machine. */
     boolean applying;
 
-    /** It may be among entries that this node was not told about. */
+    /** Whether the request may be among entries that arrived without marks. */
     boolean missed;
 
     boolean leaderInDoubt;
@@ -68,7 +62,7 @@ public final class Forwards {
       this.patienceNanos = patienceNanos;
     }
 
-    /** Whether the leader may never have got it: each time it is given twice the time. */
+    /** Returns whether the request should be resent. The timeout doubles with each retry. */
     boolean seemsLost(long nowNanos) {
       if (index != 0 || leaderInDoubt || isDone() || nowNanos - sentNanos < patienceNanos) {
         return false;
@@ -98,7 +92,7 @@ public final class Forwards {
       return client.isDone();
     }
 
-    /** Called by this node's state machine. */
+    /** Called by the local state machine. */
     @Override
     public void complete(Outcome outcome) {
       if (outcome instanceof Outcome.Indeterminate unknown) {
@@ -131,43 +125,43 @@ public final class Forwards {
     }
   }
 
-  /** What was forwarded to the leader of one term. */
+  /** The requests that were forwarded in one term. */
   private static final class InTerm {
     final long term;
     final Map<Long, Forward> waiting = new LinkedHashMap<>();
     final Map<Long, Forward> placed = new HashMap<>();
 
-    /** Of entries of this term above this index, nobody said whose they are. */
+    /** The last index received from this term's leader. Later entries of the term have no marks. */
     long toldThrough = Long.MAX_VALUE;
 
-    final Set<Bytes> commandsNotToldOf = new HashSet<>();
+    final Set<Bytes> unmarkedCommands = new HashSet<>();
 
     InTerm(long term) {
       this.term = term;
     }
 
     boolean mayHold(ClientRequest request) {
-      return !commandsNotToldOf.isEmpty()
-          && commandsNotToldOf.contains(new Bytes(request.command()));
+      return !unmarkedCommands.isEmpty()
+          && unmarkedCommands.contains(new Bytes(request.command()));
     }
   }
 
-  /** Oldest first; those before the newest committed entry's term are settled and gone. */
+  /** Oldest first. A term is removed once an entry of a later term is committed. */
   private final Deque<InTerm> terms = new ArrayDeque<>();
 
   private List<ClientRequest> notDone = new ArrayList<>();
   private long nextRequestId = 1;
   private boolean distrustsOwnResults;
 
-  /** While this node's results differ from a leader's, only the leader answers its clients. */
-  public void distrustOwnResults(boolean so) {
-    distrustsOwnResults = so;
+  /** While this member's results differ from the leader's, clients get only the leader's results. */
+  public void distrustOwnResults(boolean distrust) {
+    distrustsOwnResults = distrust;
   }
 
   /**
-   * Remembers a request that is being forwarded to the leader of this term, and numbers it.
+   * Registers a request that is being forwarded to the leader of this term, and assigns its id.
    *
-   * @param patienceNanos how long the leader may take to say that it has it
+   * @param patienceNanos how long to wait for the leader's acknowledgement before the first retry
    */
   public Forwarded add(ClientRequest request, long term, long nowNanos, long patienceNanos) {
     InTerm newest = terms.peekLast();
@@ -186,8 +180,7 @@ public final class Forwards {
   }
 
   /**
-   * Requests that the leader of this term says nothing of, as when a connection broke on their way.
-   * To be sent again as they were: it appends none twice ({@link ForwardedOnce}).
+   * Returns the requests that this term's leader has not acknowledged in time, for example because a connection broke. Resending them unchanged is safe, because the leader drops duplicates ({@link ForwardedOnce}).
    */
   public List<Forwarded> seemingLost(long term, long nowNanos) {
     InTerm newest = terms.peekLast();
@@ -204,7 +197,7 @@ public final class Forwards {
     return lost;
   }
 
-  /** What a request waits for that is neither answered nor given to the state machine. */
+  /** Describes why the request is pending, or returns an empty string if it is not waiting here. */
   public String awaited(ClientRequest request) {
     for (InTerm forwarded : terms) {
       for (Forward forward : forwarded.waiting.values()) {
@@ -218,12 +211,12 @@ public final class Forwards {
     return "";
   }
 
-  // --- what the leader says
+  // --- messages from the leader
 
   /**
-   * The leader's answer. One that leaves the outcome open is kept back as long as the log may tell.
+   * Handles the leader's reply. An indeterminate outcome is withheld while the log may still reveal the real one.
    *
-   * @return the request if it was refused for lack of a leader, and so is certainly not done
+   * @return the request if it was refused for lack of a leader, and so can be retried; otherwise null
    */
   public @Nullable ClientRequest answered(Answered answered) {
     Outcome outcome = answered.outcome();
@@ -245,10 +238,9 @@ public final class Forwards {
   }
 
   /**
-   * Entries of the present leader are in the log.
+   * Records which entries of an accepted append hold this member's requests.
    *
-   * @param addressed false if the leader did not know this member's boot id: then it could not say
-   *     which entries are this one's
+   * @param addressed false if the leader did not know this member's boot id, and so could not mark the entries
    */
   public void told(AppendEntries append, boolean addressed) {
     InTerm newest = terms.peekLast();
@@ -267,12 +259,12 @@ public final class Forwards {
     }
   }
 
-  // --- what the log says
+  // --- outcomes from the log
 
   /**
-   * The term is over for this node.
+   * Called when this member moves to a newer term.
    *
-   * @param toldThrough up to where its log matched that of the term's leader
+   * @param toldThrough the last index at which its log matched that of the old leader
    */
   public void termOver(long toldThrough) {
     InTerm newest = terms.peekLast();
@@ -282,12 +274,13 @@ public final class Forwards {
   }
 
   /**
-   * The next entry is committed.
+   * Called for each committed entry, in order.
    *
-   * @return the request that it is, to be answered with its result; or null
+   * @return the request to complete with the entry's result, or null
    */
   @Nullable ClientRequest committed(LogEntry entry) {
-    if (terms.isEmpty() || entry.isUnloaded()) { // that was seen before, or is of an earlier run
+    // An unloaded entry was seen before, or dates from an earlier run.
+    if (terms.isEmpty() || entry.isUnloaded()) {
       return null;
     }
     settleBefore(entry.term());
@@ -305,19 +298,19 @@ public final class Forwards {
       return placed;
     }
     if (entry.index() > forwarded.toldThrough && entry.kind() != LogEntry.Kind.NO_OP) {
-      forwarded.commandsNotToldOf.add(new Bytes(asked(entry)));
+      forwarded.unmarkedCommands.add(new Bytes(commandOf(entry)));
     }
     return null;
   }
 
-  /** The command of the request that led to the entry. */
-  private static byte[] asked(LogEntry entry) {
+  /** Returns the command as the client submitted it. */
+  private static byte[] commandOf(LogEntry entry) {
     return entry.kind() == LogEntry.Kind.SESSION
         ? SessionEntry.requestOf(entry.payload())
         : entry.payload();
   }
 
-  /** A snapshot took the place of the log: what is in it is not seen one by one. */
+  /** Called when a snapshot has replaced the log, so that its entries cannot be inspected. */
   public void installed(LogPosition last) {
     for (InTerm forwarded : terms) {
       forwarded.placed.values().removeIf(forward -> forward.index <= last.index());
@@ -326,7 +319,7 @@ public final class Forwards {
     settleBefore(last.term());
   }
 
-  /** There are entries that could be any request whose place is not known. */
+  /** Marks each request without a known index as possibly appended. */
   private static void missUnplaced(InTerm forwarded) {
     for (Forward forward : forwarded.waiting.values()) {
       if (!forwarded.placed.containsKey(forward.index)) {
@@ -335,7 +328,7 @@ public final class Forwards {
     }
   }
 
-  /** No entry of an earlier term can be committed any more. */
+  /** Decides the requests of all earlier terms, of which no further entry can be committed. */
   private void settleBefore(long term) {
     InTerm oldest = terms.peekFirst();
     while (oldest != null && oldest.term < term) {
@@ -359,7 +352,7 @@ public final class Forwards {
     }
   }
 
-  /** Requests that certainly took no effect, and never will unless they are proposed again. */
+  /** Removes and returns the requests that certainly had no effect, and can be retried. */
   public List<ClientRequest> takeNotDone() {
     if (notDone.isEmpty()) {
       return List.of();
@@ -369,7 +362,7 @@ public final class Forwards {
     return taken;
   }
 
-  // --- the end
+  // --- cleanup
 
   public void forgetDone() {
     for (InTerm forwarded : terms) {
@@ -378,7 +371,7 @@ public final class Forwards {
     }
   }
 
-  /** Whether no request waits for a leader's answer, or for its entry. */
+  /** Returns true if no forwarded request is pending. */
   public boolean isEmpty() {
     return terms.stream().allMatch(forwarded -> forwarded.waiting.isEmpty());
   }

@@ -35,10 +35,10 @@ public final class HeldRequests {
     open = true;
   }
 
-  /** This node leads, and gives it away. */
-  public void begin(Consumer<TransferOutcome> asker) {
+  /** Starts holding on the outgoing leader, with a callback for the outcome of the transfer. */
+  public void begin(Consumer<TransferOutcome> callback) {
     open = true;
-    replyTo = asker;
+    replyTo = callback;
   }
 
   public void hold(List<? extends ClientRequest> requests) {
@@ -57,14 +57,14 @@ public final class HeldRequests {
     }
   }
 
-  /** What a request waits for that is held here. */
+  /** Describes why the request is pending, or returns an empty string if it is not held here. */
   public String awaited(ClientRequest request) {
     return held.stream().map(RaftRequest::original).anyMatch(request::equals)
         ? "the next leader"
         : "";
   }
 
-  /** Forgets requests whose deadline has answered them. */
+  /** Drops the requests that have timed out. */
   public void forgetDone() {
     if (!held.isEmpty()) {
       held.removeIf(ClientRequest::isDone);
@@ -72,30 +72,30 @@ public final class HeldRequests {
     }
   }
 
-  /** It is over, well: this node leads, or the one that does was heard. */
+  /** Ends the transfer because a new leader is known, and returns the held requests. */
   public List<ClientRequest> succeeded(NodeId leader, long term) {
     return end(new TransferOutcome.Transferred(leader, term));
   }
 
-  /** It is over, and this node leads on. */
+  /** Ends the transfer with this member as the leader, and returns the held requests. */
   public List<ClientRequest> aborted(String reason) {
     return end(new TransferOutcome.Aborted(reason));
   }
 
-  /** It is over, and nobody is known to lead. */
+  /** Ends the transfer without a known leader, and refuses the held requests. */
   public void failed(String reason, Outcome refusal) {
     end(new TransferOutcome.Aborted(reason)).forEach(request -> request.complete(refusal));
   }
 
   private List<ClientRequest> end(TransferOutcome outcome) {
     List<ClientRequest> waiting = held;
-    Consumer<TransferOutcome> asker = replyTo;
+    Consumer<TransferOutcome> callback = replyTo;
     held = new ArrayList<>();
     heldBytes = 0;
     open = false;
     replyTo = null;
-    if (asker != null) {
-      asker.accept(outcome);
+    if (callback != null) {
+      callback.accept(outcome);
     }
     return waiting;
   }

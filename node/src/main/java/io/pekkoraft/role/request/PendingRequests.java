@@ -22,12 +22,12 @@ public final class PendingRequests {
   private final Placements placements = new Placements();
   private final Forwards forwards = new Forwards();
 
-  /** Those of this node's clients that it has forwarded. */
+  /** Returns the local requests that this member has forwarded. */
   public Forwards forwards() {
     return forwards;
   }
 
-  /** Which entries of this node's leadership are requests that others have forwarded. */
+  /** Returns the log positions of the requests that peers have forwarded to this leader. */
   public Placements placements() {
     return placements;
   }
@@ -39,7 +39,7 @@ public final class PendingRequests {
     }
   }
 
-  /** Where a request stands in the log that waits to be committed; 0 if it is none of those. */
+  /** Returns the index of a pending appended request, or 0 for any other request. */
   public long indexOf(ClientRequest request) {
     for (Appended pending : appended) {
       if (RaftRequest.original(pending.request()) == request) {
@@ -49,7 +49,7 @@ public final class PendingRequests {
     return 0;
   }
 
-  /** The requests of committed entries, aligned with them; they are no longer pending here. */
+  /** Removes and returns the request of each committed entry, with null for an entry that has none. */
   public List<@Nullable ClientRequest> take(List<LogEntry> entries) {
     List<@Nullable ClientRequest> requests = new ArrayList<>(entries.size());
     for (LogEntry entry : entries) {
@@ -65,14 +65,13 @@ public final class PendingRequests {
     return requests;
   }
 
-  /** This node leads no longer: nobody can say what becomes of what it appended. */
+  /** Completes the appended requests as indeterminate, because the next leader may or may not commit them. */
   public void leadershipLost(String reason) {
     appended.forEach(pending -> pending.request().complete(new Outcome.Indeterminate(reason)));
     appended.clear();
     placements.clear();
   }
 
-  /** The node has failed. */
   public void failAll(Outcome outcome) {
     appended.forEach(pending -> pending.request().complete(outcome));
     appended.clear();

@@ -20,7 +20,7 @@ import java.util.Map;
 public final class Placements {
   private record Placement(long index, long bootId, long requestId) {}
 
-  /** In the order of the log; what the follower has on disk, or gets as a snapshot, is gone. */
+  /** In log order. A placement is removed once the follower has its entry on disk or in a snapshot. */
   private final Map<NodeId, Deque<Placement>> followers = new HashMap<>();
 
   void add(ForwardedRequest request, long index) {
@@ -30,10 +30,10 @@ public final class Placements {
   }
 
   /**
-   * The follower's own requests among the entries that it is sent.
+   * Returns the placements of the follower's own requests within the slice.
    *
    * @param bootId the follower's boot id, to which the entries are addressed
-   * @param settledIndex entries up to here are not sent to it any more
+   * @param settledIndex the last index that will not be sent to the follower again
    */
   public List<Placed> of(NodeId follower, long bootId, long settledIndex, EntrySlice slice) {
     Deque<Placement> placements = followers.get(follower);
@@ -44,7 +44,7 @@ public final class Placements {
       placements.removeFirst();
     }
     List<Placed> placed = new ArrayList<>();
-    // Mostly the newest entries are sent.
+    // Search from the end, because the slice usually has the newest entries.
     for (Iterator<Placement> newest = placements.descendingIterator(); newest.hasNext(); ) {
       Placement placement = newest.next();
       if (placement.index() <= slice.previous().index()) {

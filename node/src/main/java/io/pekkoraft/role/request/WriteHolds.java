@@ -7,8 +7,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Keeps a leader's commands out of its log for a moment, so that several groups can be backed up in
- * the state that they had at one time.
+ * Briefly holds back a leader's commands, so that several groups can be backed up at one consistent point in time.
  */
 public final class WriteHolds {
   private final Set<Long> ids = new HashSet<>();
@@ -22,7 +21,7 @@ public final class WriteHolds {
     ids.add(id);
   }
 
-  /** Keeps the requests and returns true, unless no hold is in force. */
+  /** Queues the requests if a hold is active, and returns whether it did so. */
   public boolean holds(List<ClientRequest> requests) {
     if (!ids.isEmpty()) {
       held.hold(requests);

@@ -4,21 +4,19 @@ import io.pekkoraft.log.KeptLog;
 import io.pekkoraft.role.context.NodeContext;
 
 /**
- * Decides which log stays on disk for members that are away, so that they need not fetch a large
- * state. Every member keeps it, because any of them may lead when the absent one returns.
+ * Decides how much of the log stays on disk for absent members, so that they need not fetch a large snapshot. Every member keeps that log, because any of them may be the leader when the absent member returns.
  *
- * <p>Only the journal knows how much of that log has fitted on the disk. So a leader tries to read
- * it, and falls back to a snapshot.
+ * <p>Only the storage layer knows how much has fitted on the disk. So a leader tries to read the entries, and falls back to a snapshot.
  */
 public final class AbsentMembers {
   private final NodeContext node;
   private final StateSize size;
 
-  /** All members have the committed log up to here. A restarted member begins with 0. */
+  /** The last committed index that all members have. It is 0 after a restart. */
   private long sharedIndex;
 
-  /** The journal could not give this entry. */
-  private long lackedIndex;
+  /** The highest index that could not be read from disk. */
+  private long missingIndex;
 
   AbsentMembers(NodeContext node, StateSize size) {
     this.node = node;
@@ -30,19 +28,19 @@ public final class AbsentMembers {
     sharedIndex = Math.max(sharedIndex, index);
   }
 
-  /** The highest index given to {@link #allHave}, or 0 if the state is small. */
+  /** Returns the highest index passed to {@link #allHave}, or 0 if the state is small. */
   public long sharedIndex() {
     return size.isLarge() ? sharedIndex : 0;
   }
 
-  /** Whether it is worth asking the journal for the log from this entry on. */
+  /** Returns whether the log may still be on disk from this index on. */
   public boolean mayHaveLogFrom(long index) {
-    return size.isLarge() && index > lackedIndex;
+    return size.isLarge() && index > missingIndex;
   }
 
-  /** Notes that the journal could not give this entry. */
+  /** Notes that this entry could not be read from disk. */
   public void lacks(long index) {
-    lackedIndex = Math.max(lackedIndex, index);
+    missingIndex = Math.max(missingIndex, index);
   }
 
   /** The last shared entry stays too, because an append names the term of its predecessor. */

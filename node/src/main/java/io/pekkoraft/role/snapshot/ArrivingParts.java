@@ -9,16 +9,15 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of snapshots that are being stored here. Several are on their way at once, perhaps of
- * two leaders one after the other, and each answer has to name its own.
+ * Tracks the snapshot parts that are being written to disk, so that each reply can identify its part. Several writes can be pending, even with parts from different leaders.
  */
 public final class ArrivingParts {
 
   /**
-   * Which part it was.
+   * Identifies the message that carried a part.
    *
-   * @param term of the leader that sent it
-   * @param sentNanos that leader's clock
+   * @param term the term of the sending leader
+   * @param sentNanos the send time, on that leader's clock
    */
   record Sent(long term, long sentNanos) {}
 
@@ -34,17 +33,17 @@ public final class ArrivingParts {
   }
 
   /**
-   * One that was fetched: its leader is told how far that is.
+   * Stores a part. For a fetched part, the progress report to the leader refers to the leader's latest message.
    *
-   * @param term of the leader that was heard last
-   * @param sentNanos what it said last, by its clock
+   * @param term the term of that message
+   * @param sentNanos its send time, on the leader's clock
    */
   void store(SnapshotDescriptor snapshot, long offset, Bytes bytes, long term, long sentNanos) {
     stored.addLast(new Sent(term, sentNanos));
     ports.storeSnapshotPart(snapshot, offset, bytes);
   }
 
-  /** One was stored: the first of those that wait; null if none does. */
+  /** Removes and returns the oldest pending part, whose write has completed. Returns null if there is none. */
   @Nullable Sent stored() {
     return stored.pollFirst();
   }

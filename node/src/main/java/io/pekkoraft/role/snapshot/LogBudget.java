@@ -10,22 +10,19 @@ import io.pekkoraft.state.RaftLog;
 import java.util.List;
 
 /**
- * How large the log may be. Its room in the heap is {@code retained-log-bytes}, or less if the
- * other groups of the process leave less ({@link NodePorts#logAllowance}). Above a large snapshot
- * it has a room on disk too ({@link UnloadRule}). A snapshot is due when either is full.
+ * Limits the size of the log. The heap budget is {@code retained-log-bytes}, or less if the other groups of the process leave less ({@link NodePorts#logAllowance}). With a large snapshot, the log also has a disk budget for unloaded commands ({@link UnloadRule}). A snapshot is due when either budget is used up.
  */
 public final class LogBudget {
 
   /**
-   * A log in memory that outgrows its room by this factor, because applying or snapshots lag, takes
-   * no more commands: neither a leader's from clients, nor a follower's from its leader.
+   * The hard limit, as a multiple of the budget. A log reaches it when applying or snapshots lag, and then accepts no more commands, whether from clients or from the leader.
    */
   private static final int MAX_ROOMS = UnloadRule.MAX_ROOMS;
 
-  /** So many of them are used before the next snapshot while a follower needs the last one. */
+  /** The multiple of the budget up to which a snapshot is postponed for a lagging follower. */
   private static final int ROOMS_FOR_FOLLOWERS = 3;
 
-  private static final int MOST_ERROR_CHARS = 800;
+  private static final int MAX_ERROR_CHARS = 800;
 
   private final NodeContext node;
   private final NodePorts ports;
@@ -36,10 +33,10 @@ public final class LogBudget {
   private final UnloadRule unloading;
   private final Trickle trickle = new Trickle();
 
-  /** What the state machine threw at its last snapshot; empty if it has not. */
+  /** The state machine's error from the last snapshot attempt, or an empty string. */
   private String unwritable = "";
 
-  /** Entries up to this one hold erased data, and leave the log at its next cut. */
+  /** Entries up to this index hold erased data, so the next compaction must drop them. */
   private long unwantedIndex;
 
   LogBudget(
@@ -53,7 +50,7 @@ public final class LogBudget {
     this.applying = applying;
     this.retention = retention;
     this.stateSize = stateSize;
-    // The size of all rooms together must not overflow.
+    // The hard limit must not overflow.
     this.configuredBytes = Math.min(node.settings().retainedLogBytes(), Long.MAX_VALUE / MAX_ROOMS);
     this.unloading = new UnloadRule(configuredBytes);
   }
@@ -62,44 +59,44 @@ public final class LogBudget {
     return node.state().log();
   }
 
-  /** So much of the log may be in memory while commands are taken. */
+  /** Returns the hard limit on the log's heap usage, above which commands are refused. */
   public long mostBytes() {
     return heapBytes(MAX_ROOMS);
   }
 
-  /** So much of the log stays in memory when it is cut, for followers that are a little behind. */
+  /** Returns how much of the log stays in memory after compaction, for slightly lagging followers. */
   public long bytesAfterCut() {
     return heapBytes(1) / 2;
   }
 
-  /** The size of so many rooms in the heap, at present. */
+  /** Returns the given multiple of the current heap budget. */
   private long heapBytes(int rooms) {
     return Math.min(rooms * configuredBytes, ports.logAllowance(log().retainedBytes(), rooms));
   }
 
-  /** {@link UnloadRule#diskBytes}. A store of the state machine's own commits at little cost. */
+  /** Returns the disk budget. It is 0 for a state machine with its own store, whose snapshots are cheap commits. */
   long diskBytes() {
     boolean hasStore = ports.storedIndex() != Applier.NO_STORE;
     return hasStore ? 0 : unloading.diskBytes(node.state().snapshot());
   }
 
-  /** Whether the log may take more commands. */
+  /** Returns whether the log can accept more commands. */
   public boolean isLeft() {
     return log().retainedBytes() <= mostBytes();
   }
 
-  /** Whether the log is full, or would be if a stopped member had not unloaded its commands. */
+  /** Returns whether the log is full, or would be if a stopped member had not unloaded its commands. */
   boolean isExceeded() {
     return !isLeft()
         || log().retainedBytes() + log().unloadedBytes() - mostBytes() > MAX_ROOMS * diskBytes();
   }
 
-  /** Whether it takes at most half of what it may. */
+  /** Returns whether the log's heap usage is at most half of the hard limit. */
   boolean isHalfEmpty() {
     return log().retainedBytes() <= mostBytes() / 2;
   }
 
-  /** Whether it takes half of one of its rooms: in the heap, on disk, or for another member. */
+  /** Returns whether the log has used half of any limit: in the heap, on disk, or for a lagging member. */
   boolean isHalfUsed() {
     return !isHalfEmpty()
         || log().unloadedBytes() > MAX_ROOMS / 2 * diskBytes()
@@ -107,16 +104,14 @@ public final class LogBudget {
   }
 
   /**
-   * Whether a follower takes no more commands from its leader: its state machine has to get on, or
-   * what it has yet to apply would fill the memory. Uncommitted entries are no reason: it may take
-   * this member to commit them.
+   * Returns whether a follower must stop accepting commands, because its unapplied backlog would otherwise grow without bound. Uncommitted entries do not count, because the leader may need this member to commit them.
    *
    * @param stateIsComing see {@link Applying#needsMoreEntries}
    */
   public boolean holdsBack(boolean stateIsComing) {
     boolean fillsHeap =
         !isLeft() && isWorthASnapshot(node.state().snapshotIndex(), node.state().commitIndex());
-    // A leader that cannot write its state either has slowed down before its followers do.
+    // The margin lets a leader whose snapshots also fail throttle before its followers do.
     boolean isFull =
         fillsHeap || fillsDisk() || keepsMoreThanAllowed(node.settings().maxUncommittedBytes());
     return isFull && !applying.needsMoreEntries(stateIsComing);
@@ -128,34 +123,34 @@ public final class LogBudget {
    * @param error empty if the state can be written again
    */
   void unwritable(String error) {
-    unwritable = error.substring(0, Math.min(error.length(), MOST_ERROR_CHARS));
+    unwritable = error.substring(0, Math.min(error.length(), MAX_ERROR_CHARS));
   }
 
   /**
-   * Whether the last snapshot has failed in the state machine. It is then tried again and again.
+   * Returns whether the state machine has failed to write its last snapshot, which is then retried.
    */
   public boolean isUnwritable() {
     return !unwritable.isEmpty();
   }
 
-  /** The log may take as much more of the disk as the log for an absent member may. */
+  /** While snapshots fail, the log may exceed its limit on disk by {@code kept-log-bytes}. */
   private boolean keepsMoreThanAllowed(long extraBytes) {
     long beyondRooms = log().retainedBytes() + log().unloadedBytes() - MAX_ROOMS * diskBytes();
     return isUnwritable()
         && beyondRooms - mostBytes() - extraBytes > node.settings().snapshots().keptLogBytes();
   }
 
-  /** Whether the log is full for that reason, and takes only a {@link Trickle} of commands. */
+  /** Returns whether the log is full because snapshots fail, and accepts only a {@link Trickle} of commands. */
   public boolean awaitsRepair() {
     return isUnwritable() && (!isLeft() || keepsMoreThanAllowed(0));
   }
 
-  /** Whether a leader that {@link #awaitsRepair} appends a command of this size. */
+  /** Returns whether a leader that {@link #awaitsRepair} may append a command of this size. */
   public boolean takesForRepair(int bytes) {
     return trickle.admits(bytes, node.monotonicNanos());
   }
 
-  /** Whether a follower that {@link #holdsBack} takes these entries all the same. */
+  /** Returns whether a follower that {@link #holdsBack} may accept these entries anyway. */
   public boolean takesForRepair(List<LogEntry> entries) {
     return isUnwritable() && trickle.admits(entries, node.monotonicNanos());
   }
@@ -175,9 +170,9 @@ public final class LogBudget {
         + unwritable;
   }
 
-  // --- the rooms
+  // --- enforcing the budgets
 
-  /** A stopped member may take as much more of the disk as the log for an absent member may. */
+  /** A member that has stopped applying may exceed its limit on disk by {@code kept-log-bytes}. */
   private boolean fillsDisk() {
     return applying.passedOverIndex() > 0
         && log().unloadedBytes() - MAX_ROOMS * diskBytes() - mostBytes()
@@ -185,9 +180,7 @@ public final class LogBudget {
   }
 
   /**
-   * Whether the log is full, and a snapshot would drop much of it. A log that is full of what has
-   * yet to be applied waits for the state machine, which each snapshot would hold up. A log that
-   * stays on disk for another member anyway waits too.
+   * Returns whether the log is over budget, and a snapshot would free much of it. If most entries are unapplied, a snapshot would only slow the state machine down further. It also frees little while the log is kept on disk for another member.
    */
   boolean needsSnapshot(long appliedIndex, boolean followerCatchesUp) {
     RaftLog log = log();
@@ -202,30 +195,29 @@ public final class LogBudget {
   }
 
   private boolean isFull(boolean followerCatchesUp) {
-    // A cut leaves half of the room filled, so the interval is the other half.
+    // Compaction leaves half of the budget in use, so the interval is the other half.
     double rooms = followerCatchesUp ? ROOMS_FOR_FOLLOWERS : (1 + stateSize.intervalShare()) / 2;
     return log().retainedBytes() > rooms * heapBytes(1);
   }
 
-  /** Whether the settings ask for a snapshot, this many entries and this long after the last. */
+  /** Returns whether the settings require a snapshot, given the entries and the time since the last one. */
   boolean isDue(long entries, long nanos) {
     double share = stateSize.intervalShare();
     return node.settings().snapshots().isDue((long) (entries / share), (long) (nanos / share));
   }
 
-  /** Whether the log is full because other groups have taken a part of its room. */
+  /** Returns whether the log is full while other groups have reduced its budget. */
   boolean isCrowdedOut(boolean followerCatchesUp) {
     return heapBytes(1) < configuredBytes && isFull(followerCatchesUp);
   }
 
-  /** Whether these entries take much room: a snapshot may take long to write. */
+  /** Returns whether these entries use enough heap to justify the cost of a snapshot. */
   private boolean isWorthASnapshot(long after, long through) {
     return log().heapBytes(after, through) >= heapBytes(1) / 2;
   }
 
   /**
-   * If snapshots lag or the disk fails, the log fills its rooms on disk, and then those in the
-   * heap. While the state cannot be written, commands go on leaving the heap.
+   * Removes applied commands from the heap until the hard limit on disk is reached. While the state machine cannot write snapshots, unloading continues beyond that limit.
    */
   void unload(long appliedIndex) {
     if (log().unloadedBytes() < MAX_ROOMS * diskBytes() || (isUnwritable() && !isHalfEmpty())) {
@@ -245,8 +237,7 @@ public final class LogBudget {
   }
 
   /**
-   * Followers that are a little behind are served from the log: up to half of the room stays filled
-   * with what is covered.
+   * Returns the first index to keep after a snapshot. Older entries stay until they fill half of the budget, so that slightly lagging followers need no snapshot.
    */
   long firstIndexToKeep(long snapshotIndex) {
     RaftLog log = log();

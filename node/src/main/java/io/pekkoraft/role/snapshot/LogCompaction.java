@@ -26,17 +26,16 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the log within its {@link LogBudget}: has snapshots taken of what is applied, and drops
- * what they cover (Raft 7).
+ * Keeps the log within its {@link LogBudget}, by taking snapshots and dropping the entries that they cover (Raft 7).
  */
 public final class LogCompaction implements Applying.Listener {
 
   /**
-   * After a failure, while commands are taken all the same: an attempt holds up the state machine.
+   * The retry delay after a failed snapshot. It is long, because each attempt blocks the state machine.
    */
   private static final int PAUSE_ELECTION_TIMEOUTS = 10;
 
-  /** After a failure while the log is full: commands resume soon after the disk is fixed. */
+  /** The shorter retry delay while the log is full, so that commands resume soon after a repair. */
   private static final int PAUSE_WITHOUT_ROOM_ELECTION_TIMEOUTS = 1;
 
   private final NodeContext node;
@@ -45,14 +44,14 @@ public final class LogCompaction implements Applying.Listener {
 
   private boolean taking;
 
-  /** The snapshot that was begun last holds the entries up to here; 0 after an exception. */
+  /** The index of the most recently started snapshot, or 0 after the state machine has failed. */
   private long begunIndex;
 
   private boolean followerCatchesUp;
   private @Nullable Long failedNanos;
   private long takenNanos;
   private long beganNanos;
-  private @Nullable SnapshotTaken waitingForJournal;
+  private @Nullable SnapshotTaken awaitingCompaction;
   private @Nullable SnapshotDescriptor installed;
   private final LogBudget budget;
   private final Retention retention;
@@ -61,14 +60,14 @@ public final class LogCompaction implements Applying.Listener {
   private final StateExport export;
   private final ApplyStall applyStall;
 
-  /** Somebody needs the state of this entry, or of a later one. */
-  private long askedFor;
+  /** The highest index for which a snapshot has been requested. */
+  private long requestedIndex;
 
-  /** What was asked for here, and is not answered yet. */
+  /** The pending snapshot requests of local callers. */
   private final List<Wanted> unanswered = new ArrayList<>();
 
   /**
-   * @param index the last entry that the snapshot has to have
+   * @param index the minimum index of the snapshot
    */
   private record Wanted(
       long index, TakeSnapshot asked, boolean releasesOlder, LongConsumer begun, long sinceNanos) {}
@@ -87,9 +86,7 @@ public final class LogCompaction implements Applying.Listener {
   }
 
   /**
-   * The oldest state to which this member can go back by itself, to leave out a later command;
-   * beyond everything if that is not known. A file counts once the log names it. A commit to the
-   * state machine's own store cannot be taken back, so it counts from when it is asked for.
+   * Returns the oldest index to which this member can roll back on its own in order to skip a command, or {@link Applier#UNKNOWN}. A snapshot file counts once the log refers to it. A commit of the state machine's store is irreversible, so it counts as soon as it is requested.
    */
   public long oldestStateIndex() {
     long stored = ports.storedIndex();
@@ -99,15 +96,13 @@ public final class LogCompaction implements Applying.Listener {
   }
 
   /**
-   * The same, as a leader is told. A member that has lost its store must not keep the others from
-   * skipping a command: they may be unable to give it a state before.
+   * Returns {@link #oldestStateIndex} as it is reported to the leader. A member that has lost its store must not block a skip, because the others may be unable to serve it a snapshot until the skip is done.
    */
   public long toldIndex() {
     long oldest = oldestStateIndex();
     return oldest == Applier.UNKNOWN ? node.state().snapshotIndex() : oldest;
   }
 
-  /** What stays on disk for members that catch up. */
   public Retention retention() {
     return retention;
   }
@@ -116,7 +111,7 @@ public final class LogCompaction implements Applying.Listener {
     return absent;
   }
 
-  /** {@link NodePorts#readLog}. */
+  /** See {@link NodePorts#readLog}. */
   public void readLog(long firstIndex, long maxBytes) {
     ports.readLog(firstIndex, maxBytes);
   }
@@ -125,9 +120,9 @@ public final class LogCompaction implements Applying.Listener {
     return budget;
   }
 
-  /** Whether the log takes no command until the state machine has written a snapshot. */
+  /** Returns whether commands are blocked until the state machine has finished a snapshot. */
   boolean holdsUpCommands() {
-    return taking && waitingForJournal == null && !budget.isLeft();
+    return taking && awaitingCompaction == null && !budget.isLeft();
   }
 
   @Override
@@ -142,23 +137,21 @@ public final class LogCompaction implements Applying.Listener {
   }
 
   /**
-   * The state machine threw after this entry: it writes no snapshot, and what it was to restore is
-   * not in use.
+   * Cancels all pending snapshot work, because a failed state machine neither writes nor restores snapshots.
    */
   @Override
   public void stopped(long index) {
     begunIndex = 0;
     taking = false;
     export.failed();
-    if (waitingForJournal != null && waitingForJournal.index() > index) {
-      waitingForJournal = null;
+    if (awaitingCompaction != null && awaitingCompaction.index() > index) {
+      awaitingCompaction = null;
     }
     refuse("the state machine failed after entry " + index);
   }
 
   /**
-   * No snapshot was written, and the log goes on growing. One that the state machine has postponed
-   * is asked for again when the next entries are applied; one that has failed, after a pause.
+   * Called when no snapshot was written. A snapshot that the state machine has postponed is retried when more entries are applied. A failed one is retried after a delay.
    */
   public void notTaken(Throwable cause) {
     if (taking && cause instanceof UnwritableStateException) {
@@ -175,16 +168,15 @@ public final class LogCompaction implements Applying.Listener {
   }
 
   /**
-   * A follower needs more of the log than the next snapshot would leave: it would need that
-   * snapshot.
+   * Sets whether a follower still needs entries that the next snapshot would drop.
    */
-  public void followerCatchesUp(boolean so) {
-    followerCatchesUp = so;
+  public void followerCatchesUp(boolean value) {
+    followerCatchesUp = value;
   }
 
-  // --- asked for here
+  // --- snapshots on request
 
-  /** Takes one, unless the newest has all that is applied. */
+  /** Takes a snapshot, unless the newest one already covers all applied entries. */
   public void take(TakeSnapshotThrough take) {
     TakeSnapshot asked = take.request();
     StoppedApplying stopped = applying.stopped();
@@ -214,7 +206,7 @@ public final class LogCompaction implements Applying.Listener {
     }
   }
 
-  /** Nobody gets any more what was asked for. */
+  /** Refuses all pending snapshot requests. */
   public void refuse(String why) {
     List<Wanted> refused = List.copyOf(unanswered);
     unanswered.clear();
@@ -248,9 +240,9 @@ public final class LogCompaction implements Applying.Listener {
     return isUnreadable ? exported(wanted.index()) : reaching(wanted.index());
   }
 
-  // --- when one is taken
+  // --- deciding when to take a snapshot
 
-  /** Called when entries were applied, and now and then. */
+  /** Starts a snapshot if one is due. Called periodically, and after entries are applied. */
   public void takeIfFull() {
     if (!unanswered.isEmpty()) {
       answerWanted();
@@ -258,13 +250,12 @@ public final class LogCompaction implements Applying.Listener {
     dropCoveredIfCrowded();
     takeIfWanted();
     if ((taking || export.writing() != null || retention.keepsLog()) && cannotWait()) {
-      ports.hurrySnapshots(2 * node.settings().electionTimeoutNanos()); // until the next look
+      ports.hurrySnapshots(2 * node.settings().electionTimeoutNanos()); // until the next call
     }
   }
 
   /**
-   * Drops entries that the last cut has kept for slow followers, if the room has shrunk since. An
-   * idle group takes no further snapshot, and would keep them for good.
+   * Drops entries that the last compaction kept for slow followers, if the budget has shrunk since. An idle group takes no further snapshot, and would otherwise keep them indefinitely.
    */
   private void dropCoveredIfCrowded() {
     SnapshotDescriptor newest = node.state().snapshot();
@@ -277,8 +268,7 @@ public final class LogCompaction implements Applying.Listener {
   }
 
   /**
-   * Snapshots give way to requests until the log has used half of its room, or a caller's patience
-   * is over. A group that applies nothing may lack the receiver for its majority.
+   * Returns whether snapshots must stop yielding to requests. That is so when a caller has waited too long, or the log has used half of its limit. It is also so when applying stalls, because the group may need the snapshot's receiver for a majority.
    */
   private boolean cannotWait() {
     long now = node.monotonicNanos();
@@ -295,7 +285,7 @@ public final class LogCompaction implements Applying.Listener {
     if (taking || applying.appliedIndex() <= state.snapshotIndex()) {
       return;
     }
-    boolean isAskedFor = askedFor > state.snapshotIndex() && askedFor <= applying.appliedIndex();
+    boolean isAskedFor = requestedIndex > state.snapshotIndex() && requestedIndex <= applying.appliedIndex();
     if ((isAskedFor
             || budget.isUnwritable()
             || isDue(state)
@@ -323,8 +313,7 @@ public final class LogCompaction implements Applying.Listener {
   }
 
   /**
-   * True if the state of this entry holds a command that is skipped later, or will be once that is
-   * committed: a snapshot of it would leave no way back.
+   * Returns whether the state at this index includes a command that a later entry skips, even if that entry is uncommitted. A snapshot of that state would make the rollback impossible.
    */
   private boolean holdsSkipped(long index) {
     for (LogEntry skip : applying.skips()) {
@@ -336,12 +325,11 @@ public final class LogCompaction implements Applying.Listener {
   }
 
   /**
-   * The newest snapshot, for a member that needs the state of this entry or of a later one; null,
-   * and one will be taken, if it does not reach so far.
+   * Returns the newest snapshot that can be sent, if it covers this index. Otherwise requests one, and returns null.
    */
   public @Nullable SnapshotDescriptor reaching(long index) {
     if (applying.isDamaged()) {
-      return null; // even an earlier one may share the damaged file
+      return null; // even an older snapshot may share the damaged file
     }
     SnapshotDescriptor newest = node.state().snapshot();
     if (newest != null && (!newest.hasState() || !export.isReadable(newest))) {
@@ -355,14 +343,13 @@ public final class LogCompaction implements Applying.Listener {
     if (newest != null && newest.index() >= index) {
       return newest;
     }
-    askedFor = Math.max(askedFor, index);
+    requestedIndex = Math.max(requestedIndex, index);
     takeIfWanted();
     return null;
   }
 
   /**
-   * The newest snapshot that can be sent; null, and it will be written, if the state machine keeps
-   * its state in a store of its own.
+   * Returns the newest snapshot that can be sent. Returns null if the state must first be exported from the state machine's store, and starts that export.
    */
   public @Nullable SnapshotDescriptor withState() {
     return reaching(Math.min(retention.baseIndex(), node.state().snapshotIndex()));
@@ -377,7 +364,7 @@ public final class LogCompaction implements Applying.Listener {
         && !applying.isDamaged()
         && applying.appliedIndex() >= Math.max(index, state.snapshotIndex())
         && applying.requestStoreCommit()) {
-      begunIndex = applying.handedIndex(); // the state machine works in order
+      begunIndex = applying.handedIndex(); // the state machine applies queued entries first
       export.begins(descriptor(state, new SnapshotTaken(begunIndex, "", 0, "")));
       if (export.mayBeList()) {
         ports.takeSnapshotToSend();
@@ -388,31 +375,31 @@ public final class LogCompaction implements Applying.Listener {
     return ready;
   }
 
-  /** {@link StateExport#isReadable}. */
   boolean isReadable(SnapshotDescriptor snapshot) {
     return export.isReadable(snapshot);
   }
 
-  /** {@link StateExport#writing}. */
+  /** See {@link StateExport#writing}. */
   @Nullable SnapshotDescriptor exporting() {
     return export.writing();
   }
 
-  /** {@link NodePorts#capturedBytesWritten}. */
+  /** See {@link NodePorts#capturedBytesWritten}. */
   long capturedBytesWritten() {
     return ports.capturedBytesWritten();
   }
 
-  /** A part of this snapshot could not be read: if it is the newest, another takes its place. */
+  /** Called when a part of a snapshot cannot be read. If it is the newest snapshot, a new one is taken. */
   void unreadable(SnapshotDescriptor snapshot) {
     export.forget(snapshot);
     if (snapshot.equals(node.state().snapshot())) {
       reaching(snapshot.index() + 1, snapshot);
-      exported(snapshot.index()); // if nothing came since: the next commit may need the receiver
+      // Rewrite it at the same index too, because further commits may depend on the receiver.
+      exported(snapshot.index());
     }
   }
 
-  /** {@link NodePorts#readSnapshotPart}. */
+  /** See {@link NodePorts#readSnapshotPart}. */
   public void readPart(NodeId follower, SnapshotDescriptor snapshot, long offset, int maxBytes) {
     ports.readSnapshotPart(follower, snapshot, offset, maxBytes);
   }
@@ -432,26 +419,23 @@ public final class LogCompaction implements Applying.Listener {
     }
     node.observer()
         .snapshotMoved(SnapshotWay.TAKEN, snapshot.length(), node.monotonicNanos() - beganNanos);
-    waitingForJournal = snapshot;
+    awaitingCompaction = snapshot;
     journalAdvanced();
   }
 
   /**
-   * A received snapshot takes the place of the state alone: once the state machine has read it, it
-   * is as if it had written it.
+   * Treats a received snapshot that replaces only the state like a local one, once it has been restored.
    */
   @Override
   public void received(SnapshotDescriptor snapshot) {
     budget.unwritable("");
-    waitingForJournal =
+    awaitingCompaction =
         new SnapshotTaken(
             snapshot.index(), snapshot.file(), snapshot.length(), snapshot.contentHash());
   }
 
   /**
-   * A received snapshot was recorded; the journal is cut once it has that on disk and the state
-   * machine has read it: before, it may still have to read the file of an earlier one, which a cut
-   * removes.
+   * Called when a received snapshot has replaced the log. Compaction waits until that is durable and the snapshot is restored, because it deletes older snapshot files that the state machine may still have to read.
    */
   void installed(SnapshotDescriptor snapshot) {
     installed = snapshot;
@@ -460,8 +444,7 @@ public final class LogCompaction implements Applying.Listener {
   }
 
   /**
-   * A snapshot takes the place of entries only once those are durable here: the journal is cut at a
-   * batch it has.
+   * Runs any compaction that was waiting. A snapshot may replace entries only once they are durable, because the stored log can be cut only at a batch that it contains.
    */
   public void journalAdvanced() {
     SnapshotDescriptor received = installed;
@@ -476,7 +459,7 @@ public final class LogCompaction implements Applying.Listener {
   }
 
   private void compactTaken() {
-    SnapshotTaken snapshot = waitingForJournal;
+    SnapshotTaken snapshot = awaitingCompaction;
     if (snapshot == null) {
       return;
     }
@@ -485,12 +468,12 @@ public final class LogCompaction implements Applying.Listener {
     if (!overtaken && Math.min(node.durableIndex(), applying.appliedIndex()) < snapshot.index()) {
       return;
     }
-    waitingForJournal = null;
+    awaitingCompaction = null;
     taking = false;
     if (!overtaken) {
       compact(state, snapshot);
     }
-    takeIfFull(); // the log may have outgrown its room again, and nothing more be applied
+    takeIfFull(); // the log may be over budget again, with no further entry to trigger this
   }
 
   private void compact(NodeState state, SnapshotTaken taken) {

@@ -2,7 +2,7 @@ package io.pekkoraft.role.snapshot;
 
 import java.io.IOException;
 
-/** The disk has no room for another member's snapshot. The member does not fail, but asks again. */
+/** Signals that the disk has no space for a received snapshot. The member does not fail, but retries. */
 public final class NoRoomException extends IOException {
   private static final long serialVersionUID = 1;
 

@@ -13,15 +13,14 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The parts of one snapshot that a member asks another for. Several are on their way at once; each
- * is checked before it is stored, and asked for again if it is lost.
+ * Requests the parts of one snapshot from a peer. Several requests are in flight at once. Each part is verified before it is stored, and requested again if it is lost.
  */
 final class PartRequests {
 
-  /** What does not come is asked for again after an election timeout, then after two, then four. */
-  private static final int MOST_DOUBLINGS = 2;
+  /** A missing part is requested again after one election timeout, then after two, and then after four. */
+  private static final int MAX_DOUBLINGS = 2;
 
-  private record Asked(long end, long atNanos, long number) {}
+  private record Request(long end, long atNanos, long number) {}
 
   private final NodeContext node;
   private final ArrivingParts arriving;
@@ -30,10 +29,10 @@ final class PartRequests {
   private final PartWindow window;
   private final long beganNanos;
 
-  /** Parts on their way, by where they begin. */
-  private final TreeMap<Long, Asked> underWay = new TreeMap<>();
+  /** The pending requests, by offset. */
+  private final TreeMap<Long, Request> inFlight = new TreeMap<>();
 
-  /** Those that came sooner than one that belongs before them. */
+  /** The parts that arrived out of order, by offset. */
   private final TreeMap<Long, Bytes> early = new TreeMap<>();
 
   private long next;
@@ -41,16 +40,16 @@ final class PartRequests {
   private long stored;
   private int storing;
 
-  /** The disk has said how much is there: an earlier start may have stored some. */
+  /** Whether the stored length is known. An earlier run may have stored some parts. */
   private boolean known;
 
-  private long questions;
-  private long movedNanos;
+  private long requestCount;
+  private long progressedNanos;
   private long repeatedNanos;
-  private int repetitions;
+  private int retries;
 
   /**
-   * @param askedNanos when its first part was asked for
+   * @param askedNanos when the first part was requested
    */
   PartRequests(
       NodeContext node,
@@ -64,10 +63,10 @@ final class PartRequests {
     this.snapshot = snapshot;
     this.window = new PartWindow(node);
     this.beganNanos = node.monotonicNanos();
-    this.movedNanos = beganNanos;
+    this.progressedNanos = beganNanos;
     this.repeatedNanos = beganNanos;
     this.next = Math.min(snapshot.length(), window.partBytes());
-    underWay.put(0L, new Asked(next, askedNanos, questions));
+    inFlight.put(0L, new Request(next, askedNanos, requestCount));
   }
 
   SnapshotDescriptor snapshot() {
@@ -75,17 +74,16 @@ final class PartRequests {
   }
 
   /**
-   * Whether nothing has come for so long, and for as long as parts came: then to begin again takes
-   * about as long as to wait. Only if it was asked for again: this process may have stood still.
+   * Returns whether to give up on the source. The silence must also last as long as the transfer had run before it, because starting over would cost about that much. Retries must have failed too, because this process may merely have been paused.
    */
   boolean isSilentFor(long atLeastNanos) {
-    long silentNanos = node.monotonicNanos() - movedNanos;
+    long silentNanos = node.monotonicNanos() - progressedNanos;
     return storing == 0
-        && repetitions >= MOST_DOUBLINGS
-        && silentNanos >= Math.max(atLeastNanos, movedNanos - beganNanos);
+        && retries >= MAX_DOUBLINGS
+        && silentNanos >= Math.max(atLeastNanos, progressedNanos - beganNanos);
   }
 
-  // --- asking
+  // --- requesting parts
 
   private void proceed() {
     while (known && next < snapshot.length() && (next == stored || window.fits(next - stored))) {
@@ -96,15 +94,15 @@ final class PartRequests {
   }
 
   private void ask(long offset, long end) {
-    underWay.put(offset, new Asked(end, node.monotonicNanos(), ++questions));
+    inFlight.put(offset, new Request(end, node.monotonicNanos(), ++requestCount));
     node.send(
         source,
         new SnapshotWanted(
             node.state().term(), snapshot.index(), snapshot, offset, (int) (end - offset)));
   }
 
-  private void goOnFrom(long offset) {
-    underWay.clear();
+  private void resumeAt(long offset) {
+    inFlight.clear();
     early.clear();
     next = offset;
     arrived = offset;
@@ -115,41 +113,41 @@ final class PartRequests {
 
   void repeatLost() {
     long patienceNanos =
-        node.settings().electionTimeoutNanos() << Math.min(repetitions, MOST_DOUBLINGS);
+        node.settings().electionTimeoutNanos() << Math.min(retries, MAX_DOUBLINGS);
     long now = node.monotonicNanos();
-    long sinceNanos = now - (repeatedNanos - movedNanos > 0 ? repeatedNanos : movedNanos);
+    long sinceNanos = now - (repeatedNanos - progressedNanos > 0 ? repeatedNanos : progressedNanos);
     if (storing == 0 && sinceNanos >= patienceNanos) {
       repeatedNanos = now;
-      repetitions++;
+      retries++;
       window.lost();
-      goOnFrom(arrived);
+      resumeAt(arrived);
     }
   }
 
-  // --- what comes
+  // --- receiving parts
 
   void on(SnapshotPart part) {
-    Asked asked = part.isWhole() ? underWay.remove(part.offset()) : null;
+    Request asked = part.isWhole() ? inFlight.remove(part.offset()) : null;
     if (asked == null) {
       return;
     }
     long now = node.monotonicNanos();
-    movedNanos = now;
-    repetitions = 0;
+    progressedNanos = now;
+    retries = 0;
     window.answered(now - asked.atNanos(), asked.atNanos());
     early.put(part.offset(), part.bytes());
     long end = part.offset() + part.bytes().length();
     if (end < asked.end()) {
-      ask(end, asked.end()); // the parts of its source are smaller
+      ask(end, asked.end()); // the source uses a smaller part size
     }
     askAgainBefore(part.offset(), asked.number());
     store();
     proceed();
   }
 
-  /** What was asked for earlier, and has not come, is lost. */
+  /** Repeats the earlier requests that a later reply has overtaken, because they are presumably lost. */
   private void askAgainBefore(long offset, long number) {
-    for (Map.Entry<Long, Asked> one : List.copyOf(underWay.headMap(offset).entrySet())) {
+    for (Map.Entry<Long, Request> one : List.copyOf(inFlight.headMap(offset).entrySet())) {
       if (one.getValue().number() < number) {
         ask(one.getKey(), one.getValue().end());
       }
@@ -167,9 +165,9 @@ final class PartRequests {
   }
 
   /**
-   * One was stored.
+   * Called when a part has been stored.
    *
-   * @return false if what is there is not the snapshot
+   * @return false if the complete file has failed verification
    */
   boolean stored(SnapshotPartStored part) {
     if (!known && part.nextOffset() > arrived) {
@@ -177,16 +175,16 @@ final class PartRequests {
     }
     storing = Math.max(0, storing - 1);
     known = true;
-    movedNanos = node.monotonicNanos();
+    progressedNanos = node.monotonicNanos();
     if (part.nextOffset() == 0 && arrived == snapshot.length()) {
       return false;
     }
     if (part.nextOffset() > arrived && FileList.isList(snapshot.contentHash())) {
-      goOnFrom(part.nextOffset()); // this member already has the files up to there
+      resumeAt(part.nextOffset()); // this member already has the files up to there
       return true;
     }
     if (storing == 0 && part.nextOffset() != arrived) {
-      goOnFrom(part.nextOffset()); // an earlier start has stored more
+      resumeAt(part.nextOffset()); // an earlier run has stored more
     } else {
       stored = part.nextOffset();
       proceed();

@@ -4,15 +4,14 @@ import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.context.RoleSettings;
 
 /**
- * How much of a snapshot is on its way at once. More while answers come soon, and less when one is
- * late: then bytes wait somewhere between the two members, and the heartbeats behind them.
+ * The congestion window of a snapshot transfer. It grows while replies are quick. It shrinks when a reply is late, because parts are then queued in the network, where they delay heartbeats.
  */
 public final class PartWindow {
-  /** An answer that takes longer than this share of the election timeout is late. */
-  private static final int LATE_SHARE = 4;
+  /** A reply is late after the election timeout divided by this number. */
+  private static final int LATE_DIVISOR = 4;
 
-  /** On a slow link parts are smaller than they may be, down to this share. */
-  private static final int SMALLEST_SHARE = 16;
+  /** On a slow link, parts shrink down to the configured size divided by this number. */
+  private static final int MIN_PART_DIVISOR = 16;
 
   private final NodeContext node;
   private long bytes;
@@ -24,30 +23,30 @@ public final class PartWindow {
     this.shrunkNanos = node.monotonicNanos();
   }
 
-  /** How large the next part may be. */
+  /** Returns the maximum size of the next part. */
   public int partBytes() {
     return (int) Math.min(node.settings().snapshotPartBytes(), bytes);
   }
 
-  /** Whether the next part may leave while so much is on its way. */
+  /** Returns whether another part may be sent while this many bytes are in flight. */
   public boolean fits(long underWayBytes) {
     return underWayBytes + partBytes() <= bytes;
   }
 
-  /** A part was answered. */
+  /** Adjusts the window to the round-trip time of a part. */
   public void answered(long tookNanos, long sentNanos) {
     RoleSettings settings = node.settings();
     long partBytes = settings.snapshotPartBytes();
-    if (tookNanos <= settings.electionTimeoutNanos() / LATE_SHARE) {
+    if (tookNanos <= settings.electionTimeoutNanos() / LATE_DIVISOR) {
       long most = partBytes * settings.maxInflightAppends();
       bytes = Math.min(most, bytes + Math.min(bytes, partBytes));
     } else if (sentNanos - shrunkNanos >= 0) {
-      shrunkNanos = node.monotonicNanos(); // what was sent before is late for the same reason
-      bytes = Math.max(Math.max(1, partBytes / SMALLEST_SHARE), bytes / 2);
+      shrunkNanos = node.monotonicNanos(); // parts already in flight must not shrink it again
+      bytes = Math.max(Math.max(1, partBytes / MIN_PART_DIVISOR), bytes / 2);
     }
   }
 
-  /** Nothing was answered: what is sent again goes alone. */
+  /** Shrinks the window to a single part after a timeout. */
   public void lost() {
     bytes = Math.min(bytes, node.settings().snapshotPartBytes());
   }

@@ -12,19 +12,18 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What stays on disk for members that catch up: the snapshot that one is sent, and the log above
- * it. So its transfer ends, and entries follow, however many snapshots are taken meanwhile.
+ * Keeps data on disk for each member that is catching up: the snapshot that it is receiving, and the log after that snapshot. So the member can finish, however many newer snapshots are taken meanwhile.
  */
 public final class Retention {
 
-  /** Nothing is kept for a member that has not been heard for so long. */
+  /** A member's data is released after this many election timeouts of silence. */
   private static final int PATIENCE_ELECTION_TIMEOUTS = 120;
 
-  /** A member that is fetching, or catching up, is heard several times within this time. */
+  /** A member that is catching up sends several messages within this many election timeouts. */
   private static final int ACTIVE_ELECTION_TIMEOUTS = 4;
 
   /**
-   * @param droppedBefore the {@link #droppedBytes} when its snapshot was first needed
+   * @param droppedBefore the value of {@link #droppedBytes} when the snapshot was first needed
    */
   private record Need(SnapshotDescriptor snapshot, long droppedBefore, long heardNanos) {}
 
@@ -32,29 +31,29 @@ public final class Retention {
   private final LongSupplier diskBudget;
   private final Map<NodeId, Need> needs = new TreeMap<>();
 
-  /** The journal has the log from here on. */
+  /** The first index of the log on disk. */
   private long firstIndex;
 
-  /** So much the log has lost by all cuts. */
+  /** The total size of the entries that compaction has dropped. */
   private long droppedBytes;
 
-  /** A member had to begin again; until a cut finds that nobody catches up. */
-  private boolean wasTooLittle;
+  /** Whether a member exceeded the limit and had to start over. Cleared once no member is catching up. */
+  private boolean limitWasExceeded;
 
   /**
-   * @param diskBudget so much of the log stays on disk anyway
+   * @param diskBudget supplies the size of the log that stays on disk in any case
    */
   Retention(NodeContext node, LongSupplier diskBudget) {
     this.node = node;
     this.diskBudget = diskBudget;
   }
 
-  /** The journal holds the log from this entry on, and nothing before it. */
+  /** Sets the first index of the log on disk. */
   public void startsAt(long index) {
     firstIndex = index;
   }
 
-  /** A member was heard that is being sent this snapshot, or the log above it. */
+  /** Records that a member needs this snapshot, or the log after it. */
   public void needs(NodeId member, SnapshotDescriptor snapshot) {
     long before = droppedBytes;
     for (Need need : needs.values()) {
@@ -65,7 +64,7 @@ public final class Retention {
     needs.put(member, new Need(snapshot, before, node.monotonicNanos()));
   }
 
-  /** A member was heard that still catches up; does nothing for others. */
+  /** Renews the retention for a member, if it has any. */
   public void heard(NodeId member) {
     needs.computeIfPresent(
         member,
@@ -76,23 +75,23 @@ public final class Retention {
     needs.remove(member);
   }
 
-  /** Keeps nothing more for members that seem to have finished, or to be down. */
+  /** Releases the data of members that seem to have finished, or to be down. */
   void releaseSilent() {
     needs.values().removeIf(need -> isSilentFor(need, ACTIVE_ELECTION_TIMEOUTS));
   }
 
-  /** The snapshot for whose sake the log is kept for this member; null if there is none. */
+  /** Returns the snapshot that is retained for this member, or null. */
   public @Nullable SnapshotDescriptor of(NodeId member) {
     Need need = needs.get(member);
-    return need == null || isOver(need) ? null : need.snapshot();
+    return need == null || hasExpired(need) ? null : need.snapshot();
   }
 
-  /** Whether a cut would leave the log on disk. */
+  /** Returns whether the log is retained for any member. */
   boolean keepsLog() {
-    return !needs.values().stream().allMatch(this::isOver);
+    return !needs.values().stream().allMatch(this::hasExpired);
   }
 
-  private boolean isOver(Need need) {
+  private boolean hasExpired(Need need) {
     return isSilentFor(need, PATIENCE_ELECTION_TIMEOUTS);
   }
 
@@ -101,7 +100,7 @@ public final class Retention {
         >= electionTimeouts * node.settings().electionTimeoutNanos();
   }
 
-  /** Its member begins with the newest snapshot then. */
+  /** A member that exceeds the limit has to start over with the newest snapshot. */
   private boolean keepsTooMuch(Need need) {
     return keptBytes(need) > node.settings().snapshots().keptLogBytes();
   }
@@ -110,43 +109,44 @@ public final class Retention {
     return droppedBytes - need.droppedBefore() - diskBudget.getAsLong();
   }
 
-  /** Whether half of what may be kept for a member is, or all of it was not enough last time. */
+  /** Returns whether a member has used half of the retention limit, or the limit was recently exceeded. */
   boolean isScarce() {
     for (Need need : needs.values()) {
-      if (!isOver(need) && keptBytes(need) > node.settings().snapshots().keptLogBytes() / 2) {
+      if (!hasExpired(need) && keptBytes(need) > node.settings().snapshots().keptLogBytes() / 2) {
         return true;
       }
     }
-    return wasTooLittle;
+    return limitWasExceeded;
   }
 
-  /** Whether the journal can be asked for the log from this entry on. */
+  /** Returns whether the log is on disk from this index on. */
   public boolean hasLogFrom(long index) {
     return index >= firstIndex;
   }
 
-  /** The oldest snapshot that the journal's log follows goes up to here. */
+  /** Returns the index of the oldest snapshot from which the log on disk could continue. */
   long baseIndex() {
     return firstIndex - 1;
   }
 
-  /** The journal has less than was thought. */
+  /** Records that this entry is not on disk after all. */
   public void lacks(long index) {
     firstIndex = Math.max(firstIndex, index + 1);
   }
 
   /**
-   * The log is cut.
+   * Called at each compaction.
    *
-   * @param dropped the size of the entries that it loses
-   * @return what stays on disk all the same
+   * @param dropped the size of the dropped entries
+   * @return the data that must stay on disk
    */
   Kept cut(SnapshotDescriptor newest, long dropped) {
     droppedBytes += dropped;
-    wasTooLittle &= !needs.isEmpty();
-    needs.values().removeIf(this::isOver);
-    wasTooLittle |= needs.values().removeIf(this::keepsTooMuch);
-    // A store commits often: another member may just have begun a file that nobody has named yet.
+    limitWasExceeded &= !needs.isEmpty();
+    needs.values().removeIf(this::hasExpired);
+    limitWasExceeded |= needs.values().removeIf(this::keepsTooMuch);
+    // A store commits often. Keep some log, because a peer may have just begun an export
+    // that this member does not know of yet.
     boolean isCommit = !newest.hasState() && !node.isWitness();
     long first = isCommit ? node.state().log().firstIndex() : newest.index() + 1;
     Set<Long> snapshots = new TreeSet<>();

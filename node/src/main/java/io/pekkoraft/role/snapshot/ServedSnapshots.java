@@ -12,8 +12,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The snapshots that other members fetch from this one, in whatever role it is. Each stays until
- * its member has caught up, and with it the log above it.
+ * Serves the snapshots that peers fetch from this member, in any role. Each snapshot and the log after it are retained until the peer has caught up.
  */
 public final class ServedSnapshots {
 
@@ -56,7 +55,7 @@ public final class ServedSnapshots {
         : SnapshotPart.writing(term, coming, compaction.capturedBytesWritten());
   }
 
-  /** What it has begun to fetch, if that does; null, and one will be written, if none does. */
+  /** Prefers the snapshot that the member has begun to fetch. Returns null if no suitable snapshot exists yet. */
   private @Nullable SnapshotDescriptor choose(NodeId member, long index) {
     Given before = given.get(member);
     if (before != null
@@ -68,7 +67,7 @@ public final class ServedSnapshots {
     return node.isWitness() ? null : compaction.reaching(index);
   }
 
-  /** Gives nothing to a follower to which this leader sends the snapshot unasked. */
+  /** Sends a part that was read from disk, unless it was read for a transfer that the leader initiated. */
   public void read(SnapshotPartRead read) {
     boolean isUnreadable = read.bytes().length() == 0 && read.offset() < read.snapshot().length();
     if (isUnreadable) {

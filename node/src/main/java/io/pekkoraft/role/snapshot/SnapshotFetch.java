@@ -16,35 +16,31 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The snapshot that this member fetches from another one, because the leader's log no longer has
- * the entries that it needs (Raft 7).
+ * Fetches a snapshot from a peer, when the leader's log no longer has the entries that this member needs (Raft 7).
  *
  * <p>The fetch continues when the leader or the role of either member changes. Stored parts are
  * identified by their content alone, so the fetch also continues after a restart.
  */
 public final class SnapshotFetch {
 
-  /** So long a member may say nothing. */
+  /** How long a source may be silent before its first part. */
   private static final int SILENT_ELECTION_TIMEOUTS = 2;
 
-  /** It may be silent at least so long once it has begun to give one, because it may restart. */
+  /** The minimum wait for a source that goes silent during the transfer, which allows for a restart. */
   private static final int BREAK_ELECTION_TIMEOUTS = 4;
 
-  /** So long it may say that it has no snapshot yet. */
-  private static final int WITHOUT_ELECTION_TIMEOUTS = 3;
+  /** How long a source may report that it has no snapshot yet. */
+  private static final int NO_SNAPSHOT_ELECTION_TIMEOUTS = 3;
 
   /**
-   * So long it may say that it is writing one, which the next member would have to begin too,
-   * without progress. Twice as long each time that this was not enough: it may hang, or cannot
-   * tell.
+   * How long a source may be writing a snapshot without visible progress. The wait is long, because the next source would have to write one too. It doubles after each expiry, because some sources cannot report progress.
    */
   private static final int WRITING_ELECTION_TIMEOUTS = 120;
 
-  /** It is asked so many times in an election timeout whether it has one. */
-  private static final int QUESTIONS = 10;
+  private static final int POLLS_PER_ELECTION_TIMEOUT = 10;
 
-  /** And so often in vain before it is given up: it may be this process that has stood still. */
-  private static final int LEAST_IN_VAIN = 5;
+  /** A source is abandoned only after this many polls, because this process may have been paused. */
+  private static final int MIN_FAILED_POLLS = 5;
 
   private final NodeContext node;
   private final PeerCheck peers;
@@ -53,26 +49,26 @@ public final class SnapshotFetch {
   private List<Source> sources = List.of();
   private long index;
 
-  /** From whom it is fetched; null if nothing is. */
+  /** The current source, or null if no fetch is in progress. */
   private @Nullable Source source;
 
-  /** Null until the source has said which it has. */
+  /** Null until the source has offered a snapshot. */
   private @Nullable PartRequests parts;
 
-  /** Others keep the log above it until this member has caught up. */
+  /** The snapshot after which peers are asked to keep the log, until this member has caught up. */
   private @Nullable SnapshotDescriptor kept;
 
-  /** All of it is stored. Until a leader lets it be installed, it is found again and again. */
+  /** A fully stored snapshot. The fetch repeats until it can be installed, but it is reported only once. */
   private @Nullable SnapshotDescriptor whole;
 
   private boolean sourceWrites;
-  private int askedInVain;
+  private int failedPolls;
   private long writingTimeouts = WRITING_ELECTION_TIMEOUTS;
   private long progress;
   private long progressNanos;
   private long sinceNanos;
   private long heardNanos;
-  private long questionNanos;
+  private long polledNanos;
   private long keptNanos;
 
   public SnapshotFetch(
@@ -81,19 +77,19 @@ public final class SnapshotFetch {
     this.peers = peers;
     this.applying = applying;
     this.arriving = arriving;
-    this.questionNanos = node.monotonicNanos() - node.settings().electionTimeoutNanos();
+    this.polledNanos = node.monotonicNanos() - node.settings().electionTimeoutNanos();
   }
 
   public boolean isUnderWay() {
     return source != null;
   }
 
-  /** Whether a member is giving this one a snapshot, or is writing one for it. */
+  /** Returns whether a peer is sending a snapshot to this member, or is writing one for it. */
   public boolean hasWillingSource() {
     return source != null && (parts != null || sourceWrites);
   }
 
-  /** The leader says that this member needs a snapshot, and who has one. */
+  /** Starts or updates the fetch, with the index and the sources that the leader has chosen. */
   public void ordered(FetchSnapshot order) {
     sources = order.from();
     index = Math.max(order.last().index(), applying.awaitsStateAt());
@@ -109,7 +105,7 @@ public final class SnapshotFetch {
   private void turnTo(Source other) {
     source = other;
     sourceWrites = false;
-    askedInVain = 0;
+    failedPolls = 0;
     parts = null;
     sinceNanos = node.monotonicNanos();
     heardNanos = sinceNanos;
@@ -122,18 +118,18 @@ public final class SnapshotFetch {
         sources.isEmpty() ? present : sources.get((sources.indexOf(present) + 1) % sources.size()));
   }
 
-  /** Which snapshot it has, and for its first part. */
-  private void ask(Source whom) {
+  /** Asks the source for a snapshot and its first part, at a limited rate. */
+  private void ask(Source peer) {
     long now = node.monotonicNanos();
-    if (now - questionNanos >= node.settings().electionTimeoutNanos() / QUESTIONS) {
-      questionNanos = now;
-      askedInVain++;
-      want(whom, null, node.settings().snapshotPartBytes());
+    if (now - polledNanos >= node.settings().electionTimeoutNanos() / POLLS_PER_ELECTION_TIMEOUT) {
+      polledNanos = now;
+      failedPolls++;
+      want(peer, null, node.settings().snapshotPartBytes());
     }
   }
 
-  private void want(Source whom, @Nullable SnapshotDescriptor which, int maxBytes) {
-    node.send(whom.member(), new SnapshotWanted(node.state().term(), index, which, 0, maxBytes));
+  private void want(Source peer, @Nullable SnapshotDescriptor which, int maxBytes) {
+    node.send(peer.member(), new SnapshotWanted(node.state().term(), index, which, 0, maxBytes));
   }
 
   public void on(NodeId sender, SnapshotPart part) {
@@ -147,7 +143,7 @@ public final class SnapshotFetch {
     if (given == null || !given.hasState()) {
       sourceWrites = given != null && present == null;
       if (given != null && sourceWrites) {
-        askedInVain = 0;
+        failedPolls = 0;
         progressNanos = part.offset() == progress ? progressNanos : heardNanos;
         progress = part.offset();
         keep(given);
@@ -164,10 +160,10 @@ public final class SnapshotFetch {
       index = Math.max(index, applying.awaitsStateAt());
     }
     if (present == null && part.offset() == 0 && given.index() >= index) {
-      present = new PartRequests(node, arriving, from.member(), given, questionNanos);
+      present = new PartRequests(node, arriving, from.member(), given, polledNanos);
       parts = present;
       sourceWrites = false;
-      askedInVain = 0;
+      failedPolls = 0;
       keep(given);
       if (!given.equals(whole)) {
         node.observer().fetches(given, from.member());
@@ -185,7 +181,7 @@ public final class SnapshotFetch {
     }
   }
 
-  /** A part of some snapshot was stored. */
+  /** Called when a part has been stored, which may belong to another snapshot. */
   void stored(SnapshotPartStored part) {
     PartRequests present = parts;
     Source from = source;
@@ -193,7 +189,7 @@ public final class SnapshotFetch {
       return;
     }
     if (part.complete()) {
-      parts = null; // if it cannot be installed now, it is found again
+      parts = null; // if it cannot be installed now, the next attempt finds it on disk
       if (!present.snapshot().equals(whole)) {
         whole = present.snapshot();
         node.observer()
@@ -209,7 +205,7 @@ public final class SnapshotFetch {
     return one.position().equals(other.position()) && one.contentHash().equals(other.contentHash());
   }
 
-  /** Called often; asks for what was lost, or somebody else. */
+  /** Retries lost requests, or switches to another source. Called after each message. */
   public void look() {
     Source from = source;
     if (from != null) {
@@ -239,7 +235,7 @@ public final class SnapshotFetch {
     }
   }
 
-  /** It is needed no more, or the leader sends one itself. */
+  /** Ends the fetch, because the snapshot is no longer needed or the leader is sending one. */
   void end() {
     source = null;
     parts = null;
@@ -256,12 +252,12 @@ public final class SnapshotFetch {
     if (present != null) {
       return present.isSilentFor(BREAK_ELECTION_TIMEOUTS * patienceNanos);
     }
-    return askedInVain >= LEAST_IN_VAIN
+    return failedPolls >= MIN_FAILED_POLLS
         && (node.monotonicNanos() - heardNanos >= SILENT_ELECTION_TIMEOUTS * patienceNanos
-            || (!sourceWrites && hasWaited(sinceNanos, WITHOUT_ELECTION_TIMEOUTS)));
+            || (!sourceWrites && hasWaited(sinceNanos, NO_SNAPSHOT_ELECTION_TIMEOUTS)));
   }
 
-  /** The next leader has to have the log above it. */
+  /** Asks the other sources to keep the log after the snapshot, because any of them may be the next leader. */
   private void askToKeep(SnapshotDescriptor present) {
     LogPosition committed = node.state().heardCommitted();
     if (source == null && node.state().log().lastIndex() >= committed.index()) {

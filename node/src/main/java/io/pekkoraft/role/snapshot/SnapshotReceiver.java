@@ -16,9 +16,9 @@ import io.pekkoraft.state.RaftEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A follower's side of InstallSnapshot (Raft, Figure 13). The parts are sent by the leader or
- * {@linkplain SnapshotFetch fetched} from any member. Once all are on disk, the snapshot replaces
- * the log and the state, unless the log has its last entry by then.
+ * A follower's side of InstallSnapshot (Raft, Figure 13). The parts are sent by the leader or {@linkplain SnapshotFetch fetched} from any member. Once all are on disk, the snapshot replaces the whole log and the state.
+ *
+ * <p>If the log already has the snapshot's last entry, the follower applies its own entries instead. Keeping only the later entries, as the paper does, could make a restart depend on deleted entries.
  */
 public final class SnapshotReceiver {
   private final NodeContext node;
@@ -47,7 +47,7 @@ public final class SnapshotReceiver {
     this.arriving = arriving;
   }
 
-  /** The leader sends a part itself. */
+  /** Handles a part that the leader has sent. */
   public void onInstallSnapshot(NodeId leader, InstallSnapshot install) {
     SnapshotDescriptor snapshot = install.snapshot();
     applying.stateIsOffered();
@@ -62,7 +62,7 @@ public final class SnapshotReceiver {
     }
   }
 
-  /** The leader tells this follower to fetch a snapshot. */
+  /** Handles the leader's order to fetch a snapshot. */
   public void onFetchSnapshot(NodeId from, FetchSnapshot order) {
     NodeId heard = node.contact().leaderOf(state().term());
     if (heard != null && !heard.equals(from)) {
@@ -80,10 +80,9 @@ public final class SnapshotReceiver {
   }
 
   /**
-   * A part is on disk.
+   * Called when a part is on disk.
    *
-   * @param leader null if this member follows none: then nothing is installed, and the next leader
-   *     starts the transfer again
+   * @param leader the current leader. If it is null, nothing is installed, and the next leader restarts the transfer
    */
   public void onPartStored(SnapshotPartStored stored, @Nullable NodeId leader) {
     ArrivingParts.Sent part = arriving.stored();
@@ -100,7 +99,7 @@ public final class SnapshotReceiver {
     } else if (stored.complete() && applying.wants(snapshot)) {
       applying.take(snapshot);
     }
-    if (part != null && part.term() == state().term()) { // an earlier leader had another clock
+    if (part != null && part.term() == state().term()) { // timestamps are valid for one term
       answer(leader, part.sentNanos(), snapshot.index(), stored.nextOffset(), stored.complete());
     }
   }
@@ -109,14 +108,14 @@ public final class SnapshotReceiver {
     noRoom = refusal;
   }
 
-  /** Says that the disk has no room for a snapshot that is still needed; empty otherwise. */
+  /** Describes the lack of disk space for a snapshot that is still needed, or returns an empty string. */
   public String trouble() {
     return noRoom != null && applying.appliedIndex() < noRoom.index
         ? String.valueOf(noRoom.getMessage())
         : "";
   }
 
-  /** Puts a snapshot, whose file is durable, in the place of the log and of the state. */
+  /** Replaces the log and the state with a snapshot whose file is durable. */
   private void install(SnapshotDescriptor snapshot) {
     node.record(new RaftEvent.SnapshotInstalled(snapshot));
     forwards.installed(snapshot.position());
@@ -126,7 +125,7 @@ public final class SnapshotReceiver {
     node.contact().matched(snapshot.index());
   }
 
-  /** Returns whether the log makes a snapshot unnecessary; then it is committed up to there. */
+  /** If the log makes the snapshot unnecessary, commits up to the snapshot's index and returns true. */
   private boolean commitIfCovered(LogPosition last) {
     boolean covered = covers(last);
     if (covered) {
@@ -136,7 +135,7 @@ public final class SnapshotReceiver {
     return covered;
   }
 
-  /** True if the snapshot's last entry is committed here, or in the log. */
+  /** Returns whether the snapshot's last entry is already committed here, or is in the log. */
   private boolean covers(LogPosition last) {
     return last.index() <= state().commitIndex()
         || (state().log().reaches(last.index())

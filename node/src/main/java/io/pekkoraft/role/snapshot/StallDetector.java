@@ -4,16 +4,15 @@ import io.pekkoraft.role.apply.Applying;
 import io.pekkoraft.role.context.NodeContext;
 
 /**
- * Whether this member's disk and its state machine still answer. Heartbeats wait for neither, so
- * nobody else would notice.
+ * Detects that this member's disk or state machine has stalled. Peers would not notice, because heartbeats wait for neither.
  */
 public final class StallDetector {
-  /** A disk or state machine that has not answered for so long is thought to hang. */
+  /** A disk or state machine counts as stalled after this many election timeouts without progress. */
   private static final int PATIENCE_ELECTION_TIMEOUTS = 10;
 
   private static final long NANOS_PER_MS = 1_000_000;
 
-  /** What keeps a member from doing its work. */
+  /** The kinds of stall. */
   public enum Trouble {
     NONE,
     DISK,
@@ -28,14 +27,14 @@ public final class StallDetector {
   private boolean writing;
   private long writingSinceNanos;
 
-  /** The state machine was seen to get on then; all that was committed at that time is due. */
+  /** When the state machine was last seen to be idle or to make progress. */
   private long appliedNanos;
 
   private long appliedIndex;
   private long dueIndex;
-  private Trouble told = Trouble.NONE;
+  private Trouble lastReported = Trouble.NONE;
 
-  /** What the state machine has yet to do fills the log; until half of the log is free again. */
+  /** Set when unapplied entries fill the log, and cleared when the log is half empty again. */
   private boolean behind;
 
   public StallDetector(NodeContext node, Applying applying, LogCompaction compaction) {
@@ -57,7 +56,7 @@ public final class StallDetector {
     return writing ? node.monotonicNanos() - writingSinceNanos : 0;
   }
 
-  /** False if a vote for itself would be on disk too late to win an election. */
+  /** Returns false if the disk is too slow to store this member's own vote within an election. */
   public boolean canVoteInTime() {
     return writingNanos() < node.settings().electionTimeoutNanos();
   }
@@ -67,29 +66,29 @@ public final class StallDetector {
   }
 
   public boolean stateMachineHangs() {
-    return owes() && node.monotonicNanos() - appliedNanos >= patienceNanos();
+    return hasPendingWork() && node.monotonicNanos() - appliedNanos >= patienceNanos();
   }
 
-  /** A state that is behind, or the snapshot without which nothing new is committed. */
-  private boolean owes() {
+  /** Returns whether the state machine has entries to apply, or a snapshot to write that blocks commands. */
+  private boolean hasPendingWork() {
     return dueIndex > appliedIndex || compaction.holdsUpCommands();
   }
 
-  /** Once that costs commands there is none. */
+  /** The timeout is shorter while the log is full, because commands are then being refused. */
   private long patienceNanos() {
     int timeouts = compaction.budget().isLeft() ? PATIENCE_ELECTION_TIMEOUTS : 1;
     return timeouts * node.settings().electionTimeoutNanos();
   }
 
-  /** What the state machine should have applied since it was seen to get on. */
+  /** Returns the commit index as of the state machine's last progress, which it should have reached by now. */
   public long dueIndex() {
     return dueIndex;
   }
 
-  /** Looks how far the state machine is, and tells what has changed. Called now and then. */
+  /** Checks for stalls, and reports any change to the observer. Called periodically. */
   public void look() {
     long applied = applying.appliedIndex();
-    if (applied != appliedIndex || !owes()) {
+    if (applied != appliedIndex || !hasPendingWork()) {
       appliedIndex = applied;
       appliedNanos = node.monotonicNanos();
       dueIndex = node.state().commitIndex();
@@ -99,16 +98,16 @@ public final class StallDetector {
             && applied < node.state().commitIndex()
             && !(behind ? compaction.budget().isHalfEmpty() : compaction.budget().isLeft());
     Trouble trouble = present();
-    if (trouble != told) {
-      told = trouble;
+    if (trouble != lastReported) {
+      lastReported = trouble;
       node.observer().hindered(trouble());
       node.observer().diskHangs(trouble == Trouble.DISK);
     }
   }
 
-  /** The trouble that was last reported to the observer. */
+  /** Returns the stall that was last reported to the observer. */
   public Trouble reported() {
-    return told;
+    return lastReported;
   }
 
   private Trouble present() {
@@ -121,7 +120,7 @@ public final class StallDetector {
     return behind ? Trouble.BEHIND : Trouble.NONE;
   }
 
-  /** What keeps this member from doing its work; empty if nothing does. */
+  /** Describes the current stall, or returns an empty string. */
   public String trouble() {
     if (diskHangs()) {
       return "the disk has not finished a write for " + writingNanos() / NANOS_PER_MS + " ms";

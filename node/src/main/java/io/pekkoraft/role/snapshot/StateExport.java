@@ -10,9 +10,7 @@ import io.pekkoraft.role.context.NodePorts;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file with a state that is in a store of its own, for another member or a backup. To write it
- * may take longer than the log has room: so the store goes on committing, and {@link Retention}
- * keeps the file and the log above it.
+ * Tracks the export of a state machine's store to a snapshot file, for a peer or a backup. The log could fill up during a long export, so the store keeps committing meanwhile, and {@link Retention} keeps the file and the log after it.
  */
 final class StateExport {
   private final NodeContext node;
@@ -26,22 +24,22 @@ final class StateExport {
     this.retention = retention;
   }
 
-  /** The one that is being written, without its file; null if none is. */
+  /** Returns the export in progress, whose descriptor has no file yet, or null. */
   @Nullable SnapshotDescriptor writing() {
     return writing;
   }
 
-  /** The one that was written, if it goes so far and all members can read it; else null. */
+  /** Returns the finished export if it covers this index and all members can read it, and null otherwise. */
   @Nullable SnapshotDescriptor reaching(long index) {
     return written != null && written.index() >= index && isReadable(written) ? written : null;
   }
 
-  /** False for a list of files while a member of the group cannot read those. */
+  /** Returns false for a snapshot that is a list of files, if some member does not support that format. */
   boolean isReadable(SnapshotDescriptor snapshot) {
     return !FileList.isList(snapshot.contentHash()) || mayBeList();
   }
 
-  /** A member that has not been heard is no obstacle: it is heard before it is given a snapshot. */
+  /** Members with unknown features are ignored, because a member reports them before it gets a snapshot. */
   boolean mayBeList() {
     return node.understands(Feature.FILE_LISTS)
         && node.state().configuration().members().stream()
@@ -54,7 +52,7 @@ final class StateExport {
     retention.needs(node.self(), withoutFile);
   }
 
-  /** Takes the file, and returns true, if it is the one that was being written. */
+  /** Finishes the export and returns true, if the file belongs to the export in progress. */
   boolean ends(SnapshotTaken file) {
     SnapshotDescriptor begun = writing;
     if (begun == null || file.file().isEmpty() || file.index() != begun.index()) {
@@ -82,19 +80,19 @@ final class StateExport {
     }
   }
 
-  /** Its file is damaged, or gone. */
+  /** Discards an export whose file is damaged or missing. */
   void forget(SnapshotDescriptor snapshot) {
     if (snapshot.equals(written)) {
       written = null;
     }
   }
 
-  /** Whether a file of an entry before this one is being written. */
+  /** Returns whether an export at a lower index is in progress. */
   boolean writesBefore(long index) {
     return writing != null && writing.index() < index;
   }
 
-  /** {@link Retention#releaseSilent}, except for the file that is being written. */
+  /** Calls {@link Retention#releaseSilent}, but keeps the export in progress. */
   void releaseSilent() {
     if (writing != null) {
       retention.heard(node.self());
@@ -102,7 +100,7 @@ final class StateExport {
     retention.releaseSilent();
   }
 
-  /** {@link Retention#cut}, after which the file may be gone. */
+  /** Calls {@link Retention#cut}, and discards the finished export if its file will be deleted. */
   NodePorts.Kept cut(SnapshotDescriptor newest, long dropped) {
     if (writing != null) {
       retention.heard(node.self());

@@ -29,9 +29,7 @@ final class StateSize {
   }
 
   /**
-   * The part of the usual interval after which this member takes a snapshot: 1 for a small state,
-   * and otherwise between 0.7 and 1. The ratio between any two members is irrational, so they do
-   * not stay in step even after a common start or a snapshot on request.
+   * Returns the fraction of the usual interval after which this member takes a snapshot: 1 for a small state, and otherwise between 0.7 and 1. The ratio between any two members' fractions is irrational, so their snapshots do not keep coinciding, even after a common start.
    */
   double intervalShare() {
     if (!isLarge()) {

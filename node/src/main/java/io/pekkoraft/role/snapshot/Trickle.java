@@ -5,22 +5,21 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lets a few commands into a log that is full because the state cannot be written, since only a
- * command can repair that state. Each command costs time: a tenth of a second, and up to ten
- * seconds more for its size. Small commands may run further into debt, so that large ones cannot
- * keep them out.
+ * Rate-limits commands while the log is full because no snapshot can be written. Some commands must get through, because only a command can repair the state, and a fixed reserve would be used up by the others.
+ *
+ * <p>Each command adds a debt that is paid off over time: 100 ms, plus up to ten seconds for its size. Only small commands are admitted while there is a debt, so large ones cannot starve them.
  */
 final class Trickle {
   private static final long COMMAND_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long BYTE_NANOS = TimeUnit.MICROSECONDS.toNanos(10);
-  private static final int MOST_CHARGED_BYTES = 1_000_000;
+  private static final int MAX_CHARGED_BYTES = 1_000_000;
   private static final int SMALL_BYTES = 4096;
   private static final long CREDIT_NANOS = TimeUnit.SECONDS.toNanos(15);
 
   private long debtNanos;
-  private long lookedNanos;
+  private long updatedNanos;
 
-  /** Whether a leader appends a command of this size. */
+  /** Returns whether a leader may append a command of this size. */
   boolean admits(int bytes, long nowNanos) {
     payOff(nowNanos);
     boolean admits = bytes <= SMALL_BYTES ? debtNanos < CREDIT_NANOS : debtNanos == 0;
@@ -28,7 +27,7 @@ final class Trickle {
     return admits;
   }
 
-  /** Whether a follower takes these entries. It pays half, so that it keeps up with its leader. */
+  /** Returns whether a follower may accept these entries. It is charged half, so that it keeps up with its leader. */
   boolean admits(List<LogEntry> entries, long nowNanos) {
     payOff(nowNanos);
     if (debtNanos >= CREDIT_NANOS) {
@@ -41,11 +40,11 @@ final class Trickle {
   }
 
   private void payOff(long nowNanos) {
-    debtNanos = debtNanos == 0 ? 0 : Math.max(0, debtNanos - (nowNanos - lookedNanos));
-    lookedNanos = nowNanos;
+    debtNanos = debtNanos == 0 ? 0 : Math.max(0, debtNanos - (nowNanos - updatedNanos));
+    updatedNanos = nowNanos;
   }
 
   private static long costNanos(int bytes) {
-    return COMMAND_NANOS + BYTE_NANOS * Math.min(bytes, MOST_CHARGED_BYTES);
+    return COMMAND_NANOS + BYTE_NANOS * Math.min(bytes, MAX_CHARGED_BYTES);
   }
 }

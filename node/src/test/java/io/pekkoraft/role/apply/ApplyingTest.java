@@ -11,11 +11,10 @@ import org.junit.jupiter.api.Test;
 class ApplyingTest {
 
   /**
-   * Or a leader would say nothing for so long that the others elect another one, and what a slow
-   * state machine has yet to do would be in memory twice.
+   * A single batch could delay the leader's heartbeats long enough to cause an election, and would keep a slow state machine's backlog in memory twice.
    */
   @Test
-  void of_a_long_log_that_is_committed_at_once_a_part_waits_at_the_state_machine() {
+  void a_long_committed_log_is_passed_to_the_state_machine_in_bounded_batches() {
     int part = (int) (1 + (Applying.MOST_BYTES_AHEAD - 1) / LogEntry.heapBytes(0));
     long[] terms = new long[2 * part + 5];
     Arrays.fill(terms, 1);

@@ -25,8 +25,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * The log of a follower that has stopped applying. Its heap has room for 16 commands, or for 216
- * entries without their commands.
+ * Tests the log of a follower that has stopped applying. Its heap has room for 16 commands, or for 216 entries without their commands.
  */
 class StoppedFollowerLogTest {
   private static final int COMMAND = 1000;
@@ -56,7 +55,7 @@ class StoppedFollowerLogTest {
     log[index - 1] = LogEntry.following(before, index, 1, kind, payload);
   }
 
-  /** Returns the last entry that the follower has taken. */
+  /** Sends the entries up to this index, and returns the last one that the follower has accepted. */
   private long offerThrough(int last) {
     for (int index = (int) node.state().log().lastIndex() + 1; index <= last; index++) {
       var slice = RoleUnderTest.slice(log, index - 1, index);
@@ -71,14 +70,14 @@ class StoppedFollowerLogTest {
   }
 
   @Test
-  void without_its_store_it_keeps_committed_commands_only_on_disk() {
+  void a_follower_without_its_store_keeps_committed_commands_only_on_disk() {
     loseStore();
     assertThat(offerThrough(150)).isEqualTo(150);
     assertThat(node.state().log().retainedBytes()).isLessThan(4 * ROOM);
   }
 
   @Test
-  void while_it_is_given_a_state_it_takes_no_more_entries_than_its_heap_has_room_for() {
+  void a_follower_that_is_getting_a_snapshot_stays_within_its_heap_limit() {
     loseStore();
     offerThrough(2);
     node.from(C, new FetchSnapshot(1, commit.position(), List.of(new FetchSnapshot.Source(B, 1))));
@@ -88,14 +87,14 @@ class StoppedFollowerLogTest {
   }
 
   @Test
-  void so_it_does_if_it_cannot_restore_a_state() {
+  void a_follower_that_cannot_restore_a_snapshot_stays_within_its_heap_limit() {
     node.deliver(new StateMachineFailed(1, new IOException("no room for another damaged store")));
     assertThat(offerThrough(300)).isGreaterThan(150);
     assertThat(node.state().log().retainedBytes()).isLessThan(5 * ROOM);
   }
 
   @Test
-  void its_commands_take_no_more_of_the_disk_than_the_kept_log_may() {
+  void the_commands_on_disk_are_limited_by_kept_log_bytes() {
     SnapshotSettings keepsFifty = new SnapshotSettings(null, null, 1, 50 * COMMAND);
     node = recovered(RoleUnderTest.settings(16, ROOM).with(keepsFifty));
     node.deliver(new StateMachineFailed(1, new IOException("no room for another damaged store")));
@@ -104,7 +103,7 @@ class StoppedFollowerLogTest {
 
   /** The others may have stopped too, and need this member to commit a skip. */
   @Test
-  void while_nobody_gives_it_a_state_it_takes_all_entries() {
+  void a_follower_without_a_snapshot_source_accepts_all_entries() {
     loseStore();
     offerThrough(2);
     node.from(C, new FetchSnapshot(1, commit.position(), List.of(new FetchSnapshot.Source(B, 1))));
@@ -113,7 +112,7 @@ class StoppedFollowerLogTest {
   }
 
   @Test
-  void after_a_skip_it_reads_the_commands_back() {
+  void after_a_skip_the_commands_are_read_back_from_disk() {
     put(40, LogEntry.Kind.SKIP, new SkippedEntry(2, log[1].hash()).toPayload());
     node.deliver(new Applied(1));
     offerThrough(2);

@@ -27,8 +27,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Thesis 5.1.2. The heap has room for 4 commands, and the snapshot of the first entry is as large
- * as 20: so the log keeps commands in the journal alone.
+ * Tests a log that keeps commands only on disk, so that large snapshots are taken less often (thesis 5.1.2). The heap has room for 4 commands, and the initial snapshot is as large as 20.
  */
 class UnloadedLogTest {
   private static final int COMMAND = 10_000;
@@ -90,7 +89,7 @@ class UnloadedLogTest {
   }
 
   @Test
-  void the_next_snapshot_waits_for_half_its_size_of_commands_outside_the_heap() {
+  void a_snapshot_is_due_when_the_unloaded_commands_reach_half_the_size_of_the_last_one() {
     startWith(1);
     apply(2, 13);
     assertThat(node.ports.snapshotsAskedFor).isZero();
@@ -100,7 +99,7 @@ class UnloadedLogTest {
   }
 
   @Test
-  void it_waits_three_times_as_long_while_another_member_needs_the_log() {
+  void the_snapshot_waits_three_times_as_long_while_another_member_needs_the_log() {
     startWith(1);
     node.from(B, new SnapshotWanted(1, 1, node.state().snapshot(), 0, 0));
     apply(2, 33);
@@ -110,7 +109,7 @@ class UnloadedLogTest {
   }
 
   @Test
-  void beside_a_snapshot_that_does_not_end_disk_and_heap_fill_up_to_their_limits() {
+  void during_a_stuck_snapshot_the_log_grows_only_to_its_disk_and_heap_limits() {
     startWith(1);
     apply(2, log.length);
     assertThat(node.state().log().unloadedBytes()).isEqualTo(40 * COMMAND);
@@ -118,7 +117,7 @@ class UnloadedLogTest {
   }
 
   @Test
-  void a_snapshot_gives_way_to_commands_until_they_take_half_of_the_room_on_disk() {
+  void a_snapshot_yields_to_commands_until_half_of_the_disk_limit_is_used() {
     startWith(1);
     apply(2, 23);
     assertThat(node.ports.snapshotsAskedFor).isEqualTo(1);
@@ -128,7 +127,7 @@ class UnloadedLogTest {
   }
 
   @Test
-  void a_small_one_until_they_take_half_of_the_room_in_the_heap() {
+  void a_small_snapshot_yields_to_commands_until_half_of_the_heap_limit_is_used() {
     node.recover(List.of(new LogBatch(new HardState(1, null), null, 0, List.of())));
     apply(1, 8);
     assertThat(node.ports.snapshotsAskedFor).isEqualTo(1);
@@ -137,8 +136,8 @@ class UnloadedLogTest {
     assertThat(node.ports.snapshotsHurry()).isTrue();
   }
 
-  /** Entries come, and none is committed. */
-  private void standStill() {
+  /** Lets time pass with an entry that is not committed. */
+  private void stallCommits() {
     for (int i = 0; i < 3; i++) {
       node.elapse(900);
       node.from(C, new AppendEntries(1, RoleUnderTest.slice(log, 1, 2), 1, node.ports.now, 0));
@@ -147,12 +146,12 @@ class UnloadedLogTest {
   }
 
   @Test
-  void a_transfer_hurries_when_the_group_stands_still() {
+  void a_transfer_gets_priority_when_commits_stall() {
     startWith(1);
-    standStill();
+    stallCommits();
     assertThat(node.ports.snapshotsHurry()).as("for the snapshots of other groups").isFalse();
     node.from(B, new SnapshotWanted(1, 1, node.state().snapshot(), 0, 4));
-    standStill();
+    stallCommits();
     assertThat(node.ports.snapshotsHurry()).isTrue();
 
     node.elapse(2000);
@@ -170,7 +169,7 @@ class UnloadedLogTest {
   }
 
   @Test
-  void commands_stay_in_the_heap_until_the_journal_has_them() {
+  void commands_stay_in_the_heap_until_they_are_durable() {
     startWith(1);
     commit(1, 5);
     node.deliver(new Applied(5));
@@ -179,7 +178,7 @@ class UnloadedLogTest {
   }
 
   @Test
-  void after_a_start_they_are_read_back_no_faster_than_they_are_applied() {
+  void after_a_restart_commands_are_read_back_no_faster_than_they_are_applied() {
     startWith(7);
     commit(7, 8);
     read(2, 3);
@@ -193,7 +192,7 @@ class UnloadedLogTest {
   }
 
   @Test
-  void a_read_that_fails_or_brings_other_entries_is_repeated_after_a_pause() {
+  void a_read_that_fails_or_returns_wrong_entries_is_retried_after_a_delay() {
     startWith(3);
     commit(3, 3);
     for (var wrong : List.of(List.<LogEntry>of(), List.of(RoleUnderTest.terms(1, 1)[1]))) {
@@ -208,7 +207,7 @@ class UnloadedLogTest {
   }
 
   @Test
-  void a_skipped_command_is_not_handed_over_before_the_entry_that_has_it_skipped() {
+  void a_skipped_command_is_passed_on_only_together_with_its_skip_entry() {
     put(6, LogEntry.Kind.SKIP, skipOf(3));
     startWith(6);
     commit(6, 6);
@@ -220,7 +219,7 @@ class UnloadedLogTest {
   }
 
   @Test
-  void a_leader_sends_them_from_its_journal() {
+  void a_leader_sends_unloaded_entries_from_disk() {
     startWith(5);
     node.win().persistAll();
     long probed = node.lastTo(B, AppendEntries.class).sentNanos();
@@ -230,10 +229,10 @@ class UnloadedLogTest {
     assertThat(node.sentTo(B, FetchSnapshot.class)).isEmpty();
   }
 
-  // --- a command is undone: the state goes back, and follows as the log is read
+  // --- rollback after a skip, with a replay from disk
 
   @Test
-  void no_read_sees_the_state_before_it_is_as_new_as_it_was() {
+  void reads_wait_until_the_replay_has_caught_up() {
     put(11, LogEntry.Kind.SKIP, skipOf(10));
     startWith(1);
     apply(2, 10);
@@ -246,7 +245,7 @@ class UnloadedLogTest {
   }
 
   @Test
-  void the_state_goes_back_once_though_a_later_skip_needs_that_of_another_member() {
+  void the_state_is_rolled_back_only_once_if_a_later_skip_needs_a_peers_snapshot() {
     put(11, LogEntry.Kind.SKIP, skipOf(10));
     put(12, LogEntry.Kind.SKIP, skipOf(1));
     startWith(1);
@@ -279,7 +278,7 @@ class UnloadedLogTest {
   }
 
   @Test
-  void a_leader_carries_out_no_effect_of_a_state_that_is_past() {
+  void a_leader_runs_no_effects_during_the_replay() {
     leadAfterTen();
     skip(10);
     accept(node, B);
@@ -293,7 +292,7 @@ class UnloadedLogTest {
   }
 
   @Test
-  void a_command_is_not_undone_after_more_than_the_heap_has_room_for() {
+  void a_skip_is_rejected_if_the_later_commands_do_not_fit_into_the_heap() {
     leadAfterTen();
     assertThat(skip(2).outcomes).singleElement().asString().contains("too old to be undone");
   }

@@ -23,7 +23,7 @@ import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a node recovers is what it had written; and what it calls durable is among it. */
+/** Tests that replaying the written batches restores the member's state, including all data that it had reported as durable. */
 class BatchReplayTest {
   private static final byte[] BIG = new byte[400_000];
   private static final Configuration CONFIGURATION = RoleUnderTest.configuration("a", "b", "c");
@@ -38,7 +38,7 @@ class BatchReplayTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-  void the_batches_replayed_in_order_are_the_state_in_memory(long seed) {
+  void replaying_the_batches_restores_the_state_in_memory(long seed) {
     Random random = new Random(seed);
     runtime.record(new RaftEvent.TermAdvanced(1));
     for (int step = 0; step < 400; step++) {
@@ -148,7 +148,7 @@ class BatchReplayTest {
     return high <= low ? low : low + random.nextLong(high - low + 1);
   }
 
-  /** A crash now: what is called durable is there, and is what memory has. */
+  /** Checks that a crash now would preserve all data that is reported as durable. */
   private void checkDurable() {
     NodeState crashed = replay();
     assertThat(crashed.hardState()).isEqualTo(runtime.durableHardState());

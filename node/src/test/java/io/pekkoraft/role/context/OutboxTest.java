@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Figure 2: "updated on stable storage before responding". */
+/** Tests the rule "updated on stable storage before responding" (Raft, Figure 2). */
 class OutboxTest {
   private static final PeerMessage ACKNOWLEDGED_5 = new AppendReply(3, 0, true, 4, 5, 0);
   private static final PeerMessage ACKNOWLEDGED_7 = new AppendReply(3, 0, true, 6, 7, 0);
@@ -24,55 +24,55 @@ class OutboxTest {
 
   private final Outbox outbox = new Outbox();
 
-  private void say(PeerMessage message, long recorded, long durable) {
+  private void send(PeerMessage message, long recorded, long durable) {
     outbox.add(new Envelope(new Header(GROUP, A, 1, 1, B, 1, 1), message), recorded, durable);
   }
 
-  private List<PeerMessage> left() {
-    List<PeerMessage> left = new ArrayList<>();
-    outbox.flush(envelope -> left.add(envelope.message()));
-    return left;
+  private List<PeerMessage> flushed() {
+    List<PeerMessage> flushed = new ArrayList<>();
+    outbox.flush(envelope -> flushed.add(envelope.message()));
+    return flushed;
   }
 
   @Test
-  void a_promise_waits_for_all_that_was_recorded_before_it_and_nothing_else_waits() {
+  void only_a_promise_waits_for_the_earlier_writes() {
     PeerMessage heartbeat = new HeartbeatReply(3, 0, 0, 0);
-    say(ACKNOWLEDGED_5, 2, 0);
-    say(heartbeat, 2, 0);
-    say(REFUSED, 2, 0);
-    assertThat(left()).containsExactly(heartbeat, REFUSED);
+    send(ACKNOWLEDGED_5, 2, 0);
+    send(heartbeat, 2, 0);
+    send(REFUSED, 2, 0);
+    assertThat(flushed()).containsExactly(heartbeat, REFUSED);
     outbox.durable(1);
-    assertThat(left()).isEmpty();
+    assertThat(flushed()).isEmpty();
     outbox.durable(2);
-    assertThat(left()).containsExactly(ACKNOWLEDGED_5);
-    assertThat(left()).isEmpty();
+    assertThat(flushed()).containsExactly(ACKNOWLEDGED_5);
+    assertThat(flushed()).isEmpty();
   }
 
   @Test
   void a_promise_whose_entries_were_truncated_is_dropped() {
-    say(ACKNOWLEDGED_5, 1, 0);
-    say(ACKNOWLEDGED_7, 1, 0);
+    send(ACKNOWLEDGED_5, 1, 0);
+    send(ACKNOWLEDGED_7, 1, 0);
     outbox.truncatedFrom(6);
     outbox.durable(1);
-    assertThat(left()).containsExactly(ACKNOWLEDGED_5);
+    assertThat(flushed()).containsExactly(ACKNOWLEDGED_5);
   }
 
   @Test
   void a_promise_of_an_earlier_term_is_dropped() {
     PeerMessage vote = new VoteReply(4, VoteVerdict.GRANT);
-    say(ACKNOWLEDGED_5, 1, 0);
-    say(vote, 1, 0);
+    send(ACKNOWLEDGED_5, 1, 0);
+    send(vote, 1, 0);
     outbox.termAdvanced(4);
     outbox.durable(1);
-    assertThat(left()).containsExactly(vote);
+    assertThat(flushed()).containsExactly(vote);
   }
 
   @Test
-  void a_failed_node_says_nothing_more() {
-    say(ACKNOWLEDGED_5, 1, 0);
-    say(REFUSED, 1, 0);
+  void a_cleared_outbox_sends_nothing() {
+    send(ACKNOWLEDGED_5, 1, 0);
+    send(REFUSED, 1, 0);
     outbox.clear();
     outbox.durable(1);
-    assertThat(left()).isEmpty();
+    assertThat(flushed()).isEmpty();
   }
 }

@@ -14,15 +14,15 @@ import io.pekkoraft.message.PeerMessage.OtherLife;
 import io.pekkoraft.role.RoleUnderTest;
 import org.junit.jupiter.api.Test;
 
-/** Who a peer is now, when its messages of before and after a restart arrive in any order. */
+/** Tests how a peer is addressed when its messages from before and after a restart are reordered. */
 class PeerBootIdsTest {
   private final RoleUnderTest node = RoleUnderTest.follower(1, terms(1));
 
   @Test
-  void a_late_message_of_an_earlier_run_does_not_silence_the_present_one() {
+  void a_late_message_from_an_earlier_run_does_not_lock_out_the_current_run() {
     node.restart(B, 200);
     node.from(B, new Heartbeat(1, 0, 1, 0));
-    node.restart(B, 100); // sent before the restart, and never heard of until now
+    node.restart(B, 100); // a delayed message from an earlier, unknown run
     node.from(B, new Heartbeat(1, 0, 0, 0));
 
     node.restart(B, 200);
@@ -39,7 +39,7 @@ class PeerBootIdsTest {
   }
 
   @Test
-  void messages_that_are_late_by_less_than_half_a_minute_are_no_second_process() {
+  void delays_below_thirty_seconds_are_not_taken_for_a_duplicate_process() {
     hear(100);
     for (int i = 0; i < 4; i++) {
       node.elapse(1_000);
@@ -57,7 +57,7 @@ class PeerBootIdsTest {
   }
 
   @Test
-  void a_message_to_an_earlier_run_of_this_node_is_answered_with_the_present_one() {
+  void a_message_to_an_old_boot_id_is_answered_with_the_current_one() {
     Header header = node.headerFrom(B);
     node.deliver(
         new Envelope(
@@ -68,7 +68,7 @@ class PeerBootIdsTest {
   }
 
   @Test
-  void who_has_a_new_data_directory_is_answered_there_though_this_node_lags() {
+  void a_lagging_member_replies_to_the_new_incarnation_of_a_peer() {
     Header header = node.headerFrom(B);
     node.deliver(
         new Envelope(
@@ -82,7 +82,7 @@ class PeerBootIdsTest {
   }
 
   @Test
-  void a_data_directory_that_was_replaced_does_not_tell_where_its_successor_lives() {
+  void a_message_from_another_incarnation_does_not_change_the_known_boot_id() {
     node.restart(B, 200);
     node.from(B, new Heartbeat(1, 0, 1, 0));
     Header header = node.headerFrom(B);
@@ -94,7 +94,7 @@ class PeerBootIdsTest {
   }
 
   @Test
-  void strangers_cannot_fill_the_memory() {
+  void the_number_of_remembered_peers_is_bounded() {
     PeerBootIds bootIds = new PeerBootIds();
     for (int i = 0; i < 10_000; i++) {
       bootIds.heard(io.pekkoraft.log.NodeId.of("stranger-" + i), 1, i + 1, 0, 0);

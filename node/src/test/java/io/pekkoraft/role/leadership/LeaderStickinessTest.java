@@ -25,7 +25,7 @@ import io.pekkoraft.role.replication.ReplicationTest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Members whose election timeouts differ; the one here has a second. */
+/** Tests leader stickiness between members with different election timeouts. The member under test has a timeout of one second. */
 class LeaderStickinessTest {
   private static final long SHORT = RoleUnderTest.STICKY_NANOS;
   private static final long LONG = 3 * SHORT;
@@ -50,7 +50,7 @@ class LeaderStickinessTest {
   }
 
   @Test
-  void only_what_is_on_disk_is_promised() {
+  void a_duration_is_promised_only_once_it_is_on_disk() {
     RoleUnderTest node = restarted(0);
     hear(node, SHORT);
     assertThat(promised(node)).isZero();
@@ -60,7 +60,7 @@ class LeaderStickinessTest {
   }
 
   @Test
-  void the_longer_timeout_of_the_leader_counts_for_votes_and_for_patience() {
+  void the_leaders_longer_timeout_applies_to_stickiness_and_to_the_election_timer() {
     RoleUnderTest node = restarted(LONG);
     node.elapse(3_000);
     hear(node, LONG);
@@ -96,7 +96,7 @@ class LeaderStickinessTest {
   }
 
   @Test
-  void what_was_promised_to_one_leader_binds_against_the_next_one_too() {
+  void a_promise_to_an_earlier_leader_also_blocks_votes_for_the_next_leader() {
     RoleUnderTest node = restarted(LONG);
     node.elapse(3_000);
     hear(node, LONG);
@@ -110,7 +110,7 @@ class LeaderStickinessTest {
   }
 
   @Test
-  void a_difference_is_an_alarm_once_for_each_value_and_says_what_to_do() {
+  void each_differing_timeout_raises_one_alarm_with_advice() {
     RoleUnderTest node = restarted(LONG);
     hear(node, LONG);
     hear(node, LONG);
@@ -124,7 +124,7 @@ class LeaderStickinessTest {
     assertThat(node.ports.alarms).hasSize(2);
   }
 
-  /** From a leader whose election timeout is longer. */
+  /** Returns a member that has taken over from a leader with a longer election timeout. */
   private static RoleUnderTest takenOver() {
     RoleUnderTest node = restarted(LONG);
     node.elapse(3_000);
@@ -140,7 +140,7 @@ class LeaderStickinessTest {
   }
 
   @Test
-  void who_takes_over_knows_for_how_long_leases_of_the_leaders_before_may_last() {
+  void the_successor_knows_how_long_earlier_leases_may_last() {
     RoleUnderTest node = takenOver();
     assertThat(LeadershipTest.leadership(node).earlierLeasesNanos()).isEqualTo(LONG);
     assertThat(node.role().leader()).isEqualTo(A);
@@ -154,7 +154,7 @@ class LeaderStickinessTest {
   }
 
   @Test
-  void who_hands_over_again_tells_of_the_leases_before_it_while_they_may_last() {
+  void a_second_transfer_reports_the_earlier_leases_until_they_have_expired() {
     assertThat(handedOn(takenOver())).isEqualTo(LONG);
     RoleUnderTest later = takenOver();
     later.elapse(3_000);

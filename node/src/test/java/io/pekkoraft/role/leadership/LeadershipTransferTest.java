@@ -42,7 +42,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Thesis 3.10, and the rules that let leases live with it. */
+/** Tests leadership transfer (thesis 3.10), and the rules that keep leases safe during it. */
 public class LeadershipTransferTest {
   private static final long ID = 7;
 
@@ -54,7 +54,7 @@ public class LeadershipTransferTest {
     return outcomes;
   }
 
-  private static long named(RoleUnderTest leader, NodeId to) {
+  private static long transferIdSentTo(RoleUnderTest leader, NodeId to) {
     return leader.lastTo(to, Heartbeat.class).transferId();
   }
 
@@ -73,24 +73,24 @@ public class LeadershipTransferTest {
   // --- the leader
 
   @Test
-  void the_lease_is_over_and_all_messages_name_the_transfer_before_the_target_is_asked() {
+  void the_leader_ends_its_lease_and_announces_the_transfer_before_it_sends_timeout_now() {
     RoleUnderTest leader = leading();
     Leadership leadership = leadership(leader);
     transfer(leader, B, 500);
     assertThat(leadership.isOver()).isTrue();
     assertThat(leader.ports.leadership()).isNull();
-    assertThat(named(leader, B)).isNotZero().isEqualTo(named(leader, C));
+    assertThat(transferIdSentTo(leader, B)).isNotZero().isEqualTo(transferIdSentTo(leader, C));
     assertThat(timeoutsNow(leader)).isEmpty();
 
     acknowledge(leader, B);
     LogPosition last = leader.state().log().last();
     assertThat(timeoutsNow(leader))
-        .containsExactly(new TimeoutNow(2, named(leader, B), last, RoleUnderTest.STICKY_NANOS));
+        .containsExactly(new TimeoutNow(2, transferIdSentTo(leader, B), last, RoleUnderTest.STICKY_NANOS));
     assertThat(leader.sentTo(C, TimeoutNow.class)).isEmpty();
   }
 
   @Test
-  void the_target_must_have_everything_and_have_heard_of_the_transfer_itself() {
+  void the_target_must_have_the_whole_log_and_acknowledge_the_transfer() {
     RoleUnderTest leader = leading();
     propose(leader, 8);
     leader.persistAll();
@@ -105,7 +105,7 @@ public class LeadershipTransferTest {
   }
 
   @Test
-  void the_target_is_asked_only_when_all_is_committed_so_that_no_client_is_left_in_doubt() {
+  void timeout_now_is_sent_only_when_the_whole_log_is_committed() {
     RoleUnderTest leader =
         RoleUnderTest.recovered(
                 new RoleUnderTest(RoleUnderTest.SETTINGS, 0, "a", "b", "c", "d", "e"), 1)
@@ -117,16 +117,16 @@ public class LeadershipTransferTest {
     leader.fire(Timeout.HEARTBEAT);
     propose(leader, 8);
     transfer(leader, B, 500);
-    acknowledge(leader, B); // has it all; the leader's own disk and B are no majority of five
+    acknowledge(leader, B); // b has the whole log, but that is no majority of five
     assertThat(timeoutsNow(leader)).isEmpty();
     acknowledge(leader, C);
-    assertThat(timeoutsNow(leader)).isEmpty(); // B and C
+    assertThat(timeoutsNow(leader)).isEmpty(); // b and c still need the leader's own disk
     leader.persistAll();
     assertThat(timeoutsNow(leader)).hasSize(1);
   }
 
   @Test
-  void the_target_is_asked_again_with_each_heartbeat() {
+  void timeout_now_is_repeated_at_each_heartbeat() {
     RoleUnderTest leader = leading();
     transfer(leader, B, 500);
     acknowledge(leader, B);
@@ -146,14 +146,14 @@ public class LeadershipTransferTest {
     leader.elapse(200);
     leader.fire(Timeout.TRANSFER);
     assertThat(outcomes).singleElement().isInstanceOf(TransferOutcome.Aborted.class);
-    assertThat(named(leader, B)).isZero();
+    assertThat(transferIdSentTo(leader, B)).isZero();
     assertThat(leader.state().log().lastIndex()).isEqualTo(3);
     assertThat(request.outcomes).isEmpty();
     assertThat(leader.kind()).isEqualTo(Role.LEADER);
   }
 
   @Test
-  void a_transfer_ends_after_an_election_timeout_however_long_it_may_take() {
+  void a_transfer_is_limited_to_one_election_timeout() {
     RoleUnderTest leader = leading();
     transfer(leader, B, 60_000);
     assertThat(leader.ports.timers.get(Timeout.TRANSFER))
@@ -161,7 +161,7 @@ public class LeadershipTransferTest {
   }
 
   @Test
-  void a_leader_that_was_held_up_beyond_the_end_asks_nobody_any_more() {
+  void a_leader_that_was_paused_past_the_deadline_sends_no_timeout_now() {
     RoleUnderTest leader = leading();
     List<TransferOutcome> outcomes = transfer(leader, B, 200);
     leader.elapse(201);
@@ -171,7 +171,7 @@ public class LeadershipTransferTest {
   }
 
   @Test
-  void after_an_abort_the_lease_counts_only_what_was_sent_afterwards() {
+  void after_an_abort_only_later_messages_count_for_the_lease() {
     RoleUnderTest leader = leading();
     transfer(leader, B, 200);
     Heartbeat during = leader.lastTo(C, Heartbeat.class);
@@ -185,7 +185,7 @@ public class LeadershipTransferTest {
   }
 
   @Test
-  void without_a_name_it_is_the_voter_that_has_most_and_was_heard_last() {
+  void the_default_target_is_the_up_to_date_voter_that_replied_last() {
     RoleUnderTest leader = leading();
     leader.elapse(10);
     leader.fire(Timeout.HEARTBEAT);
@@ -196,7 +196,7 @@ public class LeadershipTransferTest {
   }
 
   @Test
-  void what_cannot_succeed_is_refused_and_disturbs_nothing() {
+  void an_impossible_transfer_is_refused_and_keeps_the_lease() {
     RoleUnderTest leader = leading();
     for (NodeId to : List.of(A, NodeId.of("x"))) {
       assertThat(transfer(leader, to, 500))
@@ -215,7 +215,7 @@ public class LeadershipTransferTest {
   }
 
   @Test
-  void a_member_that_does_not_lead_names_who_does() {
+  void a_follower_refuses_a_transfer_and_names_the_leader() {
     RoleUnderTest node = RoleUnderTest.follower(5, terms(1));
     node.from(B, new Heartbeat(5, 0, 0, 0));
     assertThat(transfer(node, C, 500)).containsExactly(new TransferOutcome.NotLeader(B));
@@ -234,7 +234,7 @@ public class LeadershipTransferTest {
   private static final LogPosition LAST = new LogPosition(5, 2);
 
   @Test
-  void the_target_stands_at_once_and_names_the_transfer() {
+  void the_target_starts_an_election_at_once_with_the_transfer_id() {
     RoleUnderTest node = target();
     node.from(B, new TimeoutNow(5, ID, LAST));
     assertThat(node.kind()).isEqualTo(Role.CANDIDATE);
@@ -249,15 +249,15 @@ public class LeadershipTransferTest {
   }
 
   @Test
-  void an_order_that_is_not_the_leaders_newest_word_means_nothing() {
+  void a_stale_or_mismatched_timeout_now_is_ignored() {
     RoleUnderTest node = target();
-    node.from(B, new TimeoutNow(4, ID, LAST)); // of an earlier term (E19)
-    node.from(B, new TimeoutNow(5, ID + 1, LAST)); // of another transfer
-    node.from(B, new TimeoutNow(5, ID, new LogPosition(5, 3))); // the log is not all here
-    node.from(C, new TimeoutNow(5, ID, LAST)); // not of the leader
+    node.from(B, new TimeoutNow(4, ID, LAST)); // from an earlier term
+    node.from(B, new TimeoutNow(5, ID + 1, LAST)); // for another transfer
+    node.from(B, new TimeoutNow(5, ID, new LogPosition(5, 3))); // the target lacks an entry
+    node.from(C, new TimeoutNow(5, ID, LAST)); // not from the leader
     assertThat(node.kind()).isEqualTo(Role.FOLLOWER);
     node.from(B, new Heartbeat(5, 0, 20, 0));
-    node.from(B, new TimeoutNow(5, ID, LAST)); // aborted (E19)
+    node.from(B, new TimeoutNow(5, ID, LAST)); // the transfer was aborted
     node.from(B, new TimeoutNow(5, 0, LAST));
     assertThat(node.kind()).isEqualTo(Role.FOLLOWER);
     assertThat(node.state().term()).isEqualTo(5);
@@ -276,7 +276,7 @@ public class LeadershipTransferTest {
   }
 
   @Test
-  void a_target_that_forgot_whom_it_heard_before_its_restart_does_not_stand() {
+  void a_target_that_has_just_restarted_ignores_timeout_now() {
     RoleUnderTest node = RoleUnderTest.follower(5, terms(1, 5));
     node.elapse(999);
     node.from(B, new Heartbeat(5, 0, 10, ID));
@@ -285,7 +285,7 @@ public class LeadershipTransferTest {
   }
 
   @Test
-  void a_target_that_does_not_win_asks_like_anybody_else() {
+  void a_target_that_does_not_win_falls_back_to_an_ordinary_pre_vote() {
     RoleUnderTest node = target();
     node.from(B, new TimeoutNow(5, ID, LAST));
     OutcomeTest.Request request = propose(node, 8);
@@ -310,7 +310,7 @@ public class LeadershipTransferTest {
   }
 
   @Test
-  void a_voter_lifts_leader_stickiness_only_for_the_transfer_that_it_heard_of_last() {
+  void a_voter_lifts_leader_stickiness_only_for_the_current_transfer() {
     assertThat(vote(target(), new VoteRequest(6, LAST, 0))).isEqualTo(VoteVerdict.HOLD_OFF);
     assertThat(vote(target(), new VoteRequest(6, LAST, ID + 1))).isEqualTo(VoteVerdict.HOLD_OFF);
     assertThat(vote(target(), new VoteRequest(7, LAST, ID))).isEqualTo(VoteVerdict.HOLD_OFF);
@@ -335,7 +335,7 @@ public class LeadershipTransferTest {
       leader.greeted();
       transfer(leader, B, 500);
       LogPosition last = leader.state().log().last();
-      leader.from(asker, new VoteRequest(3, last, named(leader, B)));
+      leader.from(asker, new VoteRequest(3, last, transferIdSentTo(leader, B)));
       leader.persistAll();
       assertThat(leader.kind()).isEqualTo(asker.equals(B) ? Role.FOLLOWER : Role.LEADER);
       assertThat(leader.lastTo(asker, VoteReply.class).verdict())
@@ -344,11 +344,11 @@ public class LeadershipTransferTest {
   }
 
   @Test
-  void an_old_leader_that_hears_the_new_term_first_votes_for_its_target_all_the_same() {
+  void an_old_leader_still_votes_for_its_target_after_it_has_seen_the_new_term() {
     RoleUnderTest leader = leading();
     leader.greeted();
     transfer(leader, B, 500);
-    long id = named(leader, B);
+    long id = transferIdSentTo(leader, B);
     leader.from(C, heartbeatReply(3, leader.ports.now, 0, 0));
     assertThat(leader.kind()).isEqualTo(Role.FOLLOWER);
     leader.from(B, new VoteRequest(3, leader.state().log().last(), id));
@@ -359,12 +359,12 @@ public class LeadershipTransferTest {
   // --- the clients
 
   @Test
-  void what_came_meanwhile_goes_to_the_new_leader_and_what_others_forwarded_back_to_them() {
+  void held_local_requests_go_to_the_new_leader_and_forwarded_ones_are_refused() {
     RoleUnderTest leader = leading();
     List<TransferOutcome> outcomes = transfer(leader, B, 500);
     OutcomeTest.Request own = propose(leader, 8);
     leader.from(C, new ForwardProposal(2, 40, new Bytes(new byte[3])));
-    leader.from(B, new VoteRequest(3, leader.state().log().last(), named(leader, B)));
+    leader.from(B, new VoteRequest(3, leader.state().log().last(), transferIdSentTo(leader, B)));
     OutcomeTest.Request between = propose(leader, 9);
     leader.persistAll();
     leader.forgetSent();
@@ -383,36 +383,36 @@ public class LeadershipTransferTest {
   }
 
   @Test
-  void the_new_leader_appends_what_came_while_it_stood() {
+  void the_new_leader_appends_the_requests_that_arrived_during_its_election() {
     RoleUnderTest node = target();
     node.from(B, new TimeoutNow(5, ID, LAST));
     OutcomeTest.Request request = propose(node, 8);
     node.persistAll();
     node.from(C, new VoteReply(6, VoteVerdict.GRANT));
-    assertThat(node.state().log().lastIndex()).isEqualTo(4); // its own entry, and this one
+    assertThat(node.state().log().lastIndex()).isEqualTo(4); // the no-op entry and the request
     assertThat(request.outcomes).isEmpty();
   }
 
   @Test
-  void a_voter_keeps_what_it_is_given_until_it_hears_whom_it_voted_for() {
+  void a_voter_holds_requests_until_it_hears_from_the_new_leader() {
     RoleUnderTest node = target();
     vote(node, new VoteRequest(6, LAST, ID));
     OutcomeTest.Request request = propose(node, 8);
     assertThat(request.outcomes).isEmpty();
     node.from(C, new Heartbeat(6, 0, 1, 0));
     assertThat(node.sentTo(C, ForwardProposal.class)).hasSize(1);
-    node.from(C, new VoteRequest(6, LAST, ID)); // once more: the leader is known
+    node.from(C, new VoteRequest(6, LAST, ID)); // a duplicate, after the leader is known
     propose(node, 8);
     assertThat(node.sentTo(C, ForwardProposal.class)).hasSize(2);
   }
 
   @Test
-  void what_waits_is_bounded_by_the_room_for_what_is_not_committed() {
+  void held_requests_are_limited_by_max_uncommitted_bytes() {
     RoleUnderTest leader = leading();
     transfer(leader, B, 500);
     List<OutcomeTest.Request> requests = new ArrayList<>();
     for (int i = 0; i < 17; i++) {
-      requests.add(propose(leader, 1 << 16)); // 16 fill the room
+      requests.add(propose(leader, 1 << 16)); // 16 of these reach the limit
     }
     assertThat(requests.get(15).outcomes).isEmpty();
     assertThat(requests.get(16).outcomes).singleElement().isInstanceOf(Outcome.Overloaded.class);
@@ -425,7 +425,7 @@ public class LeadershipTransferTest {
   }
 
   @Test
-  void a_failure_ends_the_transfer_for_all_who_wait() {
+  void a_failure_aborts_the_transfer_and_refuses_the_held_requests() {
     RoleUnderTest leader = leading();
     List<TransferOutcome> outcomes = transfer(leader, B, 500);
     OutcomeTest.Request request = propose(leader, 8);

@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** When a leader has the log name its epoch, and when effects wait for that. */
+/** Tests when a leader writes the epoch to the log, and when effects wait for that. */
 class EpochNamingTest {
 
   private static final long EARLIER = Feature.allBut(List.of("epochs"));
@@ -54,7 +54,7 @@ class EpochNamingTest {
   }
 
   @Test
-  void an_epoch_is_named_once_when_it_is_needed_and_effects_wait_for_it() {
+  void the_epoch_is_written_once_when_it_is_needed_and_effects_wait_for_it() {
     answers(B, Feature.ALL);
     answers(C, Feature.ALL);
     applied(0, false);
@@ -69,7 +69,7 @@ class EpochNamingTest {
   }
 
   @Test
-  void beside_an_earlier_version_effects_are_carried_out_and_keep_their_ids_after_its_upgrade() {
+  void with_an_older_member_effects_run_at_once_and_keep_their_ids_after_its_upgrade() {
     answers(B, Feature.ALL);
     answers(C, EARLIER);
     applied(0, true);
@@ -82,9 +82,9 @@ class EpochNamingTest {
     assertThat(appended()).containsExactly(new SessionRequest.NameEpoch(2, GROUP.incarnation()));
   }
 
-  /** It may have been stopped in order to be started with the earlier version. */
+  /** The silent member may have been stopped for a downgrade. */
   @Test
-  void a_silent_member_holds_up_the_first_naming_but_not_the_effects() {
+  void a_silent_member_delays_the_first_epoch_entry_but_not_the_effects() {
     silenceC();
     applied(0, true);
     assertThat(appended()).isEmpty();
@@ -97,7 +97,7 @@ class EpochNamingTest {
   }
 
   @Test
-  void a_silent_member_does_not_hold_up_a_log_that_has_named_an_earlier_epoch() {
+  void a_silent_member_causes_no_delay_if_the_log_already_has_an_epoch() {
     silenceC();
 
     applied(GROUP.incarnation() + 1, true);

@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** When a leader has the log name its limit on idempotency keys. */
+/** Tests when a leader writes its limit on idempotency keys to the log. */
 class KeyLimitNamingTest {
   private static final long LIMIT = KeyRoom.FIRST_LIMIT_BYTES;
 
@@ -50,16 +50,16 @@ class KeyLimitNamingTest {
   }
 
   @Test
-  void the_limit_is_named_once_when_a_quarter_of_the_room_is_used() {
+  void the_limit_is_written_once_when_a_quarter_of_the_capacity_is_used() {
     assertThat(appendedAt(new KeyRoom(LIMIT / 4 - 1, LIMIT, false))).isEmpty();
     assertThat(appendedAt(new KeyRoom(LIMIT, LIMIT, true))).isEmpty();
     assertThat(appendedAt(new KeyRoom(LIMIT / 4, LIMIT, false)))
         .containsExactly(new SessionRequest.LimitKeys(LIMIT));
   }
 
-  /** It may have been stopped in order to be started with the earlier version. */
+  /** The silent member may have been stopped for a downgrade. */
   @Test
-  void a_silent_member_holds_up_only_the_first_naming() {
+  void a_silent_member_delays_only_the_first_limit_entry() {
     for (int i = 0; i < 100; i++) {
       answers(B);
       leader.beat(1);

@@ -31,7 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Reads that cost no entry (thesis 6.4). */
+/** Tests reads, which add no entry to the log (thesis 6.4). */
 class ReadsTest {
 
   private static Request read(RoleUnderTest node, ReadConsistency consistency) {
@@ -44,7 +44,7 @@ class ReadsTest {
     return read(node, ReadConsistency.linearizable());
   }
 
-  /** The peer answers the newest heartbeat. */
+  /** Lets the peer reply to the latest heartbeat. */
   private static void answer(RoleUnderTest leader, NodeId peer) {
     answer(leader, peer, leader.lastTo(peer, Heartbeat.class));
   }
@@ -54,7 +54,7 @@ class ReadsTest {
     leader.from(peer, new HeartbeatReply(leader.state().term(), heartbeat.sentNanos(), last, last));
   }
 
-  /** Its own entry is committed, and the state machine has it. */
+  /** Returns a leader whose no-op entry is committed and was passed to the state machine. */
   private static RoleUnderTest leader() {
     RoleUnderTest leader = RoleUnderTest.leader(1, terms(1, 1));
     AppendEntries append = leader.lastTo(B, AppendEntries.class);
@@ -66,7 +66,7 @@ class ReadsTest {
   }
 
   @Test
-  void a_read_of_the_callers_own_type_is_told_what_it_waits_for() {
+  void a_pending_read_with_a_custom_request_type_is_explained() {
     RoleUnderTest leader = leader();
     Request plain =
         new Request(3) {
@@ -82,7 +82,7 @@ class ReadsTest {
   }
 
   @Test
-  void a_read_asks_the_voters_at_once_and_costs_no_entry() {
+  void a_read_sends_heartbeats_at_once_and_appends_no_entry() {
     RoleUnderTest leader = leader();
     Request read = read(leader);
     assertThat(leader.sentTo(B, Heartbeat.class)).hasSize(1);
@@ -95,7 +95,7 @@ class ReadsTest {
   }
 
   @Test
-  void an_answer_to_what_was_sent_before_confirms_nothing() {
+  void a_reply_to_an_earlier_heartbeat_does_not_confirm_a_read() {
     RoleUnderTest leader = leader();
     leader.beat(1);
     Heartbeat before = leader.lastTo(B, Heartbeat.class);
@@ -127,11 +127,11 @@ class ReadsTest {
   }
 
   @Test
-  void a_new_leader_does_not_know_what_is_committed_before_its_own_entry_is() {
+  void a_new_leader_commits_its_no_op_entry_before_it_serves_reads() {
     RoleUnderTest leader = RoleUnderTest.leader(1, terms(1, 1));
     Request read = read(leader);
     leader.beat(1);
-    answer(leader, B); // it has that entry
+    answer(leader, B); // acknowledges the no-op entry
     assertThat(leader.state().commitIndex()).isEqualTo(3);
     assertThat(leader.ports.queried).isEmpty();
 
@@ -140,7 +140,7 @@ class ReadsTest {
   }
 
   @Test
-  void a_group_of_one_asks_nobody() {
+  void a_sole_member_serves_a_read_at_once() {
     RoleUnderTest alone =
         RoleUnderTest.recovered(new RoleUnderTest(RoleUnderTest.SETTINGS, 0, "a"), 1);
     alone.win().persistAll();
@@ -149,7 +149,7 @@ class ReadsTest {
   }
 
   @Test
-  void an_append_that_a_reads_heartbeat_has_overtaken_is_not_lost() {
+  void an_append_is_not_resent_because_the_heartbeat_for_a_read_overtook_it() {
     RoleUnderTest leader = leader();
     Request command = OutcomeTest.propose(leader, 1);
     int appends = leader.sentTo(B, AppendEntries.class).size();
@@ -167,7 +167,7 @@ class ReadsTest {
   }
 
   @Test
-  void a_member_that_leads_no_more_refuses_the_reads_that_wait() {
+  void a_deposed_leader_refuses_its_pending_reads() {
     RoleUnderTest leader = leader();
     Request read = read(leader);
     leader.from(B, new Heartbeat(3, 0, 0, 0));
@@ -186,7 +186,7 @@ class ReadsTest {
   }
 
   @Test
-  void without_a_leader_a_read_is_refused_unless_the_own_state_will_do() {
+  void without_a_leader_a_local_read_is_served_and_a_linearizable_one_is_refused() {
     RoleUnderTest node = RoleUnderTest.follower(1, terms(1, 1));
     Request linearizable = read(node);
     assertThat(linearizable.outcomes).singleElement().isInstanceOf(Outcome.NoLeader.class);
@@ -196,7 +196,7 @@ class ReadsTest {
   }
 
   @Test
-  void a_read_that_names_an_index_waits_until_the_state_machine_was_given_it() {
+  void a_read_with_a_minimum_index_waits_for_that_entry() {
     RoleUnderTest leader = leader();
     Request known = read(leader, ReadConsistency.notBefore(3));
     Request ahead = read(leader, ReadConsistency.notBefore(4));
@@ -210,7 +210,7 @@ class ReadsTest {
   }
 
   @Test
-  void a_state_that_may_hold_a_half_of_a_command_is_not_read() {
+  void reads_are_refused_after_the_state_machine_has_thrown() {
     RoleUnderTest leader = leader();
     leader.deliver(new NodeCommand.StateMachineFailed(2, new IllegalStateException("simulated")));
     Request local = read(leader, ReadConsistency.local());
@@ -228,9 +228,9 @@ class ReadsTest {
     assertThat(comes.outcomes).singleElement().isInstanceOf(Outcome.MemberFailed.class);
   }
 
-  // --- members that do not lead
+  // --- followers
 
-  /** Follows b in term 2, and has its entries. */
+  /** Returns an up-to-date follower of b in term 2. */
   private static RoleUnderTest follower() {
     RoleUnderTest node = RoleUnderTest.follower(2, terms(1, 1, 2));
     node.from(B, new AppendEntries(2, slice(terms(1, 1, 2), 3, 3), 2, 1, 0));
@@ -239,32 +239,32 @@ class ReadsTest {
     return node;
   }
 
-  private static ReadIndexRequest question(RoleUnderTest node) {
+  private static ReadIndexRequest lastRequest(RoleUnderTest node) {
     return node.lastTo(B, ReadIndexRequest.class);
   }
 
   @Test
-  void a_follower_asks_the_leader_once_for_all_and_answers_by_its_own_state() {
+  void a_follower_batches_read_index_requests_and_answers_from_its_own_state() {
     RoleUnderTest node = follower();
     Request first = read(node);
     Request second = read(node);
     Request third = read(node);
     assertThat(node.sentTo(B, ReadIndexRequest.class)).hasSize(1);
 
-    node.from(B, new ReadIndexReply(2, question(node).round(), 3));
+    node.from(B, new ReadIndexReply(2, lastRequest(node).round(), 3));
     assertThat(node.state().commitIndex()).isEqualTo(3);
     assertThat(node.ports.queried).containsExactly(first);
 
     assertThat(node.sentTo(B, ReadIndexRequest.class)).hasSize(2);
-    node.from(B, new ReadIndexReply(2, question(node).round(), 3));
+    node.from(B, new ReadIndexReply(2, lastRequest(node).round(), 3));
     assertThat(node.ports.queried).containsExactly(first, second, third);
   }
 
   @Test
-  void a_follower_that_lags_answers_when_it_has_what_the_leader_names() {
+  void a_lagging_follower_waits_until_it_has_reached_the_read_index() {
     RoleUnderTest node = follower();
     Request read = read(node);
-    node.from(B, new ReadIndexReply(2, question(node).round(), 4));
+    node.from(B, new ReadIndexReply(2, lastRequest(node).round(), 4));
     assertThat(node.ports.queried).isEmpty();
 
     LogEntry[] log = terms(1, 1, 2, 2);
@@ -273,37 +273,37 @@ class ReadsTest {
   }
 
   @Test
-  void a_late_answer_is_no_answer_to_newer_reads() {
+  void a_stale_reply_does_not_release_newer_reads() {
     RoleUnderTest node = follower();
     Request first = read(node);
-    long round = question(node).round();
+    long round = lastRequest(node).round();
     Request second = read(node);
     node.from(B, new ReadIndexReply(2, round, 2));
-    node.from(B, new ReadIndexReply(2, round, 2)); // once more
+    node.from(B, new ReadIndexReply(2, round, 2)); // a duplicate
     assertThat(node.ports.queried).containsExactly(first);
     assertThat(second.outcomes).isEmpty();
   }
 
   @Test
-  void a_question_that_was_lost_is_asked_again_under_its_number() {
+  void a_lost_request_is_resent_with_the_same_round_number() {
     RoleUnderTest node = follower();
     Request read = read(node);
-    long round = question(node).round();
+    long round = lastRequest(node).round();
     node.forgetSent();
     node.from(B, new Heartbeat(2, 2, 2, 0));
     assertThat(node.sentTo(B, ReadIndexRequest.class)).isEmpty();
 
     node.elapse(200);
     node.from(B, new Heartbeat(2, 2, 3, 0));
-    assertThat(question(node).round()).isEqualTo(round);
+    assertThat(lastRequest(node).round()).isEqualTo(round);
     assertThat(read.outcomes).isEmpty();
   }
 
   @Test
-  void the_next_leader_is_asked_what_the_one_before_has_not_answered() {
+  void pending_reads_are_retried_with_the_next_leader() {
     RoleUnderTest node = follower();
     Request read = read(node);
-    long before = question(node).round();
+    long before = lastRequest(node).round();
     node.from(C, new Heartbeat(3, 0, 1, 0));
     ReadIndexRequest again = node.lastTo(C, ReadIndexRequest.class);
     assertThat(again.term()).isEqualTo(3);
@@ -325,14 +325,14 @@ class ReadsTest {
   }
 
   @Test
-  void a_member_that_is_asked_and_does_not_lead_says_so() {
+  void a_follower_refuses_a_read_index_request_and_the_reads_fail() {
     RoleUnderTest asked = follower();
     asked.from(C, new ReadIndexRequest(2, 7, false));
     assertThat(asked.lastTo(C, ReadIndexReply.class)).isEqualTo(new ReadIndexReply(2, 7, 0));
 
     RoleUnderTest asks = follower();
     Request read = read(asks);
-    asks.from(B, new ReadIndexReply(2, question(asks).round(), 0));
+    asks.from(B, new ReadIndexReply(2, lastRequest(asks).round(), 0));
     assertThat(read.outcomes)
         .containsExactly(
             new Outcome.NoLeader("b is no longer the leader, or cannot reach a majority"));
@@ -348,7 +348,7 @@ class ReadsTest {
   }
 
   @Test
-  void a_member_that_has_restarted_is_not_told_what_its_last_run_has_asked() {
+  void a_restarted_member_gets_no_reply_to_a_request_from_its_previous_run() {
     RoleUnderTest leader = leader();
     leader.from(C, new ReadIndexRequest(2, 7, false));
     leader.restart(C, 101);
@@ -387,7 +387,7 @@ class ReadsTest {
     return ReplicationTest.heartbeatReply(2, heartbeat.sentNanos(), last, last);
   }
 
-  /** Has applied its own entry, and a majority's promise of just now. */
+  /** Returns a leader whose lease has just been renewed. */
   private static RoleUnderTest leaderWithLease() {
     RoleUnderTest leader = leader();
     leader.deliver(new NodeCommand.Applied(3));
@@ -399,7 +399,7 @@ class ReadsTest {
   }
 
   @Test
-  void a_lease_answers_at_once_and_asks_nobody() {
+  void a_lease_read_is_served_at_once_without_heartbeats() {
     RoleUnderTest leader = leaderWithLease();
     Request read = read(leader, ReadConsistency.lease());
     assertThat(leader.ports.queried).containsExactly(read);
@@ -410,7 +410,7 @@ class ReadsTest {
   }
 
   @Test
-  void after_a_pause_the_lease_is_over_and_a_majority_is_asked() {
+  void a_lease_read_asks_a_majority_after_the_lease_has_expired() {
     RoleUnderTest leader = leaderWithLease();
     leader.elapse(819);
     Request read = read(leader, ReadConsistency.lease());
@@ -420,7 +420,7 @@ class ReadsTest {
   }
 
   @Test
-  void while_the_leadership_is_handed_over_a_majority_is_asked() {
+  void a_lease_read_asks_a_majority_during_a_leadership_transfer() {
     RoleUnderTest leader = leaderWithLease();
     var unused = LeadershipTransferTest.transfer(leader, B, 500);
     leader.forgetSent();
@@ -430,30 +430,30 @@ class ReadsTest {
     assertThat(leader.ports.queried).containsExactly(read);
   }
 
-  // --- a bound in time
+  // --- bounded staleness
 
   private static ReadConsistency atMost(long millis) {
     return ReadConsistency.atMost(Duration.ofMillis(millis));
   }
 
   @Test
-  void the_age_of_a_followers_state_is_that_of_the_echo_and_the_leaders_own() {
+  void a_follower_derives_the_age_of_its_state_from_the_proof_in_a_heartbeat() {
     RoleUnderTest node = follower();
     long echo = node.ports.now;
     node.elapse(40);
     node.from(B, new Heartbeat(2, 3, 2, 0, 0, echo - 50 * RoleUnderTest.MILLI));
-    node.elapse(10); // 100 ms in all; 122 ms if the clocks drift as they may
+    node.elapse(10); // 100 ms in all, or 122 ms with the maximum clock drift
 
     Request served = read(node, atMost(123));
     assertThat(node.ports.queried).containsExactly(served);
     Request asks = read(node, atMost(121));
     assertThat(node.ports.queried).containsExactly(served);
-    assertThat(question(node).byLease()).isFalse();
+    assertThat(lastRequest(node).byLease()).isFalse();
     assertThat(asks.outcomes).isEmpty();
   }
 
   @Test
-  void a_bound_is_kept_without_a_leader_too_and_refused_when_it_cannot_be() {
+  void without_a_leader_a_bounded_read_is_served_only_if_the_state_is_fresh_enough() {
     RoleUnderTest node = follower();
     node.from(B, new Heartbeat(2, 3, 2, 0, 0, node.ports.now - 1));
     node.elapse(5_000);
@@ -465,7 +465,7 @@ class ReadsTest {
   }
 
   @Test
-  void what_the_leader_had_committed_has_to_be_here_before_it_proves_an_age() {
+  void a_freshness_proof_counts_only_once_the_follower_has_reached_its_index() {
     RoleUnderTest node = follower();
     node.from(B, new Heartbeat(2, 4, 2, 0, 0, node.ports.now - 1));
     Request read = read(node, atMost(1_000));
@@ -478,7 +478,7 @@ class ReadsTest {
   }
 
   @Test
-  void a_leader_knows_by_its_majority_how_old_its_state_is() {
+  void a_leader_derives_the_age_of_its_state_from_the_last_reply_of_a_majority() {
     RoleUnderTest leader = leaderWithLease();
     leader.elapse(100);
     Request served = read(leader, atMost(123));
@@ -489,7 +489,7 @@ class ReadsTest {
   }
 
   @Test
-  void a_leader_says_by_each_followers_clock_until_when_it_certainly_led() {
+  void a_leader_expresses_the_freshness_proof_on_each_followers_clock() {
     RoleUnderTest leader = leaderWithLease();
     Heartbeat none = beatTo(leader, C);
     assertThat(none.provenNanos()).isEqualTo(Heartbeat.NOTHING_PROVEN);
@@ -498,7 +498,7 @@ class ReadsTest {
     Heartbeat next = beatTo(leader, C);
     assertThat(next.provenNanos()).isEqualTo(77 - 100 * RoleUnderTest.MILLI);
 
-    leader.restart(C, 101); // another clock
+    leader.restart(C, 101); // the new process has a different clock
     leader.from(C, new OtherLife(2));
     assertThat(beatTo(leader, C).provenNanos()).isEqualTo(Heartbeat.NOTHING_PROVEN);
   }
@@ -509,7 +509,7 @@ class ReadsTest {
   }
 
   @Test
-  void a_query_is_no_longer_than_a_command() {
+  void the_size_limit_for_commands_also_applies_to_queries() {
     RoleUnderTest leader = leader();
     int limit = RoleUnderTest.SETTINGS.maxCommandBytes();
     Request read = Request.read(limit + 1, ReadConsistency.local());

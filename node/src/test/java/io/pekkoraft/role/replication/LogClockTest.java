@@ -18,7 +18,7 @@ import io.pekkoraft.role.RoleUnderTest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a leader says how late it is; its clock begins anywhere, and may be fast or slow. */
+/** Tests the log time that a leader writes into its entries. */
 class LogClockTest {
   private static final long HOUR = 3_600_000 * MILLI;
 
@@ -41,7 +41,7 @@ class LogClockTest {
   }
 
   @Test
-  void it_goes_on_from_where_earlier_leaders_left_it_once_that_is_known() {
+  void log_time_continues_from_that_of_earlier_leaders_once_it_is_known() {
     RoleUnderTest leader = caughtUp();
     leader.elapse(300);
     hear(leader);
@@ -64,7 +64,7 @@ class LogClockTest {
 
   /** Such a command counts its time to live from the newest log time of earlier leaders. */
   @Test
-  void it_does_not_jump_over_a_command_that_was_appended_before_it_was_known() {
+  void log_time_stands_still_for_a_command_that_is_appended_before_it_is_known() {
     RoleUnderTest leader = caughtUp();
     for (int i = 0; i < 10; i++) {
       leader.elapse(400);
@@ -83,7 +83,7 @@ class LogClockTest {
   }
 
   @Test
-  void when_something_is_due_the_leader_says_once_how_late_it_is() {
+  void the_leader_appends_one_tick_when_an_expiry_is_due() {
     RoleUnderTest leader = caughtUp();
     leader.deliver(new NodeCommand.Applied(2, HOUR, HOUR + 5_000 * MILLI));
     for (int i = 0; i < 10; i++) {

@@ -29,13 +29,13 @@ import io.pekkoraft.role.OutcomeTest;
 import io.pekkoraft.role.RoleUnderTest;
 import org.junit.jupiter.api.Test;
 
-/** Raft 5.3, both sides: what is lost is sent again, and nothing counts that is not on a disk. */
+/** Tests log replication on both sides (Raft 5.3). Lost messages are resent, and only durable entries count. */
 public class ReplicationTest {
 
   // --- follower
 
   @Test
-  void a_heartbeat_is_answered_with_what_is_durable_in_a_durable_term() {
+  void a_heartbeat_reply_reports_a_match_only_once_the_term_is_durable() {
     LogEntry[] log = terms(1, 1, 1);
     RoleUnderTest node = RoleUnderTest.follower(1, log);
     node.from(
@@ -50,7 +50,7 @@ public class ReplicationTest {
   }
 
   @Test
-  void an_append_is_acknowledged_only_from_the_disk() {
+  void an_append_is_acknowledged_only_once_it_is_durable() {
     LogEntry[] log = terms(1, 1, 2);
     RoleUnderTest node =
         RoleUnderTest.follower(2, slice(log, 0, 2).entries().toArray(LogEntry[]::new));
@@ -64,7 +64,7 @@ public class ReplicationTest {
   }
 
   @Test
-  void what_was_truncated_while_it_was_being_written_is_not_durable() {
+  void entries_that_are_truncated_during_their_write_do_not_count_as_durable() {
     LogEntry[] old = terms(1, 1, 1, 1);
     LogEntry[] other = terms(1, 1, 3);
     RoleUnderTest node =
@@ -73,7 +73,7 @@ public class ReplicationTest {
     node.from(C, new AppendEntries(3, slice(other, 2, 3), 0, 0, 0));
     node.persist();
     assertThat(node.runtime.durableIndex()).isEqualTo(2);
-    assertThat(node.sentOf(AppendReply.class)).isEmpty(); // term 2's promise is over
+    assertThat(node.sentOf(AppendReply.class)).isEmpty(); // the reply for term 2 was dropped
 
     node.persist();
     assertThat(node.runtime.durableIndex()).isEqualTo(3);
@@ -81,7 +81,7 @@ public class ReplicationTest {
   }
 
   @Test
-  void a_follower_commits_only_what_the_message_validated() {
+  void a_follower_commits_only_entries_that_are_known_to_match() {
     LogEntry[] mine = terms(1, 2, 2, 2);
     LogEntry[] leaders = terms(1, 3, 3, 3);
     RoleUnderTest node = RoleUnderTest.follower(2, mine);
@@ -92,7 +92,7 @@ public class ReplicationTest {
   }
 
   @Test
-  void a_tail_that_was_not_compared_yet_is_not_called_a_match() {
+  void an_unverified_tail_is_not_reported_as_matching() {
     RoleUnderTest node = RoleUnderTest.follower(2, terms(1, 1, 2, 2, 2));
     node.from(B, new AppendEntries(3, slice(terms(1, 1, 3, 3), 1, 2), 0, 0, 0));
     node.persistAll();
@@ -115,7 +115,7 @@ public class ReplicationTest {
   // --- leader
 
   @Test
-  void a_lost_append_is_noticed_though_the_followers_log_is_as_long() {
+  void a_lost_append_is_detected_even_if_the_follower_has_a_long_conflicting_log() {
     RoleUnderTest leader =
         RoleUnderTest.recovered(
                 new RoleUnderTest(RoleUnderTest.settings(2, 1 << 20), 0, "a", "b", "c"),
@@ -123,7 +123,7 @@ public class ReplicationTest {
                 terms(1, 1, 1, 1, 1, 1))
             .win()
             .persistAll();
-    // b refuses at 6, its log has 1 to 3 and then other entries, up to 9
+    // b rejects the probe at 6. Its log matches up to 3, and conflicts from 4 to 9.
     AppendEntries probe = leader.lastTo(B, AppendEntries.class);
     leader.from(
         B, new AppendReply(2, probe.sentNanos(), false, probe.slice().previous().index(), 1, 1));
@@ -140,7 +140,7 @@ public class ReplicationTest {
   }
 
   @Test
-  void followers_that_are_equally_far_share_what_is_laid_out_for_them() {
+  void followers_at_the_same_index_share_one_slice() {
     RoleUnderTest leader = caughtUp();
     OutcomeTest.propose(leader, 5);
     EntrySlice first = leader.lastTo(B, AppendEntries.class).slice();
@@ -151,7 +151,7 @@ public class ReplicationTest {
   }
 
   @Test
-  void a_follower_whose_memory_of_the_match_is_gone_gets_it_again_without_a_new_entry() {
+  void a_follower_that_has_forgotten_its_match_index_is_probed_again() {
     RoleUnderTest leader = caughtUp();
     leader.elapse(100);
     leader.fire(Timeout.HEARTBEAT);
@@ -164,26 +164,26 @@ public class ReplicationTest {
   }
 
   @Test
-  void a_leader_knows_that_what_its_state_holds_was_committed() {
+  void a_leader_commits_the_entries_that_its_store_already_contains() {
     RoleUnderTest leader = RoleUnderTest.leader(2, terms(1, 1, 1));
     long held = leader.state().log().hashAt(2);
     leader.deliver(new NodeCommand.Applied(0, 0, Long.MAX_VALUE, 0, 1, new int[0], 2, held + 1));
-    assertThat(leader.state().commitIndex()).isZero(); // the state of another history
+    assertThat(leader.state().commitIndex()).isZero(); // the store belongs to a different log
 
     leader.deliver(new NodeCommand.Applied(0, 0, Long.MAX_VALUE, 0, 1, new int[0], 2, held));
     assertThat(leader.state().commitIndex()).isEqualTo(2);
   }
 
   @Test
-  void a_refusal_that_is_older_than_the_next_probe_contradicts_nothing() {
+  void a_stale_rejection_is_not_taken_for_a_loss_of_data() {
     Progress follower = new Progress(new Member(B, 1, ""), 11, 0);
     follower.matched(10, 1);
-    follower.sent(10, 1); // a probe of what is known to match
+    follower.sent(10, 1); // a probe at the match index
     follower.accepted();
     follower.sent(12, 2);
-    follower.sent(14, 3); // comes before the other, and is refused
+    follower.sent(14, 3); // overtakes the previous append, and is rejected
     follower.matched(12, 4);
-    follower.probeAt(13); // while the log is being read for it
+    follower.probeAt(13); // the probe waits for a disk read
     assertThat(follower.contradicts(12, 3)).isFalse();
 
     follower.sent(14, 5);
@@ -191,7 +191,7 @@ public class ReplicationTest {
   }
 
   @Test
-  void an_answer_to_an_older_heartbeat_says_nothing_about_a_newer_append() {
+  void a_reply_to_an_older_heartbeat_does_not_cause_a_resend() {
     RoleUnderTest leader = caughtUp();
     leader.elapse(100);
     leader.from(B, new io.pekkoraft.message.PeerMessage.ForwardProposal(1, 1, bytes(1)));
@@ -202,7 +202,7 @@ public class ReplicationTest {
   }
 
   @Test
-  void a_follower_that_refuses_what_it_acknowledged_is_not_asked_at_the_speed_of_the_network() {
+  void a_follower_that_has_lost_acknowledged_entries_is_not_probed_in_a_busy_loop() {
     RoleUnderTest leader = caughtUp();
     leader.restart(B, 999); // comes back with an older copy of its disk
     long last = leader.state().log().lastIndex();
@@ -224,7 +224,7 @@ public class ReplicationTest {
   }
 
   @Test
-  void on_a_clock_that_stands_still_two_appends_can_be_told_apart() {
+  void appends_get_distinct_timestamps_even_if_the_clock_does_not_advance() {
     RoleUnderTest leader = caughtUp();
     long before = leader.lastTo(B, AppendEntries.class).sentNanos();
     leader.restart(B, 999);
@@ -234,7 +234,7 @@ public class ReplicationTest {
   }
 
   @Test
-  void a_restart_is_noticed_though_the_first_word_of_the_new_run_is_refused() {
+  void a_restart_is_detected_even_from_a_refused_vote_request() {
     RoleUnderTest leader = caughtUp();
     leader.restart(B, 999);
     leader.forgetSent();
@@ -257,7 +257,7 @@ public class ReplicationTest {
   }
 
   @Test
-  void the_own_copy_that_becomes_durable_after_the_leadership_commits_nothing() {
+  void a_write_that_completes_after_the_leader_is_deposed_commits_nothing() {
     RoleUnderTest leader =
         RoleUnderTest.recovered(new RoleUnderTest(RoleUnderTest.SETTINGS, 0, "a", "b", "c"), 1)
             .win();
@@ -290,7 +290,7 @@ public class ReplicationTest {
             STICKY_NANOS));
   }
 
-  /** Leader {@code a} of term 2, whose followers have all of its log: one entry, and its own. */
+  /** Returns a leader in term 2 whose followers have its whole log: one command and the no-op entry. */
   public static RoleUnderTest caughtUp() {
     RoleUnderTest leader = RoleUnderTest.leader(1, terms(1));
     accept(leader, B);
@@ -301,7 +301,7 @@ public class ReplicationTest {
   }
 
   @Test
-  void what_a_start_acknowledges_counts_once_the_leader_knows_its_number() {
+  void a_restarted_follower_counts_only_once_the_leader_knows_its_start_number() {
     RoleUnderTest leader = RoleUnderTest.leader(1);
     leader.restart(B, 200);
     leader.from(B, new AppendReply(2, leader.ports.now, true, 0, 1, 0));

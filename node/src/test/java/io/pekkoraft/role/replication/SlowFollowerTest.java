@@ -17,7 +17,7 @@ import io.pekkoraft.role.RoleUnderTest;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A leader whose log is full waits with its snapshot for a follower that still needs the log. */
+/** Tests that a leader with a full log postpones its snapshot for a follower that still needs the log. */
 class SlowFollowerTest {
   private static final int COMMAND = 1000;
   private static final long ROOM = 10 * LogEntry.heapBytes(COMMAND);
@@ -25,7 +25,7 @@ class SlowFollowerTest {
 
   @ParameterizedTest(name = "other groups limit the log: {0}")
   @ValueSource(booleans = {false, true})
-  void the_snapshot_waits_while_it_answers(boolean isShared) {
+  void the_snapshot_is_postponed_while_the_slow_follower_is_responsive(boolean isShared) {
     RoleUnderTest node =
         new RoleUnderTest(
             RoleUnderTest.settings(16, isShared ? 100 * ROOM : ROOM), 0, "a", "b", "c");

@@ -28,7 +28,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Raft 7: a follower that needs what is no longer in the log, and does not fetch it by itself. */
+/** Tests snapshots that the leader sends to a follower which cannot fetch them (Raft 7). */
 class SnapshotTransferTest {
   private static final LogEntry[] LOG = terms(1, 1, 1, 2);
 
@@ -42,10 +42,10 @@ class SnapshotTransferTest {
         "hash-" + index);
   }
 
-  /** Leads term 3 with a log that starts after entry 4; b's end is entry 1. */
+  /** Returns a leader in term 3 whose log starts after entry 4. The log of b ends at entry 1. */
   private static RoleUnderTest sendingToB() {
     RoleUnderTest leader = new RoleUnderTest(RoleUnderTest.SETTINGS, 0, "a", "b", "c");
-    leader.features = 0; // else b would fetch it
+    leader.features = 0; // otherwise b would be told to fetch the snapshot
     leader.recover(List.of(new LogBatch(new HardState(2, null), snapshot(LOG, 4), 0, List.of())));
     leader.win().persistAll();
     AppendEntries probe = leader.lastTo(B, AppendEntries.class);
@@ -60,7 +60,7 @@ class SnapshotTransferTest {
   }
 
   @Test
-  void parts_follow_each_other_until_the_follower_has_all() {
+  void parts_are_sent_in_order_until_the_snapshot_is_complete() {
     RoleUnderTest leader = sendingToB();
     read(leader, 0, 4);
     leader.elapse(1);
@@ -129,7 +129,7 @@ class SnapshotTransferTest {
   // --- the follower's side
 
   @Test
-  void a_part_stored_for_an_earlier_leader_is_not_answered_with_a_time_of_another_clock() {
+  void a_part_from_an_earlier_leader_is_not_acknowledged_to_the_new_one() {
     RoleUnderTest node =
         RoleUnderTest.follower(2, slice(LOG, 0, 1).entries().toArray(LogEntry[]::new));
     node.from(
@@ -153,7 +153,7 @@ class SnapshotTransferTest {
   }
 
   @Test
-  void an_installed_snapshot_is_promised_only_from_the_disk() {
+  void an_installed_snapshot_is_acknowledged_only_once_it_is_durable() {
     RoleUnderTest node =
         RoleUnderTest.follower(2, slice(LOG, 0, 1).entries().toArray(LogEntry[]::new));
     node.from(B, new InstallSnapshot(2, snapshot(LOG, 4), 0, new Bytes(new byte[10]), 1, 0));
@@ -166,7 +166,7 @@ class SnapshotTransferTest {
     assertThat(node.lastTo(B, InstallSnapshotReply.class))
         .isEqualTo(new InstallSnapshotReply(2, 1, 4, 10, true));
     assertThat(node.runtime.durableIndex()).isEqualTo(4);
-    assertThat(node.ports.compacted).isEmpty(); // the state machine may still read an earlier one
+    assertThat(node.ports.compacted).isEmpty(); // an older snapshot may still be in use
     node.deliver(new NodeCommand.Applied(4));
     assertThat(node.ports.compacted).containsExactly(snapshot(LOG, 4));
   }
@@ -183,7 +183,7 @@ class SnapshotTransferTest {
   }
 
   @Test
-  void a_conflicting_entry_at_the_snapshots_end_gives_way_and_the_next_append_fits() {
+  void a_snapshot_replaces_a_conflicting_log_and_the_next_append_is_accepted() {
     LogEntry[] conflicting = terms(1, 1, 1, 1, 1);
     LogEntry[] leaders = terms(1, 1, 1, 2, 3);
     RoleUnderTest node = RoleUnderTest.follower(2, conflicting);
@@ -196,10 +196,10 @@ class SnapshotTransferTest {
     assertThat(node.runtime.self()).isEqualTo(A);
   }
 
-  // --- own snapshots
+  // --- local snapshots
 
   @Test
-  void a_log_that_is_still_full_after_a_snapshot_has_another_taken_without_new_entries() {
+  void a_second_snapshot_follows_at_once_if_the_log_is_still_full() {
     RoleUnderTest node =
         RoleUnderTest.recovered(
             new RoleUnderTest(RoleUnderTest.settings(16, 200), 0, "a", "b", "c"), 1);
@@ -216,7 +216,7 @@ class SnapshotTransferTest {
   }
 
   @Test
-  void a_snapshot_that_cannot_be_written_costs_nothing_and_is_tried_again_after_a_while() {
+  void a_failed_snapshot_raises_an_alarm_and_is_retried_after_a_delay() {
     RoleUnderTest node =
         RoleUnderTest.recovered(
             new RoleUnderTest(RoleUnderTest.settings(16, 200), 0, "a", "b", "c"), 1);
@@ -239,7 +239,7 @@ class SnapshotTransferTest {
   }
 
   @Test
-  void a_leader_that_takes_no_more_commands_for_want_of_a_snapshot_tries_again_soon() {
+  void a_leader_with_a_full_log_retries_a_failed_snapshot_sooner() {
     RoleUnderTest leader = fullLeader();
     leader.deliver(new NodeCommand.SnapshotNotTaken(new IOException("no space left")));
     OutcomeTest.Request refused = OutcomeTest.propose(leader, 1);
@@ -256,10 +256,10 @@ class SnapshotTransferTest {
 
     long last = leader.state().log().lastIndex();
     leader.deliver(new NodeCommand.SnapshotTaken(last, "snapshot", 10, "hash"));
-    assertThat(OutcomeTest.propose(leader, 1).outcomes).isEmpty(); // it is taken
+    assertThat(OutcomeTest.propose(leader, 1).outcomes).isEmpty(); // the command is accepted
   }
 
-  /** All is applied; more is in the log than four times its room; a snapshot is being written. */
+  /** Returns a leader that has applied all entries and is writing a snapshot, with a log above its hard limit. */
   private static RoleUnderTest fullLeader() {
     LogEntry[] log = terms(1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1);
     RoleUnderTest leader =

@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The stages of a command tell a slow disk of the leader from slow followers. */
+/** Tests that a command's timings distinguish a slow disk on the leader from slow followers. */
 class TimedCommandTest {
   private static final long STEP_NANOS = 1_000_000;
 
@@ -43,7 +43,7 @@ class TimedCommandTest {
   }
 
   @Test
-  void with_a_slow_disk_it_is_replicated_before_it_is_committed() {
+  void with_a_slow_disk_a_command_is_replicated_before_it_is_committed() {
     aMillisecondApart(this::acknowledge, leader::persistAll);
     assertThat(leader.ports.timed)
         .containsExactly(
@@ -51,7 +51,7 @@ class TimedCommandTest {
   }
 
   @Test
-  void with_slow_followers_it_is_durable_before_it_is_committed() {
+  void with_slow_followers_a_command_is_durable_before_it_is_committed() {
     aMillisecondApart(leader::persistAll, this::acknowledge);
     assertThat(leader.ports.timed)
         .containsExactly(

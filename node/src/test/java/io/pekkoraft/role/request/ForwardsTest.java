@@ -37,12 +37,11 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
- * What becomes of forwarded requests when their leader does not answer. Leader b of term 2 dies, c
- * leads term 3; this node is their follower, and its clients' commands have 5 and 6 bytes.
+ * Tests the outcomes of forwarded requests when the leader does not reply. Typically b leads term 2 and dies, c leads term 3, and the member under test follows both. Its commands are told apart by their sizes of 5 and 6 bytes.
  */
 class ForwardsTest {
 
-  /** A log whose entries have these terms, and so many bytes; none for a leader's first. */
+  /** Builds a log from pairs of term and payload size. A size of 0 gives a no-op entry. */
   private static LogEntry[] log(int... termsAndBytes) {
     List<LogEntry> log = new ArrayList<>();
     long hash = ChainHash.EMPTY;
@@ -63,7 +62,7 @@ class ForwardsTest {
     return node;
   }
 
-  /** The leader's log after {@code previous}, with the places of this node's requests in it. */
+  /** Delivers the entries after {@code previous}, with the positions of this member's requests. */
   private static void append(
       RoleUnderTest node,
       NodeId leader,
@@ -78,7 +77,7 @@ class ForwardsTest {
             term, slice(log, previous, log.length), commit, 0, 0, 0, List.of(placed)));
   }
 
-  private static long numberOfLastTo(RoleUnderTest node, NodeId leader) {
+  private static long lastRequestIdTo(RoleUnderTest node, NodeId leader) {
     return node.lastForwardedTo(leader).requestId();
   }
 
@@ -95,7 +94,7 @@ class ForwardsTest {
   }
 
   @Test
-  void a_request_that_the_leader_says_nothing_of_is_sent_again_as_it_was_less_and_less_often() {
+  void an_unacknowledged_request_is_resent_unchanged_with_backoff() {
     RoleUnderTest node = followerOfB();
     propose(node, 5);
     Forwarded request = node.lastForwardedTo(B);
@@ -104,7 +103,7 @@ class ForwardsTest {
   }
 
   @Test
-  void a_request_that_the_leader_has_is_not_sent_again() {
+  void an_appended_request_is_not_resent() {
     RoleUnderTest node = followerOfB();
     propose(node, 5);
     Forwarded request = node.lastForwardedTo(B);
@@ -117,7 +116,7 @@ class ForwardsTest {
   void a_request_in_the_log_is_answered_by_this_nodes_own_state_machine() {
     RoleUnderTest node = followerOfB();
     OutcomeTest.Request request = propose(node, 5);
-    append(node, B, 2, log(2, 0, 2, 5), 1, 0, new Placed(2, numberOfLastTo(node, B)));
+    append(node, B, 2, log(2, 0, 2, 5), 1, 0, new Placed(2, lastRequestIdTo(node, B)));
     assertThat(node.ports.appliedRequests).isEmpty();
 
     append(node, C, 3, log(2, 0, 2, 5, 3, 0), 2, 3);
@@ -126,7 +125,7 @@ class ForwardsTest {
     assertThat(node.sentTo(C, ForwardProposal.class)).isEmpty();
   }
 
-  /** This node's state machine says what became of the entry. */
+  /** Completes the entry's request, as the local state machine would. */
   private static void apply(RoleUnderTest node, int index, Outcome outcome) {
     ClientRequest waiting = node.ports.appliedRequests.get(index - 1);
     assertThat(waiting).as("who waits for entry " + index).isNotNull();
@@ -138,7 +137,7 @@ class ForwardsTest {
     for (boolean leaderDies : new boolean[] {false, true}) {
       RoleUnderTest node = followerOfB();
       OutcomeTest.Request request = propose(node, 5);
-      long number = numberOfLastTo(node, B);
+      long number = lastRequestIdTo(node, B);
       append(node, B, 2, log(2, 0, 2, 5), 1, 2, new Placed(2, number));
       apply(node, 2, new Outcome.Indeterminate("the state machine threw"));
       assertThat(request.outcomes).isEmpty();
@@ -157,14 +156,14 @@ class ForwardsTest {
     }
   }
 
-  /** The leader's result is there before this member has applied the entry. */
+  /** The leader's result hash arrives before this member has applied the entry. */
   @Test
   void a_member_whose_results_differ_leaves_the_answer_to_the_leader() {
     RoleUnderTest node = followerOfB();
     node.from(B, new Heartbeat(2, 1, 0, 0, 0, Heartbeat.NOTHING_PROVEN, 1, List.of(7), 1));
     node.deliver(new NodeCommand.Applied(1, 0, Long.MAX_VALUE, 0, 1, new int[] {8}));
     OutcomeTest.Request request = propose(node, 5);
-    long number = numberOfLastTo(node, B);
+    long number = lastRequestIdTo(node, B);
     append(node, B, 2, log(2, 0, 2, 5), 1, 2, new Placed(2, number));
     assertThat(node.ports.appliedRequests).containsExactly(null, null);
 
@@ -178,7 +177,7 @@ class ForwardsTest {
     OutcomeTest.Request request = propose(node, 5);
     append(node, B, 2, log(2, 0, 2, 5), 1, 0); // the same command of another client
     append(node, C, 3, log(2, 0, 2, 5, 3, 0), 2, 2);
-    assertThat(node.sentTo(C, ForwardProposal.class)).isEmpty(); // b's entries may yet win
+    assertThat(node.sentTo(C, ForwardProposal.class)).isEmpty(); // term 2 is not settled yet
 
     node.from(C, new Heartbeat(3, 3, 1, 0));
     assertThat(node.lastTo(C, ForwardProposal.class).term()).isEqualTo(3);
@@ -193,7 +192,7 @@ class ForwardsTest {
   void a_request_whose_entry_was_replaced_goes_to_the_next_leader() {
     RoleUnderTest node = followerOfB();
     propose(node, 5);
-    append(node, B, 2, log(2, 0, 2, 5), 1, 0, new Placed(2, numberOfLastTo(node, B)));
+    append(node, B, 2, log(2, 0, 2, 5), 1, 0, new Placed(2, lastRequestIdTo(node, B)));
     append(node, C, 3, log(2, 0, 3, 0), 1, 2);
 
     assertThat(node.ports.appliedRequests).containsExactly(null, null);
@@ -201,7 +200,7 @@ class ForwardsTest {
   }
 
   @Test
-  void a_request_that_may_be_an_entry_of_which_nobody_told_is_indeterminate() {
+  void a_request_that_matches_an_entry_of_unknown_origin_is_indeterminate() {
     RoleUnderTest node = followerOfB();
     OutcomeTest.Request inDoubt = propose(node, 5);
     OutcomeTest.Request other = propose(node, 6);
@@ -216,7 +215,7 @@ class ForwardsTest {
   }
 
   @Test
-  void a_leader_that_does_not_know_this_boot_id_cannot_tell_of_its_requests() {
+  void a_request_is_indeterminate_if_the_leader_did_not_know_the_boot_id() {
     RoleUnderTest node = followerOfB();
     OutcomeTest.Request request = propose(node, 5);
     Header known = node.headerFrom(B);
@@ -249,10 +248,10 @@ class ForwardsTest {
   }
 
   @Test
-  void a_leader_that_is_in_doubt_is_not_the_last_word() {
+  void an_indeterminate_reply_from_the_leader_is_not_final() {
     RoleUnderTest node = followerOfB();
     OutcomeTest.Request request = propose(node, 5);
-    long number = numberOfLastTo(node, B);
+    long number = lastRequestIdTo(node, B);
     node.from(B, new ForwardReply(2, number, new Outcome.Indeterminate("it stopped leading")));
     assertThat(request.outcomes).isEmpty();
 
@@ -264,7 +263,7 @@ class ForwardsTest {
   void a_request_that_a_former_leader_refuses_waits_for_the_next_one() {
     RoleUnderTest node = followerOfB();
     OutcomeTest.Request request = propose(node, 5);
-    node.from(B, new ForwardReply(2, numberOfLastTo(node, B), new Outcome.NotLeader(C)));
+    node.from(B, new ForwardReply(2, lastRequestIdTo(node, B), new Outcome.NotLeader(C)));
     assertThat(request.outcomes).isEmpty();
 
     node.from(C, new Heartbeat(3, 0, 0, 0));
@@ -272,10 +271,10 @@ class ForwardsTest {
   }
 
   @Test
-  void a_request_that_a_former_leader_refuses_is_refused_when_no_leader_comes() {
+  void a_request_that_a_former_leader_refuses_fails_if_no_new_leader_is_elected() {
     RoleUnderTest node = followerOfB();
     OutcomeTest.Request request = propose(node, 5);
-    node.from(B, new ForwardReply(2, numberOfLastTo(node, B), new Outcome.NotLeader(null)));
+    node.from(B, new ForwardReply(2, lastRequestIdTo(node, B), new Outcome.NotLeader(null)));
     node.elapse(2_000);
     node.fire(Timeout.ELECTION);
 
@@ -283,10 +282,10 @@ class ForwardsTest {
   }
 
   @Test
-  void a_member_that_becomes_the_leader_takes_its_own_requests() {
+  void a_member_that_becomes_the_leader_completes_the_requests_that_it_had_forwarded() {
     RoleUnderTest node = followerOfB();
     OutcomeTest.Request kept = propose(node, 5);
-    append(node, B, 2, log(2, 0, 2, 5), 1, 0, new Placed(2, numberOfLastTo(node, B)));
+    append(node, B, 2, log(2, 0, 2, 5), 1, 0, new Placed(2, lastRequestIdTo(node, B)));
     OutcomeTest.Request lost = propose(node, 6);
     node.persistAll().win().persistAll();
     accept(node, C);
@@ -317,7 +316,7 @@ class ForwardsTest {
   }
 
   @Test
-  void no_message_has_more_bytes_than_an_append() {
+  void a_forwarded_batch_is_limited_by_max_append_bytes() {
     RoleUnderTest node = followerOfB();
     int most = RoleUnderTest.SETTINGS.maxAppendBytes();
     int largest = RoleUnderTest.SETTINGS.maxCommandBytes();
@@ -334,7 +333,7 @@ class ForwardsTest {
   }
 
   @Test
-  void each_request_of_a_message_ends_for_itself() {
+  void the_requests_of_a_batch_complete_independently() {
     RoleUnderTest node = followerOfB();
     List<OutcomeTest.Request> requests =
         List.of(new OutcomeTest.Request(1), new OutcomeTest.Request(2), new OutcomeTest.Request(3));
@@ -350,7 +349,7 @@ class ForwardsTest {
     assertThat(requests.get(0).outcomes).containsExactly(new Outcome.Rejected("no"));
     assertThat(requests.get(1).outcomes).isEmpty();
 
-    node.from(C, new Heartbeat(3, 0, 0, 0)); // the one that was refused goes on
+    node.from(C, new Heartbeat(3, 0, 0, 0)); // the refused request is retried with c
     assertThat(node.lastForwardedTo(C).command().length()).isEqualTo(3);
     assertThat(node.sentTo(C, ForwardProposal.class)).hasSize(1);
   }
@@ -358,8 +357,8 @@ class ForwardsTest {
   // --- the leader
 
   @Test
-  void what_was_forwarded_together_is_appended_at_once_and_answered_together() {
-    RoleUnderTest leader = ReplicationTest.caughtUp(); // of term 2, two entries
+  void a_forwarded_batch_is_appended_together_and_answered_together() {
+    RoleUnderTest leader = ReplicationTest.caughtUp(); // term 2, with two entries
     leader.forgetSent();
     List<Forwarded> requests = new ArrayList<>();
     for (int bytes : new int[] {5, RoleUnderTest.SETTINGS.maxCommandBytes() + 1, 6}) {
@@ -385,7 +384,7 @@ class ForwardsTest {
   }
 
   @Test
-  void results_that_fill_a_message_wait_for_no_more() {
+  void a_full_batch_of_results_is_sent_at_once() {
     RoleUnderTest leader = ReplicationTest.caughtUp();
     forward(leader, B, 17);
     accept(leader, C);
@@ -402,7 +401,7 @@ class ForwardsTest {
 
   @Test
   void a_leader_tells_each_follower_which_entries_are_its_requests() {
-    RoleUnderTest leader = ReplicationTest.caughtUp(); // of term 2, two entries
+    RoleUnderTest leader = ReplicationTest.caughtUp(); // term 2, with two entries
     forward(leader, B, 17);
     forward(leader, C, 17);
     Map<NodeId, List<Placed>> told = Map.of(B, new ArrayList<>(), C, new ArrayList<>());
@@ -417,11 +416,11 @@ class ForwardsTest {
   }
 
   @Test
-  void a_leader_tells_it_again_with_entries_that_it_sends_again_but_not_to_another_boot_id() {
+  void placements_are_resent_with_their_entries_unless_the_follower_has_restarted() {
     RoleUnderTest leader = ReplicationTest.caughtUp();
     forward(leader, B, 17);
     accept(leader, C);
-    leader.persistAll(); // committed, and answered soon
+    leader.persistAll(); // commits the entry
     leader.from(B, ReplicationTest.heartbeatReply(2, leader.ports.now, 2, 2)); // b lacks it
     assertThat(leader.lastTo(B, AppendEntries.class).placed()).containsExactly(new Placed(3, 17));
 
@@ -432,7 +431,7 @@ class ForwardsTest {
   }
 
   @Test
-  void a_result_that_is_too_large_to_be_sent_is_left_to_the_member_that_asked() {
+  void a_result_that_is_too_large_to_send_is_reported_as_indeterminate() {
     RoleUnderTest leader = ReplicationTest.caughtUp();
     forward(leader, B, 17);
     accept(leader, C);

@@ -11,7 +11,7 @@ import io.pekkoraft.role.context.NodePorts.Kept;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** How much of the log stays on disk for members that catch up. */
+/** Tests how much of the log stays on disk for members that are catching up. */
 class RetentionTest {
   private static final long LIMIT = RoleUnderTest.SETTINGS.snapshots().keptLogBytes();
 
@@ -25,7 +25,7 @@ class RetentionTest {
   }
 
   @Test
-  void the_log_stays_for_a_member_up_to_the_limit_however_often_it_asks() {
+  void repeated_requests_do_not_extend_the_retention_limit() {
     retention.needs(NodeId.of("b"), snapshot(10));
     assertThat(retention.cut(snapshot(20), LIMIT)).isEqualTo(new Kept(11, Set.of(10L)));
     retention.needs(NodeId.of("b"), snapshot(10));
@@ -33,7 +33,7 @@ class RetentionTest {
   }
 
   @Test
-  void a_member_is_not_charged_with_the_log_that_stayed_for_an_earlier_one() {
+  void the_log_retained_for_one_member_does_not_count_against_another() {
     retention.needs(NodeId.of("b"), snapshot(10));
     retention.cut(snapshot(20), LIMIT);
     retention.needs(NodeId.of("c"), snapshot(20));
@@ -41,7 +41,7 @@ class RetentionTest {
   }
 
   @Test
-  void a_transfer_hurries_from_half_of_the_limit_on_and_from_its_beginning_if_that_was_too_late() {
+  void space_is_scarce_above_half_of_the_limit_and_after_the_limit_was_exceeded() {
     NodeId member = NodeId.of("b");
     retention.needs(member, snapshot(10));
     retention.cut(snapshot(20), LIMIT / 2);

@@ -33,7 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Raft 7, by a member that fetches the snapshot itself: parts of 4 bytes, 3 at a time. */
+/** Tests fetching a snapshot from a peer (Raft 7). Parts have 4 bytes, and up to 3 are in flight. */
 class SnapshotFetchTest {
   private static final LogEntry[] LOG = terms(1, 1, 1, 2);
   private static final int PART = 4;
@@ -53,21 +53,21 @@ class SnapshotFetchTest {
   private final List<Long> unanswered = new ArrayList<>();
   private int stored;
 
-  /** The leader speaks, and says that its log does not reach back to this member's. */
+  /** Delivers a heartbeat, and the leader's order to fetch the snapshot. */
   private void order(NodeId leader, long term) {
     node.from(leader, new Heartbeat(term, 0, node.ports.now, 0));
     node.from(leader, new FetchSnapshot(term, SNAPSHOT.position(), B_THEN_C));
   }
 
-  /** The parts that were asked for since this was called last. */
+  /** Returns the offsets that were requested from the source since the last call. */
   private List<Long> askedOf(NodeId source) {
-    List<SnapshotWanted> news =
+    List<SnapshotWanted> requests =
         node.sentTo(source, SnapshotWanted.class).stream()
             .filter(wanted -> wanted.maxBytes() > 0)
             .toList();
     node.forgetSent();
-    asked.addAll(news);
-    return news.stream().map(SnapshotWanted::offset).toList();
+    asked.addAll(requests);
+    return requests.stream().map(SnapshotWanted::offset).toList();
   }
 
   private static SnapshotPart part(long term, long offset) {
@@ -75,7 +75,7 @@ class SnapshotFetchTest {
     return new SnapshotPart(term, SNAPSHOT, offset, new Bytes(new byte[length]));
   }
 
-  /** The disk has all that it was given. */
+  /** Completes all pending writes of parts. */
   private void store() {
     while (stored < node.ports.partsStored.size()) {
       RecordingPorts.Part part = node.ports.partsStored.get(stored++);
@@ -84,7 +84,7 @@ class SnapshotFetchTest {
     }
   }
 
-  /** B gives what it was asked for, in order, until it has given the part that ends there. */
+  /** Lets B serve the requested parts in order, up to the offset {@code end}. */
   private void fetch(long term, long end) {
     unanswered.addAll(askedOf(B));
     while (!unanswered.isEmpty() && unanswered.get(0) < end) {
@@ -99,7 +99,7 @@ class SnapshotFetchTest {
   }
 
   @Test
-  void it_is_fetched_from_another_follower_and_then_the_leader_is_told() {
+  void a_snapshot_is_fetched_from_another_follower_and_acknowledged_to_the_leader() {
     order(C, 2);
     fetch(2, LENGTH);
     node.persistAll();
@@ -112,7 +112,7 @@ class SnapshotFetchTest {
   }
 
   @Test
-  void a_newcomer_that_fetches_does_not_say_that_it_is_no_member() {
+  void a_joining_node_reports_that_it_is_receiving_a_snapshot() {
     RoleUnderTest newcomer =
         RoleUnderTest.recovered(new RoleUnderTest(RoleUnderTest.SETTINGS, 0, "b", "c"), 2);
     newcomer.from(C, new Heartbeat(2, 0, newcomer.ports.now, 0));
@@ -122,7 +122,7 @@ class SnapshotFetchTest {
   }
 
   @Test
-  void several_parts_are_on_their_way_at_once() {
+  void several_parts_are_requested_at_once() {
     order(C, 2);
     askedOf(B);
     node.from(B, part(2, 0));
@@ -155,7 +155,7 @@ class SnapshotFetchTest {
   }
 
   @Test
-  void one_that_finds_parts_of_an_earlier_try_says_that_it_resumes() {
+  void a_fetch_that_finds_stored_parts_reports_that_it_resumes() {
     order(C, 2);
     askedOf(B);
     node.from(B, part(2, 0));
@@ -165,7 +165,7 @@ class SnapshotFetchTest {
   }
 
   @Test
-  void it_goes_on_without_a_leader_and_under_the_next_one_and_nothing_is_asked_for_twice() {
+  void a_fetch_continues_across_a_change_of_leader_without_repeating_parts() {
     order(C, 2);
     fetch(2, 12);
     node.elapse(900);
@@ -185,7 +185,7 @@ class SnapshotFetchTest {
   }
 
   @Test
-  void one_that_is_whole_and_waits_for_a_leader_is_reported_once() {
+  void a_complete_snapshot_that_waits_for_a_leader_is_reported_once() {
     order(C, 2);
     node.elapse(1800);
     node.fire(Timeout.ELECTION);
@@ -201,7 +201,7 @@ class SnapshotFetchTest {
   }
 
   @Test
-  void a_part_that_is_not_as_it_was_read_is_not_stored_and_asked_for_again() {
+  void a_corrupt_part_is_discarded_and_requested_again() {
     order(C, 2);
     askedOf(B);
     node.from(B, new SnapshotPart(2, SNAPSHOT, 0, new Bytes(new byte[PART]), 1));
@@ -213,7 +213,7 @@ class SnapshotFetchTest {
   }
 
   @Test
-  void a_lost_part_is_asked_for_again_as_soon_as_a_later_one_comes() {
+  void a_lost_part_is_requested_again_as_soon_as_a_later_one_arrives() {
     order(C, 2);
     askedOf(B);
     node.from(B, part(2, 0));
@@ -227,7 +227,7 @@ class SnapshotFetchTest {
   }
 
   @Test
-  void a_member_that_says_nothing_is_given_up_for_the_next() {
+  void a_silent_source_is_replaced_by_the_next_one() {
     order(C, 2);
     assertThat(askedOf(B)).containsExactly(0L);
     for (int i = 0; i < 5; i++) {
@@ -237,7 +237,7 @@ class SnapshotFetchTest {
     assertThat(askedOf(C)).contains(0L);
   }
 
-  /** This process stands still; then it reads the leader's heartbeats before any answer. */
+  /** Simulates a pause of this process, after which heartbeats arrive before any reply from the source. */
   private void pause() {
     node.elapse(10_000);
     for (int i = 0; i < 3; i++) {
@@ -247,7 +247,7 @@ class SnapshotFetchTest {
   }
 
   @Test
-  void a_pause_of_its_own_is_not_held_against_the_source() {
+  void a_pause_of_the_receiver_does_not_change_the_source() {
     order(C, 2);
     pause();
     node.from(B, SnapshotPart.writing(2, SNAPSHOT, 0));
@@ -260,7 +260,7 @@ class SnapshotFetchTest {
     assertThat(askedOf(C)).isEmpty();
   }
 
-  /** The source says that it writes the snapshot; returns the seconds until the other is asked. */
+  /** Lets the source report that it is still writing, and returns the seconds until the other source is asked. */
   private int secondsOfWriting(NodeId source, NodeId other) {
     int seconds = 0;
     for (; seconds < 1000 && askedOf(other).isEmpty(); seconds++) {
@@ -272,14 +272,14 @@ class SnapshotFetchTest {
   }
 
   @Test
-  void a_source_that_writes_the_snapshot_is_given_time_and_the_next_one_twice_as_much() {
+  void the_timeout_for_a_writing_source_doubles_for_the_next_source() {
     order(C, 2);
     assertThat(secondsOfWriting(B, C)).isEqualTo(120);
     assertThat(secondsOfWriting(C, B)).isEqualTo(240);
   }
 
   @Test
-  void its_time_counts_from_its_last_progress() {
+  void the_timeout_for_a_writing_source_counts_from_its_last_progress() {
     order(C, 2);
     for (int second = 1; second < 500; second++) {
       node.from(B, SnapshotPart.writing(2, SNAPSHOT, second));
@@ -290,17 +290,17 @@ class SnapshotFetchTest {
   }
 
   @Test
-  void a_source_tells_its_progress() {
-    RoleUnderTest giver = withSnapshot();
-    giver.deliver(new NodeCommand.Applied(4));
-    giver.deliver(new SnapshotPartRead(B, SNAPSHOT, 0, new Bytes(new byte[0]))); // writes another
-    giver.ports.capturedBytesWritten = 7;
-    giver.from(B, new SnapshotWanted(2, 5, null, 0, PART));
-    assertThat(giver.lastTo(B, SnapshotPart.class).offset()).isEqualTo(7);
+  void a_source_reports_its_progress() {
+    RoleUnderTest sender = withSnapshot();
+    sender.deliver(new NodeCommand.Applied(4));
+    sender.deliver(new SnapshotPartRead(B, SNAPSHOT, 0, new Bytes(new byte[0]))); // read error
+    sender.ports.capturedBytesWritten = 7;
+    sender.from(B, new SnapshotWanted(2, 5, null, 0, PART));
+    assertThat(sender.lastTo(B, SnapshotPart.class).offset()).isEqualTo(7);
   }
 
   @Test
-  void the_others_keep_the_log_above_a_snapshot_while_it_is_written() {
+  void peers_are_asked_to_keep_the_log_while_the_snapshot_is_being_written() {
     order(C, 2);
     node.from(B, SnapshotPart.writing(2, SNAPSHOT, 0));
     node.from(C, new Heartbeat(2, 0, node.ports.now, 0));
@@ -309,7 +309,7 @@ class SnapshotFetchTest {
   }
 
   @Test
-  void a_member_that_dies_in_the_midst_is_given_up_though_it_is_asked_again_and_again() {
+  void a_source_that_dies_during_the_transfer_is_replaced() {
     order(C, 2);
     fetch(2, 12);
     List<Long> askedOfC = new ArrayList<>();
@@ -322,7 +322,7 @@ class SnapshotFetchTest {
   }
 
   @Test
-  void what_an_earlier_start_has_stored_is_not_asked_for() {
+  void parts_that_were_stored_before_a_restart_are_not_requested_again() {
     order(C, 2);
     askedOf(B);
     node.from(B, part(2, 0));
@@ -331,8 +331,7 @@ class SnapshotFetchTest {
   }
 
   /**
-   * What the snapshot holds may have been committed in a term that the leader of this one does not
-   * know of: it must not take this member's word for its own entries.
+   * The snapshot may contain commits from a term that the old leader does not know. That leader must not count the acknowledgement towards its own entries.
    */
   @Test
   void a_snapshot_of_a_newer_term_is_not_acknowledged_to_the_leader_of_an_older_one() {
@@ -344,57 +343,57 @@ class SnapshotFetchTest {
     assertThat(node.sentTo(C, InstallSnapshotReply.class)).noneMatch(InstallSnapshotReply::done);
   }
 
-  // --- the other side
+  // --- the source and the leader
 
   private static RoleUnderTest withSnapshot() {
-    RoleUnderTest giver = new RoleUnderTest(RoleUnderTest.SETTINGS, 0, "a", "b", "c");
-    return giver.recover(List.of(new LogBatch(new HardState(2, null), SNAPSHOT, 0, List.of())));
+    RoleUnderTest sender = new RoleUnderTest(RoleUnderTest.SETTINGS, 0, "a", "b", "c");
+    return sender.recover(List.of(new LogBatch(new HardState(2, null), SNAPSHOT, 0, List.of())));
   }
 
-  private static void giveTo(RoleUnderTest giver, long offset) {
-    long term = giver.state().term();
-    giver.from(B, new SnapshotWanted(term, 4, offset == 0 ? null : SNAPSHOT, offset, PART));
-    giver.deliver(new SnapshotPartRead(B, SNAPSHOT, offset, new Bytes(new byte[PART])));
-    SnapshotPart part = giver.lastTo(B, SnapshotPart.class);
+  private static void assertServesPart(RoleUnderTest sender, long offset) {
+    long term = sender.state().term();
+    sender.from(B, new SnapshotWanted(term, 4, offset == 0 ? null : SNAPSHOT, offset, PART));
+    sender.deliver(new SnapshotPartRead(B, SNAPSHOT, offset, new Bytes(new byte[PART])));
+    SnapshotPart part = sender.lastTo(B, SnapshotPart.class);
     assertThat(part).isEqualTo(part(term, offset));
   }
 
   @Test
-  void a_member_gives_parts_whatever_its_role_becomes() {
-    RoleUnderTest giver = withSnapshot();
-    giveTo(giver, 0);
-    giver.win();
-    assertThat(giver.kind()).isEqualTo(RaftStatus.Role.LEADER);
-    giveTo(giver, 4);
-    giver.from(C, new Heartbeat(7, 0, 1, 0));
-    assertThat(giver.kind()).isEqualTo(RaftStatus.Role.FOLLOWER);
-    giveTo(giver, 8);
+  void a_member_keeps_serving_parts_when_its_role_changes() {
+    RoleUnderTest sender = withSnapshot();
+    assertServesPart(sender, 0);
+    sender.win();
+    assertThat(sender.kind()).isEqualTo(RaftStatus.Role.LEADER);
+    assertServesPart(sender, 4);
+    sender.from(C, new Heartbeat(7, 0, 1, 0));
+    assertThat(sender.kind()).isEqualTo(RaftStatus.Role.FOLLOWER);
+    assertServesPart(sender, 8);
   }
 
   @Test
-  void a_member_that_has_none_that_is_new_enough_says_so_and_writes_one() {
-    RoleUnderTest giver = withSnapshot();
-    giver.from(B, new SnapshotWanted(2, 5, null, 0, PART));
-    assertThat(giver.lastTo(B, SnapshotPart.class)).isEqualTo(SnapshotPart.none(2));
+  void a_member_without_a_recent_enough_snapshot_reports_that_it_has_none() {
+    RoleUnderTest sender = withSnapshot();
+    sender.from(B, new SnapshotWanted(2, 5, null, 0, PART));
+    assertThat(sender.lastTo(B, SnapshotPart.class)).isEqualTo(SnapshotPart.none(2));
   }
 
   @Test
-  void a_member_that_cannot_read_its_snapshot_writes_another_and_gives_that() {
-    RoleUnderTest giver = withSnapshot();
-    giver.from(C, new AppendEntries(2, RoleUnderTest.slice(terms(1, 1, 1, 2, 2), 4, 5), 5, 0, 0));
-    giver.persistAll().deliver(new NodeCommand.Applied(5));
-    giveTo(giver, 0);
-    giver.deliver(new SnapshotPartRead(B, SNAPSHOT, PART, new Bytes(new byte[0])));
-    assertThat(giver.ports.snapshotsAskedFor).isEqualTo(1);
+  void an_unreadable_snapshot_is_replaced_by_a_new_one() {
+    RoleUnderTest sender = withSnapshot();
+    sender.from(C, new AppendEntries(2, RoleUnderTest.slice(terms(1, 1, 1, 2, 2), 4, 5), 5, 0, 0));
+    sender.persistAll().deliver(new NodeCommand.Applied(5));
+    assertServesPart(sender, 0);
+    sender.deliver(new SnapshotPartRead(B, SNAPSHOT, PART, new Bytes(new byte[0])));
+    assertThat(sender.ports.snapshotsAskedFor).isEqualTo(1);
 
-    giver.deliver(new NodeCommand.SnapshotTaken(5, "snapshot-5", LENGTH, "hash-5"));
-    giver.from(B, new SnapshotWanted(2, 4, null, 0, PART));
-    assertThat(giver.ports.partsRead)
+    sender.deliver(new NodeCommand.SnapshotTaken(5, "snapshot-5", LENGTH, "hash-5"));
+    sender.from(B, new SnapshotWanted(2, 4, null, 0, PART));
+    assertThat(sender.ports.partsRead)
         .extracting(part -> part.snapshot().file())
         .containsExactly("snapshot-4", "snapshot-5");
   }
 
-  /** What B is told, when the newest snapshot of C goes up to there. */
+  /** Returns the order that B gets if C's newest snapshot has this index. */
   private static FetchSnapshot orderWhenCHas(long snapshotIndex) {
     return leaderWhenCHas(snapshotIndex).lastTo(B, FetchSnapshot.class);
   }
@@ -410,7 +409,7 @@ class SnapshotFetchTest {
   }
 
   @Test
-  void a_leader_has_the_others_keep_the_log_before_the_follower_has_said_a_word() {
+  void a_leader_asks_the_peers_to_keep_the_log_before_the_fetch_begins() {
     assertThat(leaderWhenCHas(3).sentTo(C, SnapshotWanted.class))
         .containsExactly(new SnapshotWanted(3, 4, SNAPSHOT, 0, 0));
   }

@@ -19,7 +19,7 @@ import io.pekkoraft.role.context.NodePorts;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** A follower of C, whose log has room for no entry, writes its state for B. */
+/** Tests the export of a store for member B. The exporting member follows C, and its log budget is smaller than one entry. */
 class StateExportTest {
   private static final LogEntry[] LOG = RoleUnderTest.terms(1, 1, 1, 1);
   private static final long AN_HOUR = 3_600_000;
@@ -57,7 +57,7 @@ class StateExportTest {
   }
 
   @Test
-  void the_store_commits_meanwhile_and_the_file_and_the_log_above_it_stay() {
+  void an_export_and_the_log_after_it_are_kept_while_the_store_commits() {
     commit(1);
     ask();
     node.elapse(AN_HOUR);
@@ -75,7 +75,7 @@ class StateExportTest {
   }
 
   @Test
-  void a_file_that_nobody_fetches_goes_and_the_next_member_gets_a_new_one() {
+  void an_unused_export_is_deleted_and_a_later_request_gets_a_new_one() {
     commit(1);
     ask();
     written(1);
@@ -101,7 +101,7 @@ class StateExportTest {
   }
 
   @Test
-  void a_commit_leaves_the_newest_entries_in_the_journal_for_a_file_that_another_has_just_begun() {
+  void a_commit_keeps_recent_entries_in_case_a_peer_has_just_begun_an_export() {
     RoleUnderTest roomy = RoleUnderTest.follower(1);
     roomy.from(C, new AppendEntries(1, RoleUnderTest.slice(LOG, 0, 4), 4, 0, 0));
     roomy.persistAll().deliver(new NodeCommand.Applied(4));

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** What a full log takes while the state cannot be written. */
+/** Tests the rate limit on commands while the log is full and no snapshot can be written. */
 class TrickleTest {
   private static final long MILLI = 1_000_000;
 
   @Test
-  void small_commands_get_in_at_ten_a_second_although_large_ones_try_first() {
+  void ten_small_commands_a_second_are_admitted_despite_competing_large_ones() {
     Trickle trickle = new Trickle();
     int small = 0;
     for (long now = -50_000 * MILLI; now < 50_000 * MILLI; now += MILLI) {
