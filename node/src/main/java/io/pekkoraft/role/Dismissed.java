@@ -28,7 +28,7 @@ public final class Dismissed extends Role {
     return new Dismissed(subsystems, Readmission.ofLostLog());
   }
 
-  static Dismissed besideAnother(Subsystems subsystems) {
+  static Dismissed asDuplicate(Subsystems subsystems) {
     return new Dismissed(subsystems, new DuplicateProcessException(subsystems.node.self()));
   }
 

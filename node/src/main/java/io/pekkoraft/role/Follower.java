@@ -260,7 +260,7 @@ public final class Follower extends Role {
     subsystems.reads.forgetDone();
     subsystems.held.forgetDone();
     subsystems.compaction.takeIfFull();
-    subsystems.stalls.look();
+    subsystems.stalls.check();
   }
 
   /** Handles the election timeout of a member that may not stand for election. */

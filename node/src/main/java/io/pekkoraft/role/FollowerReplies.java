@@ -64,7 +64,7 @@ final class FollowerReplies {
             stickiness.promisedNanos(),
             applying.appliedIndex(),
             applying.awaitsStateAt(),
-            node.isWitness() ? 0 : compaction.toldIndex(), // a witness stores no commands
+            node.isWitness() ? 0 : compaction.reportedStateIndex(), // a witness stores no commands
             node.monotonicNanos(),
             node.version(),
             results.hashes().hashAt(applying.appliedIndex()),

@@ -95,7 +95,7 @@ public final class Leader extends Role {
     subsystems.rounds.leaderKnown();
     subsystems.stickiness.leads();
     subsystems.duplicates.leads(true);
-    subsystems.applying.beforeStateGoesBack(leadership::stateGoesBack);
+    subsystems.applying.beforeRollback(leadership::suspendForRollback);
     node.observer().leaderKnown(node.self(), state().term());
     appendOwn(LogEntry.Kind.NO_OP, EMPTY_PAYLOAD);
     node.arm(Timeout.HEARTBEAT, node.settings().heartbeatInterval().toNanos());
@@ -338,7 +338,7 @@ public final class Leader extends Role {
     leadership.end();
     ProcessWatch.resign(node);
     subsystems.duplicates.leads(false);
-    subsystems.applying.beforeStateGoesBack(null);
+    subsystems.applying.beforeRollback(null);
     node.cancel(Timeout.HEARTBEAT);
     notices.cancel();
     parts.transfer.leave();
@@ -380,7 +380,7 @@ public final class Leader extends Role {
   /** The leader votes for its chosen successor, even though it still has a quorum. */
   @Override
   boolean isLiveTransfer(NodeId from, VoteRequest request, long nowNanos) {
-    return parts.transfer.made(from, request.transferId(), request.term());
+    return parts.transfer.matches(from, request.transferId(), request.term());
   }
 
   @Override

@@ -34,7 +34,7 @@ final class LeaderDuties {
   void beat() {
     subsystems.stickiness.leads();
     forgetExpiredRequests();
-    parts.replication.lookWhoCatchesUp();
+    parts.replication.trackLaggingFollowers();
     subsystems.compaction.takeIfFull();
     parts.replication.sendDueHeartbeats();
     parts.transfer.beat();
@@ -54,7 +54,7 @@ final class LeaderDuties {
 
   /** Advances a new group's version upgrade between heartbeats too, because its first commands are waiting for the upgrade. */
   void prepareNewGroup() {
-    if (parts.first.areToCome()) {
+    if (parts.first.arePending()) {
       propose(parts.version.raise());
       propose.accept(List.of()); // releases the held commands if their wait is over
     }
@@ -63,7 +63,7 @@ final class LeaderDuties {
   void applied(NodeCommand.Applied applied) {
     parts.timed.proceed();
     parts.logTime.applied(applied);
-    boolean isCurrent = parts.logTime.isKnown() && !subsystems.applying.isPast(applied.index());
+    boolean isCurrent = parts.logTime.isKnown() && !subsystems.applying.isReplaying(applied.index());
     if (isCurrent) {
       parts.version.applied(applied);
       parts.epoch.applied(applied);
@@ -114,7 +114,7 @@ final class LeaderDuties {
   private void carryOutEffects() {
     Applying applying = subsystems.applying;
     if (effectIndex > 0
-        && !applying.isPast(applying.handedIndex())
+        && !applying.isReplaying(applying.handedIndex())
         && parts.epoch.releasesEffects()) {
       node.carryOutEffects();
     }

@@ -53,7 +53,7 @@ public final class PreCandidate extends Role {
 
   /** Starts a round. A member with a stalled disk sends no requests: it could not store its own vote in time, and would only take votes from other candidates. */
   private Role startPreVote() {
-    subsystems.stalls.look();
+    subsystems.stalls.check();
     round = node.nextRound();
     granted.clear();
     refused.clear();

@@ -84,7 +84,7 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
         onWoken();
       }
       next = command.accept(commands);
-      next.proposeAgain(subsystems.requests.forwards().takeNotDone());
+      next.proposeAgain(subsystems.requests.forwards().takeRetryable());
       if (!state().committedConfiguration().equals(committed)) {
         node.observer().membersCommitted(state().committedConfiguration());
       }

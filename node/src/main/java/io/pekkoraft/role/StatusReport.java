@@ -72,7 +72,7 @@ record StatusReport(Role role, Subsystems subsystems) {
             "uncommitted", uncommitted, subsystems.node.settings().maxUncommittedBytes()));
     queues.add(
         new Explanation.Queue(
-            "log", role.state().log().retainedBytes(), subsystems.compaction.budget().mostBytes()));
+            "log", role.state().log().retainedBytes(), subsystems.compaction.budget().limitBytes()));
     KeyRoom keys = subsystems.node.keyRoom();
     if (keys.usedBytes() > 0) {
       long holds = Math.min(keys.usedBytes(), keys.limitBytes());

@@ -175,7 +175,7 @@ public final class Subsystems {
     node.persisted(ticket);
     stalls.writeEnds();
     staleDisk.persisted();
-    compaction.journalAdvanced();
+    compaction.compactIfReady();
     if (applying.storeCommitWaits()) {
       compaction.takeIfFull();
     }
@@ -185,9 +185,9 @@ public final class Subsystems {
   void handlerReturned() {
     replies.leave();
     if (!node.hasFailed()) {
-      duplicates.look();
-      fetch.look();
-      applying.look();
+      duplicates.check();
+      fetch.check();
+      applying.check();
       if (applying.storeCommitWaits() && stalls.diskHangs()) {
         compaction.refuse(stalls.trouble());
       }

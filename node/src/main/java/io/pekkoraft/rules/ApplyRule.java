@@ -38,7 +38,7 @@ public final class ApplyRule {
         awaits = skip.index();
       }
     }
-    through = notBetween(skips, through, tried);
+    through = endOfBatch(skips, through, tried);
     boolean restores = false;
     for (LogEntry skip : skips) {
       restores |=
@@ -54,7 +54,7 @@ public final class ApplyRule {
   /**
    * Lowers {@code through} so that it does not fall between an untried command and the entry that skips it. Both are then passed to the state machine together, and no snapshot is taken between them.
    */
-  public static long notBetween(List<LogEntry> skips, long through, long tried) {
+  public static long endOfBatch(List<LogEntry> skips, long through, long tried) {
     long end = through;
     boolean moved = true;
     while (moved) {

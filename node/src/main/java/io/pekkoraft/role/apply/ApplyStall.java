@@ -15,7 +15,7 @@ public final class ApplyStall {
   }
 
   /** Returns whether the member is stalled. Call this periodically: the timeout starts at the first call with this applied index. */
-  public boolean lasts(long applied) {
+  public boolean isStalled(long applied) {
     if (applied >= node.state().log().lastIndex()) {
       appliedIndex = NONE;
       return false;

@@ -47,7 +47,7 @@ public final class Applying {
   /**
    * Limits the entries that are queued at the state machine, where they take additional heap. After a restart the whole log may be committed at once. Passing it on in one step could delay a leader's heartbeats long enough to cause an election.
    */
-  static final long MOST_BYTES_AHEAD = 1 << 20;
+  static final long MAX_QUEUED_BYTES = 1 << 20;
 
   private final NodeContext node;
   private final NodePorts ports;
@@ -85,7 +85,7 @@ public final class Applying {
   private long appliedIndex;
 
   private Listener listener = new Listener() {};
-  private @Nullable Runnable beforeStateGoesBack;
+  private @Nullable Runnable beforeRollback;
 
   private int version = 1;
 
@@ -116,8 +116,8 @@ public final class Applying {
   }
 
   /** Sets the action with which a leader ends its lease before a rollback of the state. Null removes it. */
-  public void beforeStateGoesBack(@Nullable Runnable action) {
-    beforeStateGoesBack = action;
+  public void beforeRollback(@Nullable Runnable action) {
+    beforeRollback = action;
   }
 
   /** Returns the last index that the state machine has applied to its current state. */
@@ -168,7 +168,7 @@ public final class Applying {
   /**
    * Returns whether the state at this index is an intermediate state of the replay after a rollback. Such a state must not be read or acted on.
    */
-  public boolean isPast(long index) {
+  public boolean isReplaying(long index) {
     return index < indexBeforeRollback;
   }
 
@@ -241,8 +241,8 @@ public final class Applying {
   }
 
   private void restoreOwn() {
-    if (beforeStateGoesBack != null) {
-      beforeStateGoesBack.run();
+    if (beforeRollback != null) {
+      beforeRollback.run();
     }
     indexBeforeRollback = Math.max(indexBeforeRollback, handed);
     SnapshotDescriptor own = node.state().snapshot();
@@ -408,7 +408,7 @@ public final class Applying {
   }
 
   /** Retries postponed work. Called after each message. */
-  public void look() {
+  public void check() {
     if (failure.isRetryDue()) {
       restoreOwn();
       advance();
@@ -431,7 +431,7 @@ public final class Applying {
       return;
     }
     // A skipped command and its skip entry must be in the same batch.
-    long maxBytes = skips().isEmpty() ? MOST_BYTES_AHEAD : Long.MAX_VALUE;
+    long maxBytes = skips().isEmpty() ? MAX_QUEUED_BYTES : Long.MAX_VALUE;
     if (aheadBytes >= maxBytes) {
       aheadBytes = state.log().heapBytes(Math.max(reportedIndex, state.log().base().index()), handed);
     }

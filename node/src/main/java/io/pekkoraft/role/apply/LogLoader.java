@@ -52,10 +52,10 @@ final class LogLoader {
     if (end() >= Math.min(through, node.state().log().unloadedIndex())) {
       return through;
     }
-    long ready = ApplyRule.notBetween(skips.get(), end(), handed);
+    long ready = ApplyRule.endOfBatch(skips.get(), end(), handed);
     if (ready <= handed && pendingIndex == 0 && !failed) {
       pendingIndex = end() + 1;
-      ports.readLog(pendingIndex, Applying.MOST_BYTES_AHEAD);
+      ports.readLog(pendingIndex, Applying.MAX_QUEUED_BYTES);
     }
     return ready;
   }

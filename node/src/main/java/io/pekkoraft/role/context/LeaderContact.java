@@ -23,11 +23,11 @@ public final class LeaderContact {
   LeaderContact(long startNanos, long electionTimeoutNanos) {
     this.startNanos = startNanos;
     this.atNanos = startNanos;
-    owes(electionTimeoutNanos);
+    refuseVotesAfterStart(electionTimeoutNanos);
   }
 
   /** Refuses votes for this long after the start, because the member may have promised that to a leader before it restarted. */
-  public void owes(long stickyNanos) {
+  public void refuseVotesAfterStart(long stickyNanos) {
     earlierRunsUntilNanos = startNanos + stickyNanos;
     othersUntilNanos = earlierRunsUntilNanos;
     untilNanos = earlierRunsUntilNanos;

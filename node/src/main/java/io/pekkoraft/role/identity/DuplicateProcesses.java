@@ -102,7 +102,7 @@ public final class DuplicateProcesses {
       known = known(peer);
       known.heard(bootIds.formerOf(peer), bootIds.formerHeardNanos(peer), silentNanos());
     }
-    boolean isBack = changed && known.lately(nowNanos, silentNanos()).contains(bootId);
+    boolean isBack = changed && known.recent(nowNanos, silentNanos()).contains(bootId);
     known.heard(bootId, nowNanos, silentNanos());
     if (changed && !known.isDoubted()) {
       if (known.isTwoProcesses(bootId, nowNanos, silentNanos(), MAX_DELAY_NANOS)) {
@@ -134,7 +134,7 @@ public final class DuplicateProcesses {
     }
     LivesHeard question =
         new LivesHeard(node.state().term(), peer, List.of(present, bootId), known.isDoubted());
-    if (known.isNews(question, node.monotonicNanos(), electionTimeoutNanos / 2)) {
+    if (known.shouldSend(question, node.monotonicNanos(), electionTimeoutNanos / 2)) {
       node.sendToAnyProcess(peer, question);
     }
     return null;
@@ -171,14 +171,14 @@ public final class DuplicateProcesses {
     long now = node.monotonicNanos();
     NodeId peer = heard.member();
     KnownBootIds known = known(peer);
-    known.testified(from, heard.lives(), now);
+    known.recordReport(from, heard.lives(), now);
     if (known.isDoubted() || (heard.doubted() && heard.lives().size() > 1)) {
       known.end(heard.ending()); // a report that arrives after the doubt has ended stops no process
     }
     if (heard.lives().size() > 1) {
       LivesHeard passedOn =
           new LivesHeard(node.state().term(), peer, heard.lives(), heard.doubted(), known.ending());
-      if (known.isNews(passedOn, now, electionTimeoutNanos / 2)) {
+      if (known.shouldSend(passedOn, now, electionTimeoutNanos / 2)) {
         node.sendToAnyProcess(peer, passedOn);
       }
       if (heard.doubted() && !known.isDoubted()) {
@@ -206,14 +206,14 @@ public final class DuplicateProcesses {
     return new LivesHeard(
         node.state().term(),
         peer,
-        known.lately(node.monotonicNanos(), silentNanos()),
+        known.recent(node.monotonicNanos(), silentNanos()),
         known.isDoubted(),
         known.ending());
   }
 
   private void tell(NodeId peer, KnownBootIds known) {
     LivesHeard report = report(peer, known);
-    if (known.isNews(report, node.monotonicNanos(), electionTimeoutNanos / 2)) {
+    if (known.shouldSend(report, node.monotonicNanos(), electionTimeoutNanos / 2)) {
       toAllOthers(report);
     }
   }
@@ -244,7 +244,7 @@ public final class DuplicateProcesses {
           + " does not start again. When you move a member, do so before the moved one starts";
 
   /** Checks whether any doubt has ended, at most once per election timeout. Call this frequently. */
-  public void look() {
+  public void check() {
     if (byPeer.isEmpty() && !shared) {
       return;
     }
@@ -258,14 +258,14 @@ public final class DuplicateProcesses {
         it.hasNext(); ) {
       Map.Entry<NodeId, KnownBootIds> name = it.next();
       KnownBootIds known = name.getValue();
-      List<Long> lately = known.lately(now, silentNanos());
+      List<Long> recent = known.recent(now, silentNanos());
       if (known.isDoubted()) {
         if (known.isOneProcess(
-            lately, this::areEnough, now, ALIVE_TIMEOUTS * electionTimeoutNanos)) {
+            recent, this::areEnough, now, ALIVE_TIMEOUTS * electionTimeoutNanos)) {
           known.trust();
         }
         tell(name.getKey(), known);
-      } else if (lately.size() <= 1 && !known.hasProof()) {
+      } else if (recent.size() <= 1 && !known.hasProof()) {
         it.remove();
       }
     }

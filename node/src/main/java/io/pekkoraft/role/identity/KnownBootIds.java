@@ -70,7 +70,7 @@ final class KnownBootIds {
     if (one == null) {
       return false;
     }
-    for (long other : lately(nowNanos, withinNanos)) {
+    for (long other : recent(nowNanos, withinNanos)) {
       if (other != bootId && areTwoProcesses(bootId, other, maxDelayNanos)) {
         return true;
       }
@@ -122,7 +122,7 @@ final class KnownBootIds {
   }
 
   /** Returns the boot ids that were seen within the given time, in numerical order. */
-  List<Long> lately(long nowNanos, long withinNanos) {
+  List<Long> recent(long nowNanos, long withinNanos) {
     return bootIds.entrySet().stream()
         .filter(bootId -> nowNanos - bootId.getValue().heardNanos < withinNanos)
         .map(Map.Entry::getKey)
@@ -158,7 +158,7 @@ final class KnownBootIds {
     reports.clear();
   }
 
-  void testified(NodeId reporter, List<Long> heard, long nowNanos) {
+  void recordReport(NodeId reporter, List<Long> heard, long nowNanos) {
     reports.put(reporter, new PeerReport(heard, nowNanos));
   }
 
@@ -196,7 +196,7 @@ final class KnownBootIds {
   }
 
   /** Returns false if an equal message was sent less than {@code pauseNanos} ago. */
-  boolean isNews(LivesHeard outgoing, long nowNanos, long pauseNanos) {
+  boolean shouldSend(LivesHeard outgoing, long nowNanos, long pauseNanos) {
     if (outgoing.equals(told) && nowNanos - toldNanos < pauseNanos) {
       return false;
     }

@@ -65,7 +65,7 @@ public final class LeaderStickiness {
 
   /** Called after recovery, because promises from before the restart still apply. */
   public void recovered() {
-    node.contact().owes(Math.max(ownNanos, recordedNanos()));
+    node.contact().refuseVotesAfterStart(Math.max(ownNanos, recordedNanos()));
   }
 
   /** Called while this member is the leader, so that its own timeout applies. */

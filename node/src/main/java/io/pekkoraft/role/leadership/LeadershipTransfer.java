@@ -86,8 +86,8 @@ public final class LeadershipTransfer {
   }
 
   /** Returns whether a vote request with this candidate, transfer id and term belongs to the current transfer. */
-  public boolean made(NodeId candidate, long named, long askedTerm) {
-    return transfer != null && transfer.made(candidate, named, askedTerm, node.state().term());
+  public boolean matches(NodeId candidate, long named, long askedTerm) {
+    return transfer != null && transfer.matches(candidate, named, askedTerm, node.state().term());
   }
 
   /** Handles an operator's request. It is refused if the leader has no contact with a majority. */

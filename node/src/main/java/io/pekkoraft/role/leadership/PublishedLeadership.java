@@ -94,7 +94,7 @@ public final class PublishedLeadership {
   }
 
   /** Withdraws the lease before the state machine is rolled back. */
-  public void stateGoesBack() {
+  public void suspendForRollback() {
     seenIndex = Math.max(seenIndex, applying.appliedIndex());
     end();
   }

@@ -44,7 +44,7 @@ final class StalledLeader {
    */
   boolean mustStepDown() {
 
-    stalls.look();
+    stalls.check();
     boolean disk = stalls.diskHangs();
     StoppedApplying stopped = applying.stopped();
     if (!disk && stopped == null && !stalls.stateMachineHangs()) {

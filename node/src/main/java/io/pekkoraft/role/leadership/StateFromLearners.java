@@ -58,7 +58,7 @@ public final class StateFromLearners {
   /** Restores the state from a completely fetched snapshot, and keeps the log. */
   public void fetched(SnapshotDescriptor snapshot) {
     if (snapshot.index() <= node.state().commitIndex() && applying.wants(snapshot)) {
-      leadership.stateGoesBack();
+      leadership.suspendForRollback();
       applying.take(snapshot);
     }
   }

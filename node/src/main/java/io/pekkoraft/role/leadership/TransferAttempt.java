@@ -13,7 +13,7 @@ import io.pekkoraft.log.NodeId;
 record TransferAttempt(long id, NodeId target, long sinceNanos, long endNanos) {
 
   /** Returns whether a vote request belongs to this transfer. */
-  boolean made(NodeId candidate, long named, long askedTerm, long ownTerm) {
+  boolean matches(NodeId candidate, long named, long askedTerm, long ownTerm) {
     return named == id && candidate.equals(target) && askedTerm == ownTerm + 1;
   }
 }

@@ -29,7 +29,7 @@ public final class FirstCommands {
   private final VersionUpgrade version;
   private final PeerLiveness liveness;
   private final HeldRequests held;
-  private boolean areToCome;
+  private boolean arePending;
 
   public FirstCommands(
       NodeContext node, Applying applying, VersionUpgrade version, PeerLiveness liveness) {
@@ -38,7 +38,7 @@ public final class FirstCommands {
     this.version = version;
     this.liveness = liveness;
     this.held = new HeldRequests(node.settings());
-    this.areToCome = node.version() > 1 && isUnused(node.state().log());
+    this.arePending = node.version() > 1 && isUnused(node.state().log());
   }
 
   /** A compacted log is assumed to have contained commands. */
@@ -67,14 +67,14 @@ public final class FirstCommands {
   }
 
   /** Returns false once a command has been let through, or if the state machine has only one version. */
-  public boolean areToCome() {
-    return areToCome;
+  public boolean arePending() {
+    return arePending;
   }
 
   /** Returns whether a command would have to wait now. */
   public boolean mustWait() {
     long patienceNanos = PATIENCE_TIMEOUTS * node.settings().electionTimeoutNanos();
-    return areToCome
+    return arePending
         && applying.stopped() == null
         && version.mayRise(liveness.ranNanos() < patienceNanos);
   }
@@ -85,7 +85,7 @@ public final class FirstCommands {
    * @return the requests that the leader may append now, starting with any that were held
    */
   public List<ClientRequest> pass(List<ClientRequest> requests) {
-    if (!areToCome) {
+    if (!arePending) {
       return requests;
     }
     if (mustWait()) {
@@ -94,7 +94,7 @@ public final class FirstCommands {
     }
     List<ClientRequest> passing = new ArrayList<>(release());
     passing.addAll(requests);
-    areToCome = passing.stream().noneMatch(FirstCommands::isClientCommand);
+    arePending = passing.stream().noneMatch(FirstCommands::isClientCommand);
     return passing;
   }
 

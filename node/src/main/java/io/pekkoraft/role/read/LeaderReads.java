@@ -124,7 +124,7 @@ public final class LeaderReads {
     NodeState state = node.state();
     if (state.committed().term() == state.term() && rounds.begin()) {
       readIndex = state.commitIndex();
-      askedNanos = replication.askWhetherLeading();
+      askedNanos = replication.confirmLeadership();
     }
   }
 

@@ -98,7 +98,7 @@ public final class Reads {
       return;
     }
     long handed = applying.handedIndex();
-    if (applying.isPast(handed)) {
+    if (applying.isReplaying(handed)) {
       return;
     }
     List<ReadRequest> ready = new ArrayList<>();

@@ -71,7 +71,7 @@ public final class CommandAdmission {
       // Overloaded cannot carry the cause, and would make clients retry.
       return budget.takesForRepair(bytes) ? null : new Outcome.MemberFailed(budget.trouble());
     }
-    boolean full = tooManyWait || !budget.isLeft();
+    boolean full = tooManyWait || !budget.hasRoom();
     return full ? new Outcome.Overloaded(settings.heartbeatInterval()) : null;
   }
 

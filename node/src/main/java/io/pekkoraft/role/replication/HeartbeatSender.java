@@ -126,7 +126,7 @@ final class HeartbeatSender {
    *
    * @return the heartbeat's timestamp, which is later than that of all earlier messages
    */
-  long askWhetherLeading() {
+  long confirmLeadership() {
     long now = clock.stampAfter(clock.newestNanos());
     for (Progress progress : replication.followers()) {
       if (node.state().configuration().isVoter(progress.follower)) {

@@ -368,7 +368,7 @@ public final class Progress {
    *
    * @param lastIndex the last index that the follower knows to match, whether durable or not
    */
-  boolean lostSomething(long heartbeatSentNanos, long lastIndex) {
+  boolean needsResend(long heartbeatSentNanos, long lastIndex) {
     if (lossCheckNanos - appendSentNanos < 0 || heartbeatSentNanos - lossCheckNanos < 0) {
       return false;
     }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The leader's side of log replication (Raft 5.3, thesis 10.2.1). It keeps one {@link Progress} per follower, chooses the entries to send, and handles the replies.
  *
- * <p>Entries in memory are sent from here. {@link JournalSender} sends those that are only on disk,
+ * <p>Entries in memory are sent from here. {@link StoredLogSender} sends those that are only on disk,
  * {@link SnapshotSender} the snapshots, and {@link HeartbeatSender} the heartbeats.
  */
 public final class Replication {
@@ -40,7 +40,7 @@ public final class Replication {
   private final long neverNanos;
   private final LeaderClock clock;
   private final HeartbeatSender heartbeats;
-  private final JournalSender journal;
+  private final StoredLogSender storedLog;
   private final SnapshotSender snapshots;
   private final WitnessLimit witnessLimit;
 
@@ -65,7 +65,7 @@ public final class Replication {
     this.compaction = compaction;
     this.clock = clock;
     this.heartbeats = new HeartbeatSender(node, peers, results, clock, this);
-    this.journal = new JournalSender(node, compaction, this);
+    this.storedLog = new StoredLogSender(node, compaction, this);
     this.snapshots = new SnapshotSender(node, compaction, clock, this);
     this.witnessLimit = new WitnessLimit(node, stalls, this);
     this.electedNanos = node.monotonicNanos();
@@ -212,7 +212,7 @@ public final class Replication {
   }
 
   /** Returns the last index that may be sent to this follower now. */
-  long mayHave(Progress progress) {
+  long sendLimit(Progress progress) {
     return progress.isWitness() ? witnessLimit.lastIndex() : node.state().log().lastIndex();
   }
 
@@ -225,11 +225,11 @@ public final class Replication {
     if (peers.doubts(progress.follower)) {
       return; // its replies would not be counted
     }
-    long mayHave = mayHave(progress);
+    long sendLimit = sendLimit(progress);
     while (progress.maySend(node.settings().maxInflightAppends())) {
       RaftLog log = node.state().log();
       long previous = progress.nextIndex() - 1;
-      if (previous < log.unloadedIndex() && (previous < mayHave || !log.reaches(previous))) {
+      if (previous < log.unloadedIndex() && (previous < sendLimit || !log.reaches(previous))) {
         sendFromDisk(progress, previous);
         return;
       }
@@ -237,10 +237,10 @@ public final class Replication {
       if (probe) {
         introduceTo(progress);
       }
-      if (previous >= mayHave && !probe) {
+      if (previous >= sendLimit && !probe) {
         return;
       }
-      append(progress, slice(progress, previous, mayHave));
+      append(progress, slice(progress, previous, sendLimit));
     }
   }
 
@@ -287,17 +287,17 @@ public final class Replication {
 
   /** Sends the entries from disk if they are still there, and a snapshot otherwise. */
   private void sendFromDisk(Progress progress, long previous) {
-    long from = journal.firstToRead(progress, previous);
-    if (!journal.mayHaveLogFrom(progress, from)) {
+    long from = storedLog.firstToRead(progress, previous);
+    if (!storedLog.mayHaveLogFrom(progress, from)) {
       snapshots.startSnapshot(progress);
-    } else if (previous < mayHave(progress)) {
+    } else if (previous < sendLimit(progress)) {
       // The condition prevents endless reads for a witness that may not get more entries yet.
-      journal.read(progress, from);
+      storedLog.read(progress, from);
     }
   }
 
   public void onLogRead(LogRead read) {
-    journal.onLogRead(read);
+    storedLog.onLogRead(read);
   }
 
   // --- heartbeats
@@ -316,9 +316,9 @@ public final class Replication {
     heartbeats.announceCommit();
   }
 
-  /** See {@link HeartbeatSender#askWhetherLeading}. */
-  public long askWhetherLeading() {
-    return heartbeats.askWhetherLeading();
+  /** See {@link HeartbeatSender#confirmLeadership}. */
+  public long confirmLeadership() {
+    return heartbeats.confirmLeadership();
   }
 
   // --- replies
@@ -335,7 +335,7 @@ public final class Replication {
           progress.version(reply.version());
           heartbeats.compareResults(progress, reply);
           progress.snapshotIndex(reply.snapshotIndex());
-          if (progress.lostSomething(reply.sentNanos(), reply.lastIndex())) {
+          if (progress.needsResend(reply.sentNanos(), reply.lastIndex())) {
             progress.probeAt(
                 progress.mode() == Progress.Mode.PROBE
                     ? progress.nextIndex()
@@ -373,7 +373,7 @@ public final class Replication {
             long meet =
                 node.state().log().lastIndexWithTermAtMost(reply.conflictTerm(), reply.index());
             progress.probeAt(Math.min(Math.min(meet, reply.index()) + 1, reply.previousIndex()));
-            journal.skipConflict(progress, reply.previousIndex());
+            storedLog.skipConflict(progress, reply.previousIndex());
           }
           send(progress);
         });
@@ -392,9 +392,9 @@ public final class Replication {
 
   // --- snapshots
 
-  /** See {@link SnapshotSender#lookWhoCatchesUp}. */
-  public void lookWhoCatchesUp() {
-    snapshots.lookWhoCatchesUp();
+  /** See {@link SnapshotSender#trackLaggingFollowers}. */
+  public void trackLaggingFollowers() {
+    snapshots.trackLaggingFollowers();
   }
 
   public void onPartRead(SnapshotPartRead read) {

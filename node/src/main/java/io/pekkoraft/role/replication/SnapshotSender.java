@@ -70,12 +70,12 @@ final class SnapshotSender {
   /**
    * Protects the entries that lagging followers need from compaction. For a follower that was sent a snapshot, the entries stay on disk. For any other responsive follower, the next snapshot is postponed. The lag in bytes is estimated from the number of entries.
    */
-  void lookWhoCatchesUp() {
+  void trackLaggingFollowers() {
     RaftLog log = node.state().log();
     Retention retention = compaction.retention();
     long nowNanos = node.monotonicNanos();
     double entries = Math.max(1, log.lastIndex() - log.base().index());
-    long most = compaction.budget().bytesAfterCut();
+    long most = compaction.budget().bytesAfterCompaction();
     boolean catchesUp = false;
     long shared = Math.min(node.state().commitIndex(), node.durableIndex());
     for (Progress progress : replication.followers()) {

@@ -58,7 +58,7 @@ public final class Forwarding {
 
   /** Resends the requests that the leader has not acknowledged in time. */
   public void repeatLost(NodeId leader) {
-    send(leader, forwards.seemingLost(node.state().term(), node.monotonicNanos()));
+    send(leader, forwards.dueForResend(node.state().term(), node.monotonicNanos()));
   }
 
   private void send(NodeId leader, List<Forwarded> requests) {

@@ -182,7 +182,7 @@ public final class Forwards {
   /**
    * Returns the requests that this term's leader has not acknowledged in time, for example because a connection broke. Resending them unchanged is safe, because the leader drops duplicates ({@link ForwardedOnce}).
    */
-  public List<Forwarded> seemingLost(long term, long nowNanos) {
+  public List<Forwarded> dueForResend(long term, long nowNanos) {
     InTerm newest = terms.peekLast();
     if (newest == null || newest.term != term) {
       return List.of();
@@ -353,7 +353,7 @@ public final class Forwards {
   }
 
   /** Removes and returns the requests that certainly had no effect, and can be retried. */
-  public List<ClientRequest> takeNotDone() {
+  public List<ClientRequest> takeRetryable() {
     if (notDone.isEmpty()) {
       return List.of();
     }

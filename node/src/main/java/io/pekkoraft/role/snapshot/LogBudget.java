@@ -20,7 +20,7 @@ public final class LogBudget {
   private static final int MAX_ROOMS = UnloadRule.MAX_ROOMS;
 
   /** The multiple of the budget up to which a snapshot is postponed for a lagging follower. */
-  private static final int ROOMS_FOR_FOLLOWERS = 3;
+  private static final int LAGGING_FOLLOWER_FACTOR = 3;
 
   private static final int MAX_ERROR_CHARS = 800;
 
@@ -60,12 +60,12 @@ public final class LogBudget {
   }
 
   /** Returns the hard limit on the log's heap usage, above which commands are refused. */
-  public long mostBytes() {
+  public long limitBytes() {
     return heapBytes(MAX_ROOMS);
   }
 
   /** Returns how much of the log stays in memory after compaction, for slightly lagging followers. */
-  public long bytesAfterCut() {
+  public long bytesAfterCompaction() {
     return heapBytes(1) / 2;
   }
 
@@ -81,19 +81,19 @@ public final class LogBudget {
   }
 
   /** Returns whether the log can accept more commands. */
-  public boolean isLeft() {
-    return log().retainedBytes() <= mostBytes();
+  public boolean hasRoom() {
+    return log().retainedBytes() <= limitBytes();
   }
 
   /** Returns whether the log is full, or would be if a stopped member had not unloaded its commands. */
   boolean isExceeded() {
-    return !isLeft()
-        || log().retainedBytes() + log().unloadedBytes() - mostBytes() > MAX_ROOMS * diskBytes();
+    return !hasRoom()
+        || log().retainedBytes() + log().unloadedBytes() - limitBytes() > MAX_ROOMS * diskBytes();
   }
 
   /** Returns whether the log's heap usage is at most half of the hard limit. */
   boolean isHalfEmpty() {
-    return log().retainedBytes() <= mostBytes() / 2;
+    return log().retainedBytes() <= limitBytes() / 2;
   }
 
   /** Returns whether the log has used half of any limit: in the heap, on disk, or for a lagging member. */
@@ -110,10 +110,10 @@ public final class LogBudget {
    */
   public boolean holdsBack(boolean stateIsComing) {
     boolean fillsHeap =
-        !isLeft() && isWorthASnapshot(node.state().snapshotIndex(), node.state().commitIndex());
+        !hasRoom() && isWorthASnapshot(node.state().snapshotIndex(), node.state().commitIndex());
     // The margin lets a leader whose snapshots also fail throttle before its followers do.
     boolean isFull =
-        fillsHeap || fillsDisk() || keepsMoreThanAllowed(node.settings().maxUncommittedBytes());
+        fillsHeap || fillsDisk() || exceedsKeptLog(node.settings().maxUncommittedBytes());
     return isFull && !applying.needsMoreEntries(stateIsComing);
   }
 
@@ -134,15 +134,15 @@ public final class LogBudget {
   }
 
   /** While snapshots fail, the log may exceed its limit on disk by {@code kept-log-bytes}. */
-  private boolean keepsMoreThanAllowed(long extraBytes) {
+  private boolean exceedsKeptLog(long extraBytes) {
     long beyondRooms = log().retainedBytes() + log().unloadedBytes() - MAX_ROOMS * diskBytes();
     return isUnwritable()
-        && beyondRooms - mostBytes() - extraBytes > node.settings().snapshots().keptLogBytes();
+        && beyondRooms - limitBytes() - extraBytes > node.settings().snapshots().keptLogBytes();
   }
 
   /** Returns whether the log is full because snapshots fail, and accepts only a {@link Trickle} of commands. */
   public boolean awaitsRepair() {
-    return isUnwritable() && (!isLeft() || keepsMoreThanAllowed(0));
+    return isUnwritable() && (!hasRoom() || exceedsKeptLog(0));
   }
 
   /** Returns whether a leader that {@link #awaitsRepair} may append a command of this size. */
@@ -175,7 +175,7 @@ public final class LogBudget {
   /** A member that has stopped applying may exceed its limit on disk by {@code kept-log-bytes}. */
   private boolean fillsDisk() {
     return applying.passedOverIndex() > 0
-        && log().unloadedBytes() - MAX_ROOMS * diskBytes() - mostBytes()
+        && log().unloadedBytes() - MAX_ROOMS * diskBytes() - limitBytes()
             > node.settings().snapshots().keptLogBytes();
   }
 
@@ -187,7 +187,7 @@ public final class LogBudget {
     if (log.unloadedBytes() > stateSize.intervalShare() * diskBytes()
         && appliedIndex >= log.unloadedIndex()) {
       boolean isNeeded = followerCatchesUp || retention.keepsLog();
-      if (!isNeeded || log.unloadedBytes() > ROOMS_FOR_FOLLOWERS * diskBytes()) {
+      if (!isNeeded || log.unloadedBytes() > LAGGING_FOLLOWER_FACTOR * diskBytes()) {
         return true;
       }
     }
@@ -196,7 +196,7 @@ public final class LogBudget {
 
   private boolean isFull(boolean followerCatchesUp) {
     // Compaction leaves half of the budget in use, so the interval is the other half.
-    double rooms = followerCatchesUp ? ROOMS_FOR_FOLLOWERS : (1 + stateSize.intervalShare()) / 2;
+    double rooms = followerCatchesUp ? LAGGING_FOLLOWER_FACTOR : (1 + stateSize.intervalShare()) / 2;
     return log().retainedBytes() > rooms * heapBytes(1);
   }
 
@@ -241,7 +241,7 @@ public final class LogBudget {
    */
   long firstIndexToKeep(long snapshotIndex) {
     RaftLog log = log();
-    long room = bytesAfterCut() - log.heapBytes(snapshotIndex, log.lastIndex());
+    long room = bytesAfterCompaction() - log.heapBytes(snapshotIndex, log.lastIndex());
     long first = snapshotIndex + 1;
     while (first - 1 > Math.max(log.unloadedIndex(), unwantedIndex)
         && room >= log.heapBytes(first - 1)) {

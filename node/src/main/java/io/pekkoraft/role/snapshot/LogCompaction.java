@@ -98,7 +98,7 @@ public final class LogCompaction implements Applying.Listener {
   /**
    * Returns {@link #oldestStateIndex} as it is reported to the leader. A member that has lost its store must not block a skip, because the others may be unable to serve it a snapshot until the skip is done.
    */
-  public long toldIndex() {
+  public long reportedStateIndex() {
     long oldest = oldestStateIndex();
     return oldest == Applier.UNKNOWN ? node.state().snapshotIndex() : oldest;
   }
@@ -122,7 +122,7 @@ public final class LogCompaction implements Applying.Listener {
 
   /** Returns whether commands are blocked until the state machine has finished a snapshot. */
   boolean holdsUpCommands() {
-    return taking && awaitingCompaction == null && !budget.isLeft();
+    return taking && awaitingCompaction == null && !budget.hasRoom();
   }
 
   @Override
@@ -132,7 +132,7 @@ public final class LogCompaction implements Applying.Listener {
 
   @Override
   public void applied() {
-    journalAdvanced();
+    compactIfReady();
     takeIfFull();
   }
 
@@ -277,7 +277,7 @@ public final class LogCompaction implements Applying.Listener {
         return true;
       }
     }
-    return budget.isHalfUsed() || applyStall.lasts(applying.appliedIndex());
+    return budget.isHalfUsed() || applyStall.isStalled(applying.appliedIndex());
   }
 
   private void takeIfWanted() {
@@ -405,7 +405,7 @@ public final class LogCompaction implements Applying.Listener {
   }
 
   private boolean mayTry() {
-    int pause = budget.isLeft() ? PAUSE_ELECTION_TIMEOUTS : PAUSE_WITHOUT_ROOM_ELECTION_TIMEOUTS;
+    int pause = budget.hasRoom() ? PAUSE_ELECTION_TIMEOUTS : PAUSE_WITHOUT_ROOM_ELECTION_TIMEOUTS;
     long pauseNanos = pause * node.settings().electionTimeoutNanos();
     return failedNanos == null || node.monotonicNanos() - failedNanos >= pauseNanos;
   }
@@ -420,7 +420,7 @@ public final class LogCompaction implements Applying.Listener {
     node.observer()
         .snapshotMoved(SnapshotWay.TAKEN, snapshot.length(), node.monotonicNanos() - beganNanos);
     awaitingCompaction = snapshot;
-    journalAdvanced();
+    compactIfReady();
   }
 
   /**
@@ -446,7 +446,7 @@ public final class LogCompaction implements Applying.Listener {
   /**
    * Runs any compaction that was waiting. A snapshot may replace entries only once they are durable, because the stored log can be cut only at a batch that it contains.
    */
-  public void journalAdvanced() {
+  public void compactIfReady() {
     SnapshotDescriptor received = installed;
     if (received != null
         && node.durableIndex() >= received.index()

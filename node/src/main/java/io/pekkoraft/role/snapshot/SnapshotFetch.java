@@ -206,7 +206,7 @@ public final class SnapshotFetch {
   }
 
   /** Retries lost requests, or switches to another source. Called after each message. */
-  public void look() {
+  public void check() {
     Source from = source;
     if (from != null) {
       proceed(from);

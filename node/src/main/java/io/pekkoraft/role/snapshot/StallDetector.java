@@ -76,7 +76,7 @@ public final class StallDetector {
 
   /** The timeout is shorter while the log is full, because commands are then being refused. */
   private long patienceNanos() {
-    int timeouts = compaction.budget().isLeft() ? PATIENCE_ELECTION_TIMEOUTS : 1;
+    int timeouts = compaction.budget().hasRoom() ? PATIENCE_ELECTION_TIMEOUTS : 1;
     return timeouts * node.settings().electionTimeoutNanos();
   }
 
@@ -86,7 +86,7 @@ public final class StallDetector {
   }
 
   /** Checks for stalls, and reports any change to the observer. Called periodically. */
-  public void look() {
+  public void check() {
     long applied = applying.appliedIndex();
     if (applied != appliedIndex || !hasPendingWork()) {
       appliedIndex = applied;
@@ -96,7 +96,7 @@ public final class StallDetector {
     behind =
         applying.stopped() == null
             && applied < node.state().commitIndex()
-            && !(behind ? compaction.budget().isHalfEmpty() : compaction.budget().isLeft());
+            && !(behind ? compaction.budget().isHalfEmpty() : compaction.budget().hasRoom());
     Trouble trouble = present();
     if (trouble != lastReported) {
       lastReported = trouble;

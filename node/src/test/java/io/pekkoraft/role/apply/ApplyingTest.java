@@ -15,7 +15,7 @@ class ApplyingTest {
    */
   @Test
   void a_long_committed_log_is_passed_to_the_state_machine_in_bounded_batches() {
-    int part = (int) (1 + (Applying.MOST_BYTES_AHEAD - 1) / LogEntry.heapBytes(0));
+    int part = (int) (1 + (Applying.MAX_QUEUED_BYTES - 1) / LogEntry.heapBytes(0));
     long[] terms = new long[2 * part + 5];
     Arrays.fill(terms, 1);
     RoleUnderTest node = new RoleUnderTest(RoleUnderTest.SETTINGS, 0, "a");
@@ -26,7 +26,7 @@ class ApplyingTest {
     for (int parts = 1; given < terms.length + 1; parts++) {
       given = node.ports.applied.size();
       long bytes = node.state().log().heapBytes(0, given);
-      assertThat(bytes / Applying.MOST_BYTES_AHEAD).isLessThanOrEqualTo(parts);
+      assertThat(bytes / Applying.MAX_QUEUED_BYTES).isLessThanOrEqualTo(parts);
       node.deliver(new NodeCommand.Applied(given));
     }
     assertThat(node.ports.applied).isEqualTo(node.log());

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends a follower the entries that the leader no longer has in memory. They are read back from disk, several appends at a time, and sent as soon as they have been read.
  */
-final class JournalSender {
+final class StoredLogSender {
   /** The size of one disk read, in append messages. */
   private static final int APPENDS_READ = 8;
 
@@ -24,7 +24,7 @@ final class JournalSender {
   private final LogCompaction compaction;
   private final Replication replication;
 
-  JournalSender(NodeContext node, LogCompaction compaction, Replication replication) {
+  StoredLogSender(NodeContext node, LogCompaction compaction, Replication replication) {
     this.node = node;
     this.compaction = compaction;
     this.replication = replication;
@@ -114,7 +114,7 @@ final class JournalSender {
     LogPosition previous =
         Objects.requireNonNullElse(position(progress, progress.nextIndex() - 1), LogPosition.ZERO);
     int end =
-        (int) Math.min(entries.size(), replication.mayHave(progress) - entries.get(0).index() + 1);
+        (int) Math.min(entries.size(), replication.sendLimit(progress) - entries.get(0).index() + 1);
     int at = 0;
     if (progress.nextIndex() == entries.get(0).index() + 1) {
       previous = entries.get(0).position();
