@@ -110,7 +110,7 @@ public final class Follower extends Role {
     }
     if (!node.isWitness() && append.slice().entries().stream().anyMatch(LogEntry::lacksPayload)) {
       return alarm(
-          "the group has this member as a witness, and it runs as none: remove it, and let it join"
+          "this member is listed as a witness but runs as a full member: remove it, and let it join"
               + " again with an empty data directory");
     }
     AppendRule.Verdict verdict = AppendRule.decide(state(), append.slice());

@@ -303,7 +303,7 @@ public final class Leader extends Role {
       return stepDown(subsystems.stalls.trouble());
     }
     if (parts.membership.mustStepDown()) {
-      return stepDown("this member votes no more");
+      return stepDown("this member is no longer a voter");
     }
     long sleepNanos = sleep.tryToSleep();
     if (sleepNanos > 0) {

@@ -229,7 +229,7 @@ record PeerDispatch(Role role, Header header) implements PeerMessage.Visitor<Rol
     duplicates.on(from(), message);
     if (duplicates.mustStop()) {
       return role.become(
-          Dismissed.asDuplicate(role.subsystems), "another process of this name stays");
+          Dismissed.asDuplicate(role.subsystems), "the group keeps another process with this id");
     }
     return duplicates.isShared() ? stepDown(duplicates.reason()) : role;
   }

@@ -213,7 +213,7 @@ class AutopilotRuleTest {
     assertThat(AutopilotRule.standsBy(replaces, configuration("abc"), newcomer)).isTrue();
     assertThat(AutopilotRule.standsBy(replaces, configuration("ab+d"), newcomer)).isFalse();
     assertThat(AutopilotRule.standsBy(replaces, configuration("abd"), newcomer))
-        .as("it comes with a new disk")
+        .as("a voter that returns with a new disk")
         .isFalse();
     assertThat(AutopilotRule.standsBy(AutopilotSettings.OFF, configuration("abc"), newcomer))
         .isFalse();

@@ -365,7 +365,7 @@ public final class Replication {
                           + " refuses index "
                           + reply.previousIndex()
                           + ", which it acknowledged: it has lost a part of its log. It is told to"
-                          + " take no part any more; its own log says what helps");
+                          + " stop taking part; its log output explains the remedy");
             }
             peers.staleDisk().remind(progress.follower);
             return; // retry after the next heartbeat, to avoid a busy loop

@@ -149,7 +149,7 @@ class UnloadedLogTest {
   void a_transfer_gets_priority_when_commits_stall() {
     startWith(1);
     stallCommits();
-    assertThat(node.ports.snapshotsHurry()).as("for the snapshots of other groups").isFalse();
+    assertThat(node.ports.snapshotsHurry()).as("without a transfer in this group").isFalse();
     node.from(B, new SnapshotWanted(1, 1, node.state().snapshot(), 0, 4));
     stallCommits();
     assertThat(node.ports.snapshotsHurry()).isTrue();
@@ -253,7 +253,7 @@ class UnloadedLogTest {
     commit(10, 12);
     node.deliver(new Applied(1));
     read(2, 12);
-    assertThat(node.ports.restored).as("at the start, and now").hasSize(2);
+    assertThat(node.ports.restored).as("one restore at startup, and one for the rollback").hasSize(2);
     assertThat(node.subsystems.applying().awaitsStateAt()).isEqualTo(12);
   }
 

@@ -128,7 +128,7 @@ class ForwardsTest {
   /** Completes the entry's request, as the local state machine would. */
   private static void apply(RoleUnderTest node, int index, Outcome outcome) {
     ClientRequest waiting = node.ports.appliedRequests.get(index - 1);
-    assertThat(waiting).as("who waits for entry " + index).isNotNull();
+    assertThat(waiting).as("the request of entry " + index).isNotNull();
     waiting.complete(outcome);
   }
 

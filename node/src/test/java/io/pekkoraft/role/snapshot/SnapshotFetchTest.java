@@ -252,7 +252,7 @@ class SnapshotFetchTest {
     pause();
     node.from(B, SnapshotPart.writing(2, SNAPSHOT, 0));
     pause();
-    assertThat(askedOf(C)).as("would write the state too").isEmpty();
+    assertThat(askedOf(C)).as("requests to the second source").isEmpty();
 
     node.from(B, part(2, 0));
     store();
