@@ -16,9 +16,13 @@ import java.util.TreeMap;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * A member that stands for election in a new term (Raft 5.2). It cannot win until its own vote is on disk.
+ * A member that stands for election in a new term (Raft 5.2). It cannot win until its own vote is
+ * on disk.
  *
- * <p>Entered from {@link PreCandidate}, or from {@link Follower} in a leadership transfer (thesis 3.10). Becomes {@link Leader} with a majority of the votes, and {@link Follower} when it learns of a leader or a newer term. After a timeout it returns to {@link PreCandidate}, so that the term grows only when an election could be won.
+ * <p>Entered from {@link PreCandidate}, or from {@link Follower} in a leadership transfer (thesis
+ * 3.10). Becomes {@link Leader} with a majority of the votes, and {@link Follower} when it learns
+ * of a leader or a newer term. After a timeout it returns to {@link PreCandidate}, so that the term
+ * grows only when an election could be won.
  */
 @InternalApi
 public final class Candidate extends Role {

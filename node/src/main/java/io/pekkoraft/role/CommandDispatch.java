@@ -9,7 +9,8 @@ import io.pekkoraft.message.NodeCommand.Timeout;
 import io.pekkoraft.role.snapshot.NoRoomException;
 
 /**
- * Routes each message of the member's actor to its handler. Messages that all roles handle alike go directly to a subsystem. Each method returns the role that handles the next message.
+ * Routes each message of the member's actor to its handler. Messages that all roles handle alike go
+ * directly to a subsystem. Each method returns the role that handles the next message.
  */
 record CommandDispatch(Role role, Subsystems subsystems) implements NodeCommand.Visitor<Role> {
 
@@ -103,7 +104,9 @@ record CommandDispatch(Role role, Subsystems subsystems) implements NodeCommand.
     return role;
   }
 
-  /** The member can vote and replicate without its state machine, so only a fatal error fails it. */
+  /**
+   * The member can vote and replicate without its state machine, so only a fatal error fails it.
+   */
   @Override
   public Role onStateMachineFailed(NodeCommand.StateMachineFailed failed) {
     if (hasFailed()) {

@@ -31,9 +31,12 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member that accepts entries from the leader (Raft 5.3), and starts an election when the leader is silent (Raft 5.2).
+ * A member that accepts entries from the leader (Raft 5.3), and starts an election when the leader
+ * is silent (Raft 5.2).
  *
- * <p>Entered from {@link Recovering}, and from the other active roles when they learn of a leader or a newer term. Becomes {@link PreCandidate} after an election timeout, and {@link Candidate} when the leader transfers the leadership to it.
+ * <p>Entered from {@link Recovering}, and from the other active roles when they learn of a leader
+ * or a newer term. Becomes {@link PreCandidate} after an election timeout, and {@link Candidate}
+ * when the leader transfers the leadership to it.
  */
 @InternalApi
 public final class Follower extends Role {
@@ -78,7 +81,9 @@ public final class Follower extends Role {
     subsystems.held.hold(reads.takeAll());
   }
 
-  /** Returns the leader of this term, or null if none is known or it has been silent for too long. */
+  /**
+   * Returns the leader of this term, or null if none is known or it has been silent for too long.
+   */
   @Override
   public @Nullable NodeId leader() {
     NodeId heard = node.contact().leaderOf(state().term());
@@ -126,7 +131,9 @@ public final class Follower extends Role {
   }
 
   /**
-   * Returns whether these entries must be dropped because the log is full. The leader resends them as if they were lost. A new leader's no-op entry is still accepted, because it commits the earlier entries.
+   * Returns whether these entries must be dropped because the log is full. The leader resends them
+   * as if they were lost. A new leader's no-op entry is still accepted, because it commits the
+   * earlier entries.
    */
   private boolean holdsBack(List<LogEntry> entries) {
     return !entries.isEmpty()
@@ -194,7 +201,9 @@ public final class Follower extends Role {
     return this;
   }
 
-  /** Accepts the sender as leader. Returns false if this term already has another leader (Raft 5.2). */
+  /**
+   * Accepts the sender as leader. Returns false if this term already has another leader (Raft 5.2).
+   */
   private boolean heardLeader(
       NodeId from, long sentNanos, long transferId, long electionTimeoutNanos) {
     long term = state().term();
@@ -276,7 +285,10 @@ public final class Follower extends Role {
     return this;
   }
 
-  /** Wakes the leader, which may be asleep without this follower having received its {@code Sleep} message. A pre-vote request has the same effect. */
+  /**
+   * Wakes the leader, which may be asleep without this follower having received its {@code Sleep}
+   * message. A pre-vote request has the same effect.
+   */
   private void wakeSilentLeader() {
     NodeId last = node.contact().leaderOf(state().term());
     if (node.sleepAfterNanos() > 0
@@ -311,7 +323,8 @@ public final class Follower extends Role {
   }
 
   /**
-   * Starts an election for a leadership transfer (thesis 3.10). The leader's latest message must name the same transfer, so a request that arrives after the transfer was aborted is ignored.
+   * Starts an election for a leadership transfer (thesis 3.10). The leader's latest message must
+   * name the same transfer, so a request that arrives after the transfer was aborted is ignored.
    */
   Role onTimeoutNow(NodeId from, TimeoutNow now) {
     boolean live =
@@ -329,7 +342,8 @@ public final class Follower extends Role {
   // --- sleep
 
   /**
-   * Falls asleep, unless a later message from the leader has overtaken the request. A follower that still needs heartbeats, or would not notice a crash of the leader, wakes the group instead.
+   * Falls asleep, unless a later message from the leader has overtaken the request. A follower that
+   * still needs heartbeats, or would not notice a crash of the leader, wakes the group instead.
    */
   void onSleep(NodeId from, Sleep order) {
     if (!from.equals(leader()) || order.sentNanos() - node.contact().sentNanos() < 0) {
@@ -378,7 +392,9 @@ public final class Follower extends Role {
   }
 
   /**
-   * Handles the reply to forwarded requests. A refusal is final if it comes from the current leader and says that the leader has no quorum. Other refused requests are retried with the next leader.
+   * Handles the reply to forwarded requests. A refusal is final if it comes from the current leader
+   * and says that the leader has no quorum. Other refused requests are retried with the next
+   * leader.
    */
   void onForwardReply(ForwardReply reply) {
     boolean ofThisTerm = reply.term() >= state().term();

@@ -12,7 +12,8 @@ import io.pekkoraft.role.leadership.LeaderStickiness;
 import io.pekkoraft.role.snapshot.LogCompaction;
 
 /**
- * Sends the replies of a {@link Follower} to its leader. They report how much of the log matches, how long the follower will refuse to vote for others, and how much it has applied.
+ * Sends the replies of a {@link Follower} to its leader. They report how much of the log matches,
+ * how long the follower will refuse to vote for others, and how much it has applied.
  */
 final class FollowerReplies {
   private final NodeContext node;
@@ -72,7 +73,8 @@ final class FollowerReplies {
   }
 
   /**
-   * Returns the last matching index that would survive a crash. It is 0 until the current term is on disk, because after a crash the leader of an older term could still replace the entries.
+   * Returns the last matching index that would survive a crash. It is 0 until the current term is
+   * on disk, because after a crash the leader of an older term could still replace the entries.
    */
   private long durablyMatched(long matched) {
     boolean termDurable = node.durableHardState().term() == node.state().term();

@@ -32,9 +32,11 @@ import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * The member that appends commands, replicates them, and commits the entries that a majority has on disk (Raft 5.3, 5.4).
+ * The member that appends commands, replicates them, and commits the entries that a majority has on
+ * disk (Raft 5.3, 5.4).
  *
- * <p>Entered from {@link Candidate}. Becomes {@link Follower} when it learns of a newer term, for example after a leadership transfer, or when a majority stops responding (thesis 6.2).
+ * <p>Entered from {@link Candidate}. Becomes {@link Follower} when it learns of a newer term, for
+ * example after a leadership transfer, or when a majority stops responding (thesis 6.2).
  */
 @InternalApi
 public final class Leader extends Role {
@@ -85,7 +87,8 @@ public final class Leader extends Role {
   // --- upon election
 
   /**
-   * Appends a no-op entry at once, because entries of earlier terms can be committed only together with an entry of the current term (Raft 5.4.2).
+   * Appends a no-op entry at once, because entries of earlier terms can be committed only together
+   * with an entry of the current term (Raft 5.4.2).
    */
   @Override
   Role enter() {
@@ -106,14 +109,19 @@ public final class Leader extends Role {
     return this;
   }
 
-  /** Returns whether the group is new, and holds its first commands until a newer state machine version is active. */
+  /**
+   * Returns whether the group is new, and holds its first commands until a newer state machine
+   * version is active.
+   */
   public boolean awaitsVersion() {
     return parts.first.mustWait();
   }
 
   // --- appending commands
 
-  /** Handles commands from local clients, from other members' clients, and from the leader itself. */
+  /**
+   * Handles commands from local clients, from other members' clients, and from the leader itself.
+   */
   @Override
   void onCommands(List<ClientRequest> arrived) {
     List<ClientRequest> requests = parts.first.pass(arrived);
@@ -174,7 +182,8 @@ public final class Leader extends Role {
   }
 
   /**
-   * Appends the entries, and sends them to the followers in parallel with the local disk write (thesis 10.2.1). A configuration entry is appended alone, and takes effect at once (Raft 6).
+   * Appends the entries, and sends them to the followers in parallel with the local disk write
+   * (thesis 10.2.1). A configuration entry is appended alone, and takes effect at once (Raft 6).
    */
   private void append(List<LogEntry> entries) {
     node.record(new RaftEvent.EntriesAppended(entries));
@@ -321,7 +330,10 @@ public final class Leader extends Role {
     node.arm(Timeout.HEARTBEAT, node.settings().heartbeatInterval().toNanos());
   }
 
-  /** Steps down, unless this leader holds its lease, which shows that its links are fast enough again. */
+  /**
+   * Steps down, unless this leader holds its lease, which shows that its links are fast enough
+   * again.
+   */
   Role onAskedToResign(NodeId by) {
     return leadership.holds()
         ? this
@@ -361,7 +373,10 @@ public final class Leader extends Role {
     awaitLeader(parts.reads.leave(), reason);
   }
 
-  /** Returns the send time of the latest message that a majority acknowledged, or the election time if that is later. */
+  /**
+   * Returns the send time of the latest message that a majority acknowledged, or the election time
+   * if that is later.
+   */
   private long quorumSentNanos() {
     long acknowledged = replication.quorumSentNanos(node.monotonicNanos());
     return acknowledged - quorum.electedNanos() > 0 ? acknowledged : quorum.electedNanos();
@@ -370,7 +385,8 @@ public final class Leader extends Role {
   // --- other candidates and leaders
 
   /**
-   * A leader refuses all votes until it steps down (thesis 4.2.3). After a pause of its process, the replies of its followers may be queued behind the vote request.
+   * A leader refuses all votes until it steps down (thesis 4.2.3). After a pause of its process,
+   * the replies of its followers may be queued behind the vote request.
    */
   @Override
   boolean permitsVoteFor(NodeId asker, long nowNanos) {

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The background tasks of a {@link Leader}, which run at each heartbeat and after entries are applied. */
+/**
+ * The background tasks of a {@link Leader}, which run at each heartbeat and after entries are
+ * applied.
+ */
 final class LeaderDuties {
   private final NodeContext node;
   private final Subsystems subsystems;
@@ -29,7 +32,8 @@ final class LeaderDuties {
   }
 
   /**
-   * Runs the periodic tasks, each of which decides whether it is due. The order matters: once a task has begun a leadership transfer, later tasks change neither the log nor the membership.
+   * Runs the periodic tasks, each of which decides whether it is due. The order matters: once a
+   * task has begun a leadership transfer, later tasks change neither the log nor the membership.
    */
   void beat() {
     subsystems.stickiness.leads();
@@ -52,7 +56,10 @@ final class LeaderDuties {
     prepareNewGroup();
   }
 
-  /** Advances a new group's version upgrade between heartbeats too, because its first commands are waiting for the upgrade. */
+  /**
+   * Advances a new group's version upgrade between heartbeats too, because its first commands are
+   * waiting for the upgrade.
+   */
   void prepareNewGroup() {
     if (parts.first.arePending()) {
       propose(parts.version.raise());
@@ -63,7 +70,8 @@ final class LeaderDuties {
   void applied(NodeCommand.Applied applied) {
     parts.timed.proceed();
     parts.logTime.applied(applied);
-    boolean isCurrent = parts.logTime.isKnown() && !subsystems.applying.isReplaying(applied.index());
+    boolean isCurrent =
+        parts.logTime.isKnown() && !subsystems.applying.isReplaying(applied.index());
     if (isCurrent) {
       parts.version.applied(applied);
       parts.epoch.applied(applied);
@@ -95,7 +103,10 @@ final class LeaderDuties {
     }
   }
 
-  /** Decides between duplicate processes, once this leader has had time to learn of an earlier leader's decision. */
+  /**
+   * Decides between duplicate processes, once this leader has had time to learn of an earlier
+   * leader's decision.
+   */
   private void stopDuplicateProcesses() {
     long timeoutNanos = node.settings().electionTimeoutNanos();
     long ledNanos = node.monotonicNanos() - parts.quorum.electedNanos();

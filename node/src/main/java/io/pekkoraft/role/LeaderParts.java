@@ -30,7 +30,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Creates and connects the components of a {@link Leader} that last for one term. Longer-lived components are in {@link Subsystems}.
+ * Creates and connects the components of a {@link Leader} that last for one term. Longer-lived
+ * components are in {@link Subsystems}.
  */
 final class LeaderParts {
   private static final byte[] EMPTY_PAYLOAD = {};
@@ -119,7 +120,8 @@ final class LeaderParts {
             liveness,
             transfer,
             version,
-            new TrialWrite(node, replication, () -> append.accept(LogEntry.Kind.NO_OP, EMPTY_PAYLOAD)),
+            new TrialWrite(
+                node, replication, () -> append.accept(LogEntry.Kind.NO_OP, EMPTY_PAYLOAD)),
             next -> append.accept(LogEntry.Kind.CONFIGURATION, ConfigurationEntry.toPayload(next)));
   }
 }

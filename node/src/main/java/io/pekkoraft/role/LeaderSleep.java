@@ -117,7 +117,10 @@ final class LeaderSleep {
     return sentNanos - askedSinceNanos >= 0 && sentNanos - idleSinceNanos >= 0;
   }
 
-  /** Returns whether the follower's process is unreachable. The transport wakes this leader when the process returns. */
+  /**
+   * Returns whether the follower's process is unreachable. The transport wakes this leader when the
+   * process returns.
+   */
   private boolean isAbsent(Progress follower) {
     return !node.isWatched(follower.follower)
         && !parts.quorum.hears(follower.follower)

@@ -58,7 +58,10 @@ public record NodeSettings(
           32L * 1024 * 1024,
           96 * 1024);
 
-  /** A member counts as gone only after this many election timeouts, which outlast a restart or a short network partition. */
+  /**
+   * A member counts as gone only after this many election timeouts, which outlast a restart or a
+   * short network partition.
+   */
   private static final int GONE_ELECTION_TIMEOUTS = 10;
 
   /**

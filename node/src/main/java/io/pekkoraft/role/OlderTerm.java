@@ -11,7 +11,10 @@ import io.pekkoraft.message.SnapshotPart;
 import io.pekkoraft.message.SnapshotWanted;
 import org.jspecify.annotations.Nullable;
 
-/** Builds the reply to a message with a stale term. The reply only reports the current term (Raft 5.1). */
+/**
+ * Builds the reply to a message with a stale term. The reply only reports the current term (Raft
+ * 5.1).
+ */
 final class OlderTerm {
   private OlderTerm() {}
 

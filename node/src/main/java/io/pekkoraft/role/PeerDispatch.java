@@ -38,7 +38,9 @@ import io.pekkoraft.role.identity.StaleDiskCheck;
 import java.util.List;
 
 /**
- * Routes a peer's message to its handler, after the checks of {@link Role#onEnvelope}. A message that is meant for one role is ignored by the others. Messages that all roles handle alike go directly to a subsystem. Each method returns the role that handles the next message.
+ * Routes a peer's message to its handler, after the checks of {@link Role#onEnvelope}. A message
+ * that is meant for one role is ignored by the others. Messages that all roles handle alike go
+ * directly to a subsystem. Each method returns the role that handles the next message.
  */
 record PeerDispatch(Role role, Header header) implements PeerMessage.Visitor<Role> {
 
@@ -142,7 +144,10 @@ record PeerDispatch(Role role, Header header) implements PeerMessage.Visitor<Rol
 
   // --- the clients of other members
 
-  /** Requests are never forwarded twice. If this member is not the leader, the sender must find the leader. */
+  /**
+   * Requests are never forwarded twice. If this member is not the leader, the sender must find the
+   * leader.
+   */
   @Override
   public Role onForwardProposal(ForwardProposal forward) {
     List<ClientRequest> requests = role.subsystems.forwarding.requestsOf(from(), forward);
@@ -222,7 +227,10 @@ record PeerDispatch(Role role, Header header) implements PeerMessage.Visitor<Rol
     return staleDisk.isOlder() ? stepDown(staleDisk.reason()) : role;
   }
 
-  /** While two processes use this member's id, neither counts towards a majority, so the member steps down. */
+  /**
+   * While two processes use this member's id, neither counts towards a majority, so the member
+   * steps down.
+   */
   @Override
   public Role onNamesakes(AboutNamesakes message) {
     DuplicateProcesses duplicates = role.subsystems.duplicates;

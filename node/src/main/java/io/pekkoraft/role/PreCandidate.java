@@ -20,11 +20,16 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member that runs a pre-vote: it asks its peers whether they would vote for it, without changing their state (thesis 9.6).
+ * A member that runs a pre-vote: it asks its peers whether they would vote for it, without changing
+ * their state (thesis 9.6).
  *
- * <p>Pre-vote rounds are numbered. A round ends when a leader makes contact, when the term changes, or after the timeout set by {@link ElectionRounds}. Replies to a round that has ended are ignored, so a stale grant cannot start an election against a live leader.
+ * <p>Pre-vote rounds are numbered. A round ends when a leader makes contact, when the term changes,
+ * or after the timeout set by {@link ElectionRounds}. Replies to a round that has ended are
+ * ignored, so a stale grant cannot start an election against a live leader.
  *
- * <p>Entered from {@link Follower} or {@link Candidate} after an election timeout. Becomes {@link Candidate} when a majority grants the pre-vote, and {@link Follower} when it learns of a leader or a newer term. After a timeout it starts another round.
+ * <p>Entered from {@link Follower} or {@link Candidate} after an election timeout. Becomes {@link
+ * Candidate} when a majority grants the pre-vote, and {@link Follower} when it learns of a leader
+ * or a newer term. After a timeout it starts another round.
  */
 @InternalApi
 public final class PreCandidate extends Role {
@@ -51,7 +56,10 @@ public final class PreCandidate extends Role {
     return startPreVote();
   }
 
-  /** Starts a round. A member with a stalled disk sends no requests: it could not store its own vote in time, and would only take votes from other candidates. */
+  /**
+   * Starts a round. A member with a stalled disk sends no requests: it could not store its own vote
+   * in time, and would only take votes from other candidates.
+   */
   private Role startPreVote() {
     subsystems.stalls.check();
     round = node.nextRound();
@@ -103,7 +111,10 @@ public final class PreCandidate extends Role {
     return promoteIfWon();
   }
 
-  /** Checks leader stickiness again before the election, because it also applies to a member's own vote. */
+  /**
+   * Checks leader stickiness again before the election, because it also applies to a member's own
+   * vote.
+   */
   private Role promoteIfWon() {
     granted.removeIf(subsystems.duplicates::doubts);
     boolean won = state().configuration().isMajority(granted::contains);
@@ -115,7 +126,9 @@ public final class PreCandidate extends Role {
   }
 
   /**
-   * Avoids a split vote in a process that is busy with many elections, where random timeouts often fail to keep two members apart. The member with the greater id abandons its round. It does so only once, because a rival that receives no replies would keep asking and never win.
+   * Avoids a split vote in a process that is busy with many elections, where random timeouts often
+   * fail to keep two members apart. The member with the greater id abandons its round. It does so
+   * only once, because a rival that receives no replies would keep asking and never win.
    */
   @Override
   void onPreVoteGranted(NodeId asker) {
@@ -125,7 +138,9 @@ public final class PreCandidate extends Role {
     }
   }
 
-  /** Becomes a follower, so that this member does not compete with the candidate that it voted for. */
+  /**
+   * Becomes a follower, so that this member does not compete with the candidate that it voted for.
+   */
   @Override
   Role onVoteGranted(NodeId candidate) {
     return become(new Follower(subsystems), "voted for " + candidate);

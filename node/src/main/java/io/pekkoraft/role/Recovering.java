@@ -7,9 +7,11 @@ import io.pekkoraft.state.NodeState;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * A member that is reading its stored log. It takes no part in the group until it knows its term, vote and entries.
+ * A member that is reading its stored log. It takes no part in the group until it knows its term,
+ * vote and entries.
  *
- * <p>This is the initial role. Becomes {@link Follower}, or {@link Failed} if the log cannot be read.
+ * <p>This is the initial role. Becomes {@link Follower}, or {@link Failed} if the log cannot be
+ * read.
  */
 @InternalApi
 public final class Recovering extends Role {

@@ -38,9 +38,12 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The base class of the roles, with the rules that apply to all of them (Raft, Figure 2): the checks on each incoming message, and the handling of vote requests. A role is a typed behaviour that never uses its actor context.
+ * The base class of the roles, with the rules that apply to all of them (Raft, Figure 2): the
+ * checks on each incoming message, and the handling of vote requests. A role is a typed behaviour
+ * that never uses its actor context.
  *
- * <p>A handler that can change the role returns the role that handles the next message. {@link PeerDispatch} and {@link CommandDispatch} route messages to the handlers.
+ * <p>A handler that can change the role returns the role that handles the next message. {@link
+ * PeerDispatch} and {@link CommandDispatch} route messages to the handlers.
  */
 @InternalApi
 public abstract class Role extends ExtensibleBehavior<NodeCommand> {
@@ -95,7 +98,10 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
     return next == this ? Behaviors.same() : next;
   }
 
-  /** Never returns {@code unhandled}, because the termination of a watched helper actor would then stop this actor too. */
+  /**
+   * Never returns {@code unhandled}, because the termination of a watched helper actor would then
+   * stop this actor too.
+   */
   @Override
   public final Behavior<NodeCommand> receiveSignal(
       TypedActorContext<NodeCommand> context, Signal signal) {
@@ -109,7 +115,9 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
 
   // --- changing the role
 
-  /** Called once, when this role begins. Returns this role, or the next one if it changes at once. */
+  /**
+   * Called once, when this role begins. Returns this role, or the next one if it changes at once.
+   */
   abstract Role enter();
 
   /** Called once, when this role ends. */
@@ -133,7 +141,10 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
     return fail(what, new IllegalStateException(what));
   }
 
-  /** Returns false before recovery and after a failure, when the member must not vote or acknowledge. */
+  /**
+   * Returns false before recovery and after a failure, when the member must not vote or
+   * acknowledge.
+   */
   boolean participates() {
     return true;
   }
@@ -169,7 +180,9 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
   void onPeerRestarted(NodeId peer) {}
 
   /**
-   * Ends the current role, and then records the newer term. A follower keeps its election timer (Raft 5.2). Otherwise a candidate that keeps retrying but cannot win would prevent all other elections.
+   * Ends the current role, and then records the newer term. A follower keeps its election timer
+   * (Raft 5.2). Otherwise a candidate that keeps retrying but cannot win would prevent all other
+   * elections.
    */
   private Role adoptTerm(NodeId from, long term) {
     boolean follows = this instanceof Follower;
@@ -311,7 +324,8 @@ public abstract class Role extends ExtensibleBehavior<NodeCommand> {
   }
 
   /**
-   * Continues a lengthened round, or returns false if the round is over. Resends the request to peers that have not replied, because it may have been lost or they may have restarted.
+   * Continues a lengthened round, or returns false if the round is over. Resends the request to
+   * peers that have not replied, because it may have been lost or they may have restarted.
    *
    * @param request null if this round sends no requests
    */

@@ -13,11 +13,15 @@ import io.pekkoraft.role.read.Reads;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks whether this member is asleep. In a sleeping group the leader sends no heartbeats, and the followers expect none. {@link LeaderSleep} decides when a group goes to sleep.
+ * Tracks whether this member is asleep. In a sleeping group the leader sends no heartbeats, and the
+ * followers expect none. {@link LeaderSleep} decides when a group goes to sleep.
  *
- * <p>Every message wakes a member, except a status query and a late heartbeat reply. The member then wakes its peers, and continues as if a heartbeat had just been exchanged. The transport sends a message when it loses contact with a peer's process, so a dead leader is detected.
+ * <p>Every message wakes a member, except a status query and a late heartbeat reply. The member
+ * then wakes its peers, and continues as if a heartbeat had just been exchanged. The transport
+ * sends a message when it loses contact with a peer's process, so a dead leader is detected.
  *
- * <p>Sleep does not affect safety: Raft is safe without heartbeats, and neither sleeping nor waking extends a lease.
+ * <p>Sleep does not affect safety: Raft is safe without heartbeats, and neither sleeping nor waking
+ * extends a lease.
  */
 final class Sleeping {
   /** A leader sleeps for at most this many election timeouts, in case a wake-up message is lost. */
@@ -107,7 +111,8 @@ final class Sleeping {
   }
 
   /**
-   * Wakes this member, and also its peers unless the cause is a message from the leader. The wake-up messages are sent at once, because this member may be about to fail or stop.
+   * Wakes this member, and also its peers unless the cause is a message from the leader. The
+   * wake-up messages are sent at once, because this member may be about to fail or stop.
    *
    * @param cause null if the member stops
    */

@@ -72,7 +72,9 @@ record StatusReport(Role role, Subsystems subsystems) {
             "uncommitted", uncommitted, subsystems.node.settings().maxUncommittedBytes()));
     queues.add(
         new Explanation.Queue(
-            "log", role.state().log().retainedBytes(), subsystems.compaction.budget().limitBytes()));
+            "log",
+            role.state().log().retainedBytes(),
+            subsystems.compaction.budget().limitBytes()));
     KeyRoom keys = subsystems.node.keyRoom();
     if (keys.usedBytes() > 0) {
       long holds = Math.min(keys.usedBytes(), keys.limitBytes());
@@ -89,7 +91,10 @@ record StatusReport(Role role, Subsystems subsystems) {
         : Map.of();
   }
 
-  /** Returns whether the leader has no operation in progress that a change of leader would interrupt. */
+  /**
+   * Returns whether the leader has no operation in progress that a change of leader would
+   * interrupt.
+   */
   private static boolean isSettled(LeaderParts parts) {
     return !parts.transfer.isUnderWay()
         && !parts.membership.isUnderWay()

@@ -33,7 +33,9 @@ import io.pekkoraft.state.RaftEvent;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Creates and connects the components of a member that outlive a role, and distributes events that concern several of them. Only the roles use this class. Each component receives its collaborators through its constructor, and depends only on its own package and lower layers.
+ * Creates and connects the components of a member that outlive a role, and distributes events that
+ * concern several of them. Only the roles use this class. Each component receives its collaborators
+ * through its constructor, and depends only on its own package and lower layers.
  */
 @InternalApi
 public final class Subsystems {
@@ -125,13 +127,17 @@ public final class Subsystems {
     return sleeping.isAsleep();
   }
 
-  /** Returns whether a check may still raise or clear a problem with the state. The member must stay awake for that check. */
+  /**
+   * Returns whether a check may still raise or clear a problem with the state. The member must stay
+   * awake for that check.
+   */
   boolean awaitsStateCheck() {
     return ports.awaitsStateCheck() || compaction.budget().isUnwritable();
   }
 
   /**
-   * Explains why no correct snapshot of the state can be written, or returns an empty string. Only voters report this, because any reported problem would mark a non-voter as not ready.
+   * Explains why no correct snapshot of the state can be written, or returns an empty string. Only
+   * voters report this, because any reported problem would mark a non-voter as not ready.
    */
   String stateTrouble() {
     if (!node.state().configuration().isVoter(node.self())) {

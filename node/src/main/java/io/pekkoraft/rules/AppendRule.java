@@ -9,7 +9,8 @@ import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Decides how a follower handles the entries of an append (Raft 5.3; Figure 2, AppendEntries, steps 2 to 4).
+ * Decides how a follower handles the entries of an append (Raft 5.3; Figure 2, AppendEntries, steps
+ * 2 to 4).
  */
 @InternalApi
 public final class AppendRule {
@@ -34,7 +35,8 @@ public final class AppendRule {
   public record Refuse(long index, long term) implements Verdict {}
 
   /**
-   * The leader's log contradicts a committed entry or a chain hash, so one of the logs is corrupt. The member must stop.
+   * The leader's log contradicts a committed entry or a chain hash, so one of the logs is corrupt.
+   * The member must stop.
    */
   public record Diverged(String reason) implements Verdict {}
 
@@ -74,7 +76,8 @@ public final class AppendRule {
   }
 
   /**
-   * Truncates only on a real conflict, because a delayed or shorter append must not shorten a matching log.
+   * Truncates only on a real conflict, because a delayed or shorter append must not shorten a
+   * matching log.
    */
   private static Verdict merge(NodeState state, List<LogEntry> entries) {
     RaftLog log = state.log();

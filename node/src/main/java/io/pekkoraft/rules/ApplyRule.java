@@ -6,16 +6,20 @@ import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Decides how far the state machine may apply a log that contains skip entries. A <em>skip entry</em> cancels an earlier command: from the skip entry on, the state must be as if that command had never been applied.
+ * Decides how far the state machine may apply a log that contains skip entries. A <em>skip
+ * entry</em> cancels an earlier command: from the skip entry on, the state must be as if that
+ * command had never been applied.
  */
 @InternalApi
 public final class ApplyRule {
   private ApplyRule() {}
 
   /**
-   * @param restores true if the state must first be restored from the newest snapshot, because it may include all or part of a skipped command
+   * @param restores true if the state must first be restored from the newest snapshot, because it
+   *     may include all or part of a skipped command
    * @param through the last index that may be applied
-   * @param awaits the minimum index of a snapshot that must be fetched, because the local snapshot includes a skipped command; 0 if none is needed
+   * @param awaits the minimum index of a snapshot that must be fetched, because the local snapshot
+   *     includes a skipped command; 0 if none is needed
    */
   public record Verdict(boolean restores, long through, long awaits) {}
 
@@ -23,7 +27,8 @@ public final class ApplyRule {
    * @param skips the skip entries of the log, in order
    * @param snapshotIndex the index of the newest local snapshot, or 0 if there is none
    * @param handed the last index that was passed to the state machine
-   * @param tried the last index that may have changed the state: {@code handed}, or the index at which the state machine threw
+   * @param tried the last index that may have changed the state: {@code handed}, or the index at
+   *     which the state machine threw
    */
   public static Verdict decide(
       List<LogEntry> skips, long snapshotIndex, long commitIndex, long handed, long tried) {
@@ -42,7 +47,9 @@ public final class ApplyRule {
     boolean restores = false;
     for (LogEntry skip : skips) {
       restores |=
-          isUnapplied(skip, handed, through) && skippedIndex(skip) > snapshotIndex && skippedIndex(skip) <= tried;
+          isUnapplied(skip, handed, through)
+              && skippedIndex(skip) > snapshotIndex
+              && skippedIndex(skip) <= tried;
     }
     return new Verdict(restores, through, awaits);
   }
@@ -52,7 +59,9 @@ public final class ApplyRule {
   }
 
   /**
-   * Lowers {@code through} so that it does not fall between an untried command and the entry that skips it. Both are then passed to the state machine together, and no snapshot is taken between them.
+   * Lowers {@code through} so that it does not fall between an untried command and the entry that
+   * skips it. Both are then passed to the state machine together, and no snapshot is taken between
+   * them.
    */
   public static long endOfBatch(List<LogEntry> skips, long through, long tried) {
     long end = through;

@@ -13,13 +13,17 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which automatic change a leader makes next. Replacing or removing a lost member takes priority over transferring the leadership to a preferred member.
+ * Decides which automatic change a leader makes next. Replacing or removing a lost member takes
+ * priority over transferring the leadership to a preferred member.
  *
- * <p>A replaced voter becomes a learner. If it returns, it is the next standby, whereas a removed member would need an operator.
+ * <p>A replaced voter becomes a learner. If it returns, it is the next standby, whereas a removed
+ * member would need an operator.
  */
 @InternalApi
 public final class AutopilotRule {
-  /** Caps the backoff, which doubles each time that a preferred member fails to keep the leadership. */
+  /**
+   * Caps the backoff, which doubles each time that a preferred member fails to keep the leadership.
+   */
   private static final int MAX_DOUBLINGS = 6;
 
   private AutopilotRule() {}
@@ -30,7 +34,8 @@ public final class AutopilotRule {
    * @param silentNanos how long the member has been silent, or 0 if it is responsive
    * @param steadyNanos how long it has been responsive and up to date without interruption, or 0
    * @param handedOver how often this leader has already transferred the leadership to it
-   * @param gaveAway whether it transferred the leadership to this leader, and has not restarted since
+   * @param gaveAway whether it transferred the leadership to this leader, and has not restarted
+   *     since
    */
   public record Seen(long silentNanos, long steadyNanos, int handedOver, boolean gaveAway) {
     boolean answers() {
@@ -84,14 +89,20 @@ public final class AutopilotRule {
   }
 
   /**
-   * Returns whether a voter that has lost its data must become a voter again unconditionally. Otherwise it rejoins like a new member, and becomes a standby if there are enough voters. That would shrink a group that has more voters than the configured number, so in such a group it keeps its vote.
+   * Returns whether a voter that has lost its data must become a voter again unconditionally.
+   * Otherwise it rejoins like a new member, and becomes a standby if there are enough voters. That
+   * would shrink a group that has more voters than the configured number, so in such a group it
+   * keeps its vote.
    */
   public static boolean keepsVote(AutopilotSettings settings, Configuration members, NodeId lost) {
     return members.isVoter(lost)
         && (settings.replaceAfter() == null || members.voterCount() > settings.voters());
   }
 
-  /** Returns the maximum backoff. A member that keeps the leadership this long has its backoff reset. */
+  /**
+   * Returns the maximum backoff. A member that keeps the leadership this long has its backoff
+   * reset.
+   */
   public static Duration longestWait(AutopilotSettings settings) {
     return waitOf(settings.preferAfter(), MAX_DOUBLINGS);
   }
@@ -162,7 +173,10 @@ public final class AutopilotRule {
     return after != null && nanos >= after.toNanos();
   }
 
-  /** Returns the standby that has been stable for longest. A witness can replace only another witness. */
+  /**
+   * Returns the standby that has been stable for longest. A witness can replace only another
+   * witness.
+   */
   private static @Nullable Member standby(
       AutopilotSettings settings, Configuration members, Member gone, Function<NodeId, Seen> seen) {
     return standbys(settings, members, seen)

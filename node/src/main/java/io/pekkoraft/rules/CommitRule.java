@@ -11,7 +11,8 @@ public final class CommitRule {
   private CommitRule() {}
 
   /**
-   * @param durableMatch returns the last index of the leader's log that a voter has on disk. The leader's own disk counts like any other
+   * @param durableMatch returns the last index of the leader's log that a voter has on disk. The
+   *     leader's own disk counts like any other
    * @return the new commit index, or the current one if it cannot advance
    */
   public static long decide(NodeState leader, ToLongFunction<NodeId> durableMatch) {

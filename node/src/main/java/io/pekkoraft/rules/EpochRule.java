@@ -4,11 +4,17 @@ import io.pekkoraft.log.GroupIdentity;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Decides which epoch a client uses when it finds several epochs of its group. The client must never accept a confirmation from an epoch that it knows to be replaced.
+ * Decides which epoch a client uses when it finds several epochs of its group. The client must
+ * never accept a confirmation from an epoch that it knows to be replaced.
  *
- * <p>A recovery or restore creates an epoch that replaces its predecessors. Their members stop when they learn of it, and any writes that they confirmed meanwhile are lost. So a client only moves forward among the epochs that descend from one <em>formation</em>, which is the creation of a group from scratch.
+ * <p>A recovery or restore creates an epoch that replaces its predecessors. Their members stop when
+ * they learn of it, and any writes that they confirmed meanwhile are lost. So a client only moves
+ * forward among the epochs that descend from one <em>formation</em>, which is the creation of a
+ * group from scratch.
  *
- * <p>Formations are unordered, so either of two may be the obsolete one. A client switches formations only if its own has no leader. The journal never switches, because its entities would restart without their events.
+ * <p>Formations are unordered, so either of two may be the obsolete one. A client switches
+ * formations only if its own has no leader. The journal never switches, because its entities would
+ * restart without their events.
  */
 @InternalApi
 public final class EpochRule {
@@ -35,7 +41,8 @@ public final class EpochRule {
   /**
    * Returns whether the client uses the other epoch from now on.
    *
-   * @param keepsFormation true while the current epoch has a leader, and for a journal once it has seen a leader
+   * @param keepsFormation true while the current epoch has a leader, and for a journal once it has
+   *     seen a leader
    */
   public static boolean follows(Relation other, boolean otherHasLeader, boolean keepsFormation) {
     return switch (other) {

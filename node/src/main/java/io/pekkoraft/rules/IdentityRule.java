@@ -8,7 +8,8 @@ import io.pekkoraft.message.PeerMessage.AboutNamesakes;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Checks that a message comes from a member of this group, and is addressed to this node's current boot id. This is the first check on every message.
+ * Checks that a message comes from a member of this group, and is addressed to this node's current
+ * boot id. This is the first check on every message.
  */
 @InternalApi
 public final class IdentityRule {
@@ -37,7 +38,8 @@ public final class IdentityRule {
   /**
    * @param message the message; a reply must carry the boot id of the process that sent the request
    * @param own a header from this node to itself, with its group, id, incarnation and boot id
-   * @param introduced whether the sender claims membership in a configuration that is at least as new as this node's. Its requests are then accepted, but its replies are not counted
+   * @param introduced whether the sender claims membership in a configuration that is at least as
+   *     new as this node's. Its requests are then accepted, but its replies are not counted
    * @param doubted whether two processes are known to use the sender's id
    */
   public static Verdict decide(

@@ -3,19 +3,26 @@ package io.pekkoraft.rules;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Calculates the leader's lease (thesis 6.4.1). The lease starts at the send time of a message that a majority has acknowledged. While it lasts, no other leader can have committed anything, provided that all clocks stay within the drift bound.
+ * Calculates the leader's lease (thesis 6.4.1). The lease starts at the send time of a message that
+ * a majority has acknowledged. While it lasts, no other leader can have committed anything,
+ * provided that all clocks stay within the drift bound.
  */
 @InternalApi
 public final class LeaderLease {
   private LeaderLease() {}
 
-  /** Returns the stickiness period, shortened because the voter's clock may be fast and the leader's slow. */
+  /**
+   * Returns the stickiness period, shortened because the voter's clock may be fast and the leader's
+   * slow.
+   */
   public static long durationNanos(long stickyNanos, double driftBound) {
     return ClockDrift.atLeastNanos(stickyNanos, driftBound);
   }
 
   /**
-   * Returns the start of the lease that an acknowledgement proves. That is normally the send time of the acknowledged message. The lease's length assumes stickiness for the leader's election timeout, so if the voter promises less, the start is moved back by the difference.
+   * Returns the start of the lease that an acknowledgement proves. That is normally the send time
+   * of the acknowledged message. The lease's length assumes stickiness for the leader's election
+   * timeout, so if the voter promises less, the start is moved back by the difference.
    */
   public static long provenNanos(
       long sentNanos, long promisedNanos, long electionTimeoutNanos, double driftBound) {

@@ -11,7 +11,10 @@ import io.pekkoraft.message.PeerMessage.VoteReply;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Decides whether a member's disk is behind its earlier acknowledgements, as with an old copy of the data directory. Both are described by a term and an index, and the term is compared first. That is because a leader never removes entries that the member has acknowledged to it, but the leader of a later term may do so.
+ * Decides whether a member's disk is behind its earlier acknowledgements, as with an old copy of
+ * the data directory. Both are described by a term and an index, and the term is compared first.
+ * That is because a leader never removes entries that the member has acknowledged to it, but the
+ * leader of a later term may do so.
  */
 @InternalApi
 public final class LossRule {
@@ -20,7 +23,8 @@ public final class LossRule {
   private LossRule() {}
 
   /**
-   * Returns the term and the last index that this message proves its sender to have on disk, or {@link LogPosition#ZERO} if it proves nothing.
+   * Returns the term and the last index that this message proves its sender to have on disk, or
+   * {@link LogPosition#ZERO} if it proves nothing.
    */
   public static LogPosition promisedBy(PeerMessage message) {
     long term = message.term();
@@ -44,7 +48,8 @@ public final class LossRule {
   }
 
   /**
-   * Returns the next start number. The high bits count the member's starts. The low bits come from the boot id, so that two copies of one disk get different numbers.
+   * Returns the next start number. The high bits count the member's starts. The low bits come from
+   * the boot id, so that two copies of one disk get different numbers.
    */
   public static long nextStart(long before, long bootId) {
     return (((before >>> BOOT_ID_BITS) + 1) << BOOT_ID_BITS)

@@ -12,9 +12,12 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides the next step of a membership change (Raft 6; thesis 4.2, 4.3). The leader first adds new members as learners. Once they have caught up, it appends the joint configuration, and then the final one. Each step waits until the previous one is committed.
+ * Decides the next step of a membership change (Raft 6; thesis 4.2, 4.3). The leader first adds new
+ * members as learners. Once they have caught up, it appends the joint configuration, and then the
+ * final one. Each step waits until the previous one is committed.
  *
- * <p>A new member may have the id of a member that has lost its data directory. The old member is then removed first. If it is still running, the change is refused.
+ * <p>A new member may have the id of a member that has lost its data directory. The old member is
+ * then removed first. If it is still running, the change is refused.
  *
  * <p>A repeated request for the same change continues at the step that was reached.
  */
@@ -46,7 +49,8 @@ public final class MembershipRule {
   public record Refuse(Refusal why, String explanation) implements Verdict {}
 
   /**
-   * Returns the final configuration to append after a committed joint one, or null if none is due. Any leader takes this step, even without a request.
+   * Returns the final configuration to append after a committed joint one, or null if none is due.
+   * Any leader takes this step, even without a request.
    */
   public static @Nullable Configuration unfinished(NodeState leader) {
     Configuration present = leader.configuration();
@@ -54,14 +58,18 @@ public final class MembershipRule {
   }
 
   /**
-   * A configuration may be appended only when the previous one and an entry of the leader's term are committed. Otherwise two concurrent changes could have disjoint majorities (Ongaro, "bug in single-server membership changes", 2015).
+   * A configuration may be appended only when the previous one and an entry of the leader's term
+   * are committed. Otherwise two concurrent changes could have disjoint majorities (Ongaro, "bug in
+   * single-server membership changes", 2015).
    */
   private static boolean isSettled(NodeState leader) {
     return leader.isConfigurationCommitted() && leader.committed().term() == leader.term();
   }
 
   /**
-   * Returns whether the change can no longer be refused, because the log has a step that takes effect without a further request. Such steps are the joint configuration, the final one, and the removal of a voter that is being replaced.
+   * Returns whether the change can no longer be refused, because the log has a step that takes
+   * effect without a further request. Such steps are the joint configuration, the final one, and
+   * the removal of a voter that is being replaced.
    */
   public static boolean isBegun(
       Configuration present, Configuration expected, Configuration wanted) {

@@ -14,13 +14,18 @@ import java.util.stream.Collectors;
 import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
-/** Decides whether a leader may append a skip entry, which cancels an earlier command on all members. */
+/**
+ * Decides whether a leader may append a skip entry, which cancels an earlier command on all
+ * members.
+ */
 @InternalApi
 public final class SkipRule {
   private SkipRule() {}
 
   /**
-   * Explains why the command cannot be skipped, or returns null if it can. The command must be committed, still in the log, and not skipped already. A majority that includes the leader must be able to roll it back locally. The other members then fetch a snapshot.
+   * Explains why the command cannot be skipped, or returns null if it can. The command must be
+   * committed, still in the log, and not skipped already. A majority that includes the leader must
+   * be able to roll it back locally. The other members then fetch a snapshot.
    *
    * @param canRollBack tests whether a voter is known to have a state from before the command
    */

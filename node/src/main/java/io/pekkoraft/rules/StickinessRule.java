@@ -5,9 +5,12 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leader stickiness (thesis 4.2.3 and 6.4.1): after each message from a leader, a member grants no vote or pre-vote for at least an election timeout, not even to itself. The same applies after a restart, because the member no longer knows its last leader. Leases depend on this rule.
+ * Leader stickiness (thesis 4.2.3 and 6.4.1): after each message from a leader, a member grants no
+ * vote or pre-vote for at least an election timeout, not even to itself. The same applies after a
+ * restart, because the member no longer knows its last leader. Leases depend on this rule.
  *
- * <p>A change of term does not end the wait. The most recent leader may itself get a vote, unless a promise to an earlier leader still applies.
+ * <p>A change of term does not end the wait. The most recent leader may itself get a vote, unless a
+ * promise to an earlier leader still applies.
  */
 @InternalApi
 public final class StickinessRule {
@@ -17,7 +20,8 @@ public final class StickinessRule {
    * @param asker the candidate
    * @param heardLeader the most recent leader, or null
    * @param untilNanos when the promise to that leader expires
-   * @param othersUntilNanos when the promises to earlier leaders expire, including those from before a restart
+   * @param othersUntilNanos when the promises to earlier leaders expire, including those from
+   *     before a restart
    * @param nowNanos a fresh reading of the same clock
    */
   public static boolean permits(
@@ -31,7 +35,10 @@ public final class StickinessRule {
   }
 
   /**
-   * Returns whether a leadership transfer overrides the rule (thesis 3.10, 4.2.3). The leader's latest message must carry the same transfer id, and the candidate must stand in the very next term. Without the id, a late {@code TimeoutNow} could elect a new leader during the old one's lease. Promises from before a restart are never overridden.
+   * Returns whether a leadership transfer overrides the rule (thesis 3.10, 4.2.3). The leader's
+   * latest message must carry the same transfer id, and the candidate must stand in the very next
+   * term. Without the id, a late {@code TimeoutNow} could elect a new leader during the old one's
+   * lease. Promises from before a restart are never overridden.
    *
    * @param transferId the id in the vote request, or 0 for none
    * @param heardTransferId the id in the most recent leader's latest message, or 0 for none

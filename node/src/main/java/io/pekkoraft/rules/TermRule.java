@@ -22,10 +22,13 @@ public final class TermRule {
     CURRENT,
     /** The member adopts the newer term as a follower, and then handles the message. */
     NEWER,
-    /** The message is stale. A request is answered with the current term, and a reply is dropped. */
+    /**
+     * The message is stale. A request is answered with the current term, and a reply is dropped.
+     */
     OLDER,
     /**
-     * The term is not compared. For example, a pre-vote carries a future term, and forwarded requests are handled in any term.
+     * The term is not compared. For example, a pre-vote carries a future term, and forwarded
+     * requests are handled in any term.
      */
     UNRELATED,
     /** The term is at or above {@link #LIMIT}. The message is dropped with an alarm. */
@@ -49,7 +52,8 @@ public final class TermRule {
   }
 
   /**
-   * A pre-vote request and its grant never change a term (thesis 9.6). A refusal can, because it carries the sender's real term.
+   * A pre-vote request and its grant never change a term (thesis 9.6). A refusal can, because it
+   * carries the sender's real term.
    */
   private static boolean isUnrelated(PeerMessage message) {
     return message instanceof PreVoteRequest

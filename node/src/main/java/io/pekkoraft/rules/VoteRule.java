@@ -28,13 +28,18 @@ public final class VoteRule {
     return askedTerm <= state.term() ? VoteVerdict.OLD_TERM : decideByLog(state, candidateLast);
   }
 
-  /** Returns whether a member may vote for itself. It may not if it knows that it lacks committed entries. */
+  /**
+   * Returns whether a member may vote for itself. It may not if it knows that it lacks committed
+   * entries.
+   */
   public static boolean permitsOwn(NodeState state) {
     return decideByLog(state, state.log().last()).granted();
   }
 
   /**
-   * The candidate's log must be at least as up to date as the voter's (Raft 5.4.1). It must also reach any entry that the voter knows to be committed, even if the voter lacks that entry. A candidate without it could win only with the vote of a member that has lost data.
+   * The candidate's log must be at least as up to date as the voter's (Raft 5.4.1). It must also
+   * reach any entry that the voter knows to be committed, even if the voter lacks that entry. A
+   * candidate without it could win only with the vote of a member that has lost data.
    */
   private static VoteVerdict decideByLog(NodeState state, LogPosition candidateLast) {
     return candidateLast.compareTo(state.log().last()) >= 0

@@ -69,7 +69,9 @@ public final class VoterCountRule {
   }
 
   /**
-   * Returns the standby that has been stable for longest. A witness is not promoted while a full standby exists, even one that is not ready, because that may be a voter that is rejoining after a lost disk. A full standby is ignored once it has been silent for {@code after}.
+   * Returns the standby that has been stable for longest. A witness is not promoted while a full
+   * standby exists, even one that is not ready, because that may be a voter that is rejoining after
+   * a lost disk. A full standby is ignored once it has been silent for {@code after}.
    */
   private static Optional<Member> toPromote(
       AutopilotSettings settings,
@@ -86,7 +88,10 @@ public final class VoterCountRule {
         .max(Comparator.comparingLong(standby -> seen.apply(standby.id()).steadyNanos()));
   }
 
-  /** Returns the least valuable voter: a silent one, or else a witness, or else the least stable one. */
+  /**
+   * Returns the least valuable voter: a silent one, or else a witness, or else the least stable
+   * one.
+   */
   private static Optional<Member> toDemote(
       AutopilotSettings settings, NodeId self, Configuration members, Function<NodeId, Seen> seen) {
     return members.members().stream()

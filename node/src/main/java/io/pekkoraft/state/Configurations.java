@@ -8,7 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The configurations in a log. A configuration takes effect when its entry is appended, even before it is committed (Raft 6). If the entry is truncated, the previous configuration applies again. Configurations that were superseded before the newest snapshot are dropped.
+ * The configurations in a log. A configuration takes effect when its entry is appended, even before
+ * it is committed (Raft 6). If the entry is truncated, the previous configuration applies again.
+ * Configurations that were superseded before the newest snapshot are dropped.
  */
 final class Configurations {
   private record At(LogPosition position, Configuration configuration) {
@@ -40,14 +42,19 @@ final class Configurations {
     return known.get(known.size() - 1);
   }
 
-  /** Returns the configurations after the given position, in order. The result always includes the newest. */
+  /**
+   * Returns the configurations after the given position, in order. The result always includes the
+   * newest.
+   */
   List<Configuration> since(LogPosition earlier) {
     List<Configuration> newer =
         known.stream().filter(one -> one.index() > earlier.index()).map(At::configuration).toList();
     return newer.isEmpty() ? List.of(newest()) : newer;
   }
 
-  /** Returns the configuration in effect at this index, which must not precede the newest snapshot. */
+  /**
+   * Returns the configuration in effect at this index, which must not precede the newest snapshot.
+   */
   Configuration at(long index) {
     int i = known.size() - 1;
     while (i > 0 && known.get(i).index() > index) {
@@ -72,7 +79,9 @@ final class Configurations {
   }
 
   /**
-   * Adopts the configuration of a snapshot that replaces the log. The position of its entry is unknown, so the snapshot's position is used, except for the initial configuration. An equal entry in the old log proves nothing, because it may never have been committed.
+   * Adopts the configuration of a snapshot that replaces the log. The position of its entry is
+   * unknown, so the snapshot's position is used, except for the initial configuration. An equal
+   * entry in the old log proves nothing, because it may never have been committed.
    */
   void installed(LogPosition last, Configuration configuration) {
     At newest = last();

@@ -5,7 +5,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A fixed number of consecutive log entries. Small entries can be packed into three arrays, which cost the garbage collector less than two objects per entry.
+ * A fixed number of consecutive log entries. Small entries can be packed into three arrays, which
+ * cost the garbage collector less than two objects per entry.
  */
 final class LogPage {
   static final int PLACES = 256;
@@ -129,7 +130,10 @@ final class LogPage {
     entries[place] = entry;
   }
 
-  /** Must be called in ascending order, because a packed page frees all payloads with its last entry. */
+  /**
+   * Must be called in ascending order, because a packed page frees all payloads with its last
+   * entry.
+   */
   void unload(int place) {
     if (packed == null) {
       entries[place] = present(entries[place]).unloaded();

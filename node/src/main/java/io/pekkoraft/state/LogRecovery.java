@@ -12,7 +12,8 @@ import java.util.List;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Rebuilds a member's state from its stored batches. Only their net result is applied: the last term and vote, the newest snapshot, and the entries that were not truncated or replaced.
+ * Rebuilds a member's state from its stored batches. Only their net result is applied: the last
+ * term and vote, the newest snapshot, and the entries that were not truncated or replaced.
  */
 @InternalApi
 public final class LogRecovery {
@@ -58,7 +59,9 @@ public final class LogRecovery {
     }
   }
 
-  /** Checks that the entries continue the log. Each entry's own hash was verified when it was read. */
+  /**
+   * Checks that the entries continue the log. Each entry's own hash was verified when it was read.
+   */
   private static void check(RaftLog log, List<LogEntry> entries) {
     long index = log.lastIndex();
     long hash = log.lastHash();

@@ -162,7 +162,8 @@ public final class NodeState {
 
   /**
    * Removes the commands up to {@code through} from memory, except for the newest {@code keptBytes}
-   * of the log. They must already be on disk. This is not an event, because the log does not change.
+   * of the log. They must already be on disk. This is not an event, because the log does not
+   * change.
    */
   public void unload(long through, long keptBytes) {
     log.unload(through, keptBytes);

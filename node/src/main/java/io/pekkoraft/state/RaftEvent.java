@@ -17,9 +17,7 @@ public sealed interface RaftEvent {
   /** The member has voted in this term. */
   record VoteCast(long term, NodeId candidate) implements RaftEvent {}
 
-  /**
-   * Sets the longest period of leader stickiness that the member may have promised.
-   */
+  /** Sets the longest period of leader stickiness that the member may have promised. */
   record StickinessPromised(long nanos) implements RaftEvent {}
 
   /** The member has learned that it has lost data which it had acknowledged. */
@@ -35,10 +33,14 @@ public sealed interface RaftEvent {
   record LogTruncated(long fromIndex) implements RaftEvent {}
 
   /**
-   * A received snapshot has replaced the whole log (Raft 7). This happens only if the log lacks the snapshot's last entry.
+   * A received snapshot has replaced the whole log (Raft 7). This happens only if the log lacks the
+   * snapshot's last entry.
    */
   record SnapshotInstalled(SnapshotDescriptor snapshot) implements RaftEvent {}
 
-  /** The local state machine wrote a snapshot, and the entries before {@code firstIndex} were dropped. */
+  /**
+   * The local state machine wrote a snapshot, and the entries before {@code firstIndex} were
+   * dropped.
+   */
   record LogCompacted(SnapshotDescriptor snapshot, long firstIndex) implements RaftEvent {}
 }

@@ -19,7 +19,10 @@ import java.util.List;
  */
 @StableApi
 public final class RaftLog {
-  /** The number of recent pages that stay unpacked, because their entries are still being written and applied. */
+  /**
+   * The number of recent pages that stay unpacked, because their entries are still being written
+   * and applied.
+   */
   private static final int LOOSE_PAGES = 8;
 
   /** The pages, starting with that of the first retained entry. Empty if no entry is retained. */
@@ -232,7 +235,9 @@ public final class RaftLog {
     }
   }
 
-  /** Unloads the oldest entries up to {@code through}, until the rest fit into {@code keptBytes}. */
+  /**
+   * Unloads the oldest entries up to {@code through}, until the rest fit into {@code keptBytes}.
+   */
   void unload(long through, long keptBytes) {
     while (unloadedIndex < through
         && retainedBytes - heapBytes(base.index(), unloadedIndex) > keptBytes) {
@@ -265,7 +270,8 @@ public final class RaftLog {
   }
 
   /**
-   * Drops the entries up to {@code index}, which becomes the base. There may be a hundred thousand, so the work per entry must be small.
+   * Drops the entries up to {@code index}, which becomes the base. There may be a hundred thousand,
+   * so the work per entry must be small.
    */
   void dropTo(long index) {
     if (index < firstIndex() || lastIndex < firstIndex()) {

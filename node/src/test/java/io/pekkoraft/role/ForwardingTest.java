@@ -13,7 +13,10 @@ import io.pekkoraft.message.PeerMessage.ForwardReply;
 import io.pekkoraft.message.PeerMessage.Heartbeat;
 import org.junit.jupiter.api.Test;
 
-/** Tests that a forwarded request takes effect at most once, even if messages are duplicated or reordered. */
+/**
+ * Tests that a forwarded request takes effect at most once, even if messages are duplicated or
+ * reordered.
+ */
 class ForwardingTest {
   private static final ForwardProposal FORWARD =
       new ForwardProposal(2, 1, new Bytes(new byte[] {1}));

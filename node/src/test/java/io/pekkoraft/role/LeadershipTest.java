@@ -93,7 +93,10 @@ public class LeadershipTest {
     assertThat(leader.ports.leadership()).isNull();
   }
 
-  /** A reply to a stale heartbeat carries the follower's newer term, so the term alone cannot reveal it. */
+  /**
+   * A reply to a stale heartbeat carries the follower's newer term, so the term alone cannot reveal
+   * it.
+   */
   @Test
   void a_reply_to_a_heartbeat_from_an_earlier_term_is_ignored() {
     RoleUnderTest leader = caughtUp();

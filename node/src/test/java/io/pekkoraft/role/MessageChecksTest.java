@@ -90,8 +90,7 @@ class MessageChecksTest {
 
   @ParameterizedTest
   @MethodSource("everyMessage")
-  void a_message_with_a_wrong_header_changes_neither_term_nor_timers(
-      PeerMessage message) {
+  void a_message_with_a_wrong_header_changes_neither_term_nor_timers(PeerMessage message) {
     wrongHeaders()
         .forEach(
             (header, verdict) -> {

@@ -24,7 +24,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests the outcomes of client requests. A refused request never takes effect, and a result belongs to the request's own entry. */
+/**
+ * Tests the outcomes of client requests. A refused request never takes effect, and a result belongs
+ * to the request's own entry.
+ */
 public class OutcomeTest {
 
   public static class Request implements ClientRequest {

@@ -28,7 +28,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ports that record a member's calls and do nothing else. The clock moves only when a test advances it. The test kit's version cannot be used here, because the test kit depends on this module.
+ * Ports that record a member's calls and do nothing else. The clock moves only when a test advances
+ * it. The test kit's version cannot be used here, because the test kit depends on this module.
  */
 public final class RecordingPorts implements NodePorts, NodeObserver {
   private @Nullable Leadership leadership;

@@ -43,7 +43,10 @@ import org.apache.pekko.actor.typed.Signal;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * Drives member {@code a} of a group one message at a time, with a heartbeat interval of 100 ms and an election timeout of 1000 ms. The test kit's NodeUnderTest cannot be used here, because the test kit depends on this module. These tests also inspect the role, send it signals, and fire timers that are not armed.
+ * Drives member {@code a} of a group one message at a time, with a heartbeat interval of 100 ms and
+ * an election timeout of 1000 ms. The test kit's NodeUnderTest cannot be used here, because the
+ * test kit depends on this module. These tests also inspect the role, send it signals, and fire
+ * timers that are not armed.
  */
 public final class RoleUnderTest {
   public static final NodeId A = NodeId.of("a");

@@ -21,14 +21,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Tests the autopilot's decisions. In the tables, {@code abc+d} means the voters a, b and c with the learner d. Member {@code a} is the leader, and {@code W} is a witness. Unless a row says otherwise, each member has been stable for an hour.
+ * Tests the autopilot's decisions. In the tables, {@code abc+d} means the voters a, b and c with
+ * the learner d. Member {@code a} is the leader, and {@code W} is a witness. Unless a row says
+ * otherwise, each member has been stable for an hour.
  */
 class AutopilotRuleTest {
   private static final long SECOND = 1_000_000_000;
   private static final Seen HEALTHY = new Seen(0, 3600 * SECOND, 0, false);
 
   /**
-   * Parses observations. {@code c-600} means that c has been silent for 600 s, and {@code c=5} that it has been stable for 5 s. {@code c*2} means that c was given the leadership twice, and {@code c!} that it gave the leadership away.
+   * Parses observations. {@code c-600} means that c has been silent for 600 s, and {@code c=5} that
+   * it has been stable for 5 s. {@code c*2} means that c was given the leadership twice, and {@code
+   * c!} that it gave the leadership away.
    */
   private static Map<NodeId, Seen> seen(String text) {
     Map<NodeId, Seen> seen = new HashMap<>();
@@ -73,7 +77,8 @@ class AutopilotRuleTest {
     Map<NodeId, Seen> known = seen == null ? Map.of() : seen(seen);
     Configuration present = configuration(members);
     Decision decision =
-        AutopilotRule.decide(settings, NodeId.of("a"), present, id -> known.getOrDefault(id, HEALTHY));
+        AutopilotRule.decide(
+            settings, NodeId.of("a"), present, id -> known.getOrDefault(id, HEALTHY));
     String decided =
         decision instanceof Change change
             ? name(change.wanted())
@@ -271,7 +276,8 @@ class AutopilotRuleTest {
     Map<NodeId, Seen> seen = seen("c-60");
     Configuration present = configuration("abc+d");
     Decision first =
-        AutopilotRule.decide(settings, NodeId.of("a"), present, id -> seen.getOrDefault(id, HEALTHY));
+        AutopilotRule.decide(
+            settings, NodeId.of("a"), present, id -> seen.getOrDefault(id, HEALTHY));
     assertThat(first).isInstanceOf(Change.class);
     Configuration joint = present.jointWith(((Change) Objects.requireNonNull(first)).wanted());
     assertThat(

@@ -7,7 +7,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests leader stickiness and the lease that depends on it, including clock values that overflow. */
+/**
+ * Tests leader stickiness and the lease that depends on it, including clock values that overflow.
+ */
 class TimeRulesTest {
   private static final NodeId A = NodeId.of("a");
   private static final NodeId B = NodeId.of("b");
@@ -45,7 +47,9 @@ class TimeRulesTest {
         .isFalse();
   }
 
-  /** In the worst case, the leader's clock is slow and the voter's is fast, each by the full bound. */
+  /**
+   * In the worst case, the leader's clock is slow and the voter's is fast, each by the full bound.
+   */
   @Test
   void the_lease_allows_for_the_drift_of_both_clocks() {
     long lease = LeaderLease.durationNanos(1_000_000, 0.1);

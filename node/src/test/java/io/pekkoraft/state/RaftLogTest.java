@@ -16,7 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RaftLogTest {
 
   /**
-   * Appends, truncates, unloads and drops entries at random. The seed selects small or large batches, and entries with payloads or without, as on a witness.
+   * Appends, truncates, unloads and drops entries at random. The seed selects small or large
+   * batches, and entries with payloads or without, as on a witness.
    */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})

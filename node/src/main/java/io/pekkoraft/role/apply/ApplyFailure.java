@@ -15,11 +15,14 @@ import io.pekkoraft.state.NodeState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records why a member has stopped applying entries and how an operator can fix it, and decides when to request a snapshot from a peer. After a full disk the member retries locally instead, because a snapshot would need even more space.
+ * Records why a member has stopped applying entries and how an operator can fix it, and decides
+ * when to request a snapshot from a peer. After a full disk the member retries locally instead,
+ * because a snapshot would need even more space.
  */
 final class ApplyFailure {
   /**
-   * The base of the exponential backoff between snapshot requests when the state machine keeps throwing. The backoff is reset once the state machine has run for longer than the next pause.
+   * The base of the exponential backoff between snapshot requests when the state machine keeps
+   * throwing. The backoff is reset once the state machine has run for longer than the next pause.
    */
   private static final int PAUSE_ELECTION_TIMEOUTS = 10;
 
@@ -34,7 +37,8 @@ final class ApplyFailure {
           + " at fault, so do not skip it";
 
   /**
-   * The maximum backoff after a full disk, in election timeouts. Retries back off because each may replay the log.
+   * The maximum backoff after a full disk, in election timeouts. Retries back off because each may
+   * replay the log.
    */
   private static final int LONGEST_PAUSE_WHEN_FULL = 32;
 
@@ -51,7 +55,10 @@ final class ApplyFailure {
   private long failedAtNanos;
   private long resumedAtNanos;
 
-  /** True if a peer's snapshot cannot help, because a newer state machine or another store is needed. */
+  /**
+   * True if a peer's snapshot cannot help, because a newer state machine or another store is
+   * needed.
+   */
   private boolean needsOperator;
 
   private boolean isDiskFull;
@@ -75,7 +82,8 @@ final class ApplyFailure {
   }
 
   /**
-   * Returns whether skipping a command or installing a peer's snapshot can end the failure. Neither helps a state machine that cannot restore snapshots.
+   * Returns whether skipping a command or installing a peer's snapshot can end the failure. Neither
+   * helps a state machine that cannot restore snapshots.
    *
    * @param base the index of the most recently restored state
    */
@@ -99,7 +107,9 @@ final class ApplyFailure {
   }
 
   /**
-   * Returns the minimum index of the snapshot to request from a peer, or 0 to request none. After an exception of the state machine, a snapshot is requested only when the backoff has expired or the log is full.
+   * Returns the minimum index of the snapshot to request from a peer, or 0 to request none. After
+   * an exception of the state machine, a snapshot is requested only when the backoff has expired or
+   * the log is full.
    *
    * @param base the index of the most recently restored state
    */
@@ -121,7 +131,8 @@ final class ApplyFailure {
   // --- stopping
 
   /**
-   * Records that the state machine threw while applying this entry, or while restoring the state at this index.
+   * Records that the state machine threw while applying this entry, or while restoring the state at
+   * this index.
    *
    * @param base the index of the most recently restored state
    */
@@ -220,7 +231,9 @@ final class ApplyFailure {
     }
   }
 
-  /** Resets the backoff, because the failing command was skipped and this member was not at fault. */
+  /**
+   * Resets the backoff, because the failing command was skipped and this member was not at fault.
+   */
   void skipped() {
     threw = 0;
   }

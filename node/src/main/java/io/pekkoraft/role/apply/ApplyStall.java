@@ -14,7 +14,10 @@ public final class ApplyStall {
     this.node = node;
   }
 
-  /** Returns whether the member is stalled. Call this periodically: the timeout starts at the first call with this applied index. */
+  /**
+   * Returns whether the member is stalled. Call this periodically: the timeout starts at the first
+   * call with this applied index.
+   */
   public boolean isStalled(long applied) {
     if (applied >= node.state().log().lastIndex()) {
       appliedIndex = NONE;

@@ -23,7 +23,9 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes committed entries to the state machine, as {@link ApplyRule} decides. A state machine that throws may have applied part of a command, so it resumes only after its state has been restored. Until then {@link ApplyFailure} holds the reason. Confined to the member's actor.
+ * Passes committed entries to the state machine, as {@link ApplyRule} decides. A state machine that
+ * throws may have applied part of a command, so it resumes only after its state has been restored.
+ * Until then {@link ApplyFailure} holds the reason. Confined to the member's actor.
  */
 public final class Applying {
 
@@ -45,7 +47,9 @@ public final class Applying {
   }
 
   /**
-   * Limits the entries that are queued at the state machine, where they take additional heap. After a restart the whole log may be committed at once. Passing it on in one step could delay a leader's heartbeats long enough to cause an election.
+   * Limits the entries that are queued at the state machine, where they take additional heap. After
+   * a restart the whole log may be committed at once. Passing it on in one step could delay a
+   * leader's heartbeats long enough to cause an election.
    */
   static final long MAX_QUEUED_BYTES = 1 << 20;
 
@@ -79,7 +83,10 @@ public final class Applying {
   /** The highest index that had been passed to the state machine before a rollback. */
   private long indexBeforeRollback;
 
-  /** The requests up to this index were either passed to the state machine or completed as unapplied. */
+  /**
+   * The requests up to this index were either passed to the state machine or completed as
+   * unapplied.
+   */
   private long refused;
 
   private long appliedIndex;
@@ -115,7 +122,10 @@ public final class Applying {
     this.listener = listener;
   }
 
-  /** Sets the action with which a leader ends its lease before a rollback of the state. Null removes it. */
+  /**
+   * Sets the action with which a leader ends its lease before a rollback of the state. Null removes
+   * it.
+   */
   public void beforeRollback(@Nullable Runnable action) {
     beforeRollback = action;
   }
@@ -130,12 +140,18 @@ public final class Applying {
     return failure.why();
   }
 
-  /** Returns the minimum index of the snapshot that this member needs from a peer, or 0 if it needs none. */
+  /**
+   * Returns the minimum index of the snapshot that this member needs from a peer, or 0 if it needs
+   * none.
+   */
   public long awaitsStateAt() {
     return isDamaged() ? damagedAt : failure.awaitsStateAt(base, listener);
   }
 
-  /** Returns whether this member is still applying entries to a damaged store. It cannot serve snapshots then. */
+  /**
+   * Returns whether this member is still applying entries to a damaged store. It cannot serve
+   * snapshots then.
+   */
   public boolean isDamaged() {
     return !damage.isEmpty() && !failure.exists();
   }
@@ -146,7 +162,9 @@ public final class Applying {
   }
 
   /**
-   * Called when a peer offers a verified snapshot that can replace a damaged store. The member stops applying now, because further commits of the store would compact entries that must be replayed after that snapshot. It does not stop earlier, because all copies may be damaged.
+   * Called when a peer offers a verified snapshot that can replace a damaged store. The member
+   * stops applying now, because further commits of the store would compact entries that must be
+   * replayed after that snapshot. It does not stop earlier, because all copies may be damaged.
    */
   public void stateIsOffered() {
     if (isDamaged()) {
@@ -166,7 +184,8 @@ public final class Applying {
   }
 
   /**
-   * Returns whether the state at this index is an intermediate state of the replay after a rollback. Such a state must not be read or acted on.
+   * Returns whether the state at this index is an intermediate state of the replay after a
+   * rollback. Such a state must not be read or acted on.
    */
   public boolean isReplaying(long index) {
     return index < indexBeforeRollback;
@@ -194,13 +213,17 @@ public final class Applying {
     return base;
   }
 
-  /** Returns the log entries that order a command to be skipped. A witness has no state, and ignores them. */
+  /**
+   * Returns the log entries that order a command to be skipped. A witness has no state, and ignores
+   * them.
+   */
   public List<LogEntry> skips() {
     return node.isWitness() ? List.of() : node.state().log().skips();
   }
 
   /**
-   * Returns whether applying may depend on further entries, such as a skip of the failing command or an entry that commits the skip. Until they arrive, it may be impossible to take a snapshot.
+   * Returns whether applying may depend on further entries, such as a skip of the failing command
+   * or an entry that commits the skip. Until they arrive, it may be impossible to take a snapshot.
    *
    * @param stateIsComing whether a peer is sending a snapshot, which makes a skip unnecessary
    */
@@ -212,7 +235,9 @@ public final class Applying {
   }
 
   /**
-   * Returns the last committed index that a stopped member has passed over. Requests up to it have been completed, and their commands are not needed until the state is restored. Returns 0 if the member has not stopped, or has to be restarted anyway.
+   * Returns the last committed index that a stopped member has passed over. Requests up to it have
+   * been completed, and their commands are not needed until the state is restored. Returns 0 if the
+   * member has not stopped, or has to be restarted anyway.
    */
   public long passedOverIndex() {
     return failure.exists() && !failure.needsOperator() ? refused : 0;
@@ -277,7 +302,8 @@ public final class Applying {
   }
 
   /**
-   * Handles an exception from applying this entry, or from restoring the state at this index. A late report about a state that has since been replaced is ignored.
+   * Handles an exception from applying this entry, or from restoring the state at this index. A
+   * late report about a state that has since been replaced is ignored.
    */
   public void threw(long index, Throwable cause) {
     if (index < base) {
@@ -300,7 +326,9 @@ public final class Applying {
   }
 
   /**
-   * Stops applying if this leader is the only member and its store is ahead of its log. The missing entries can never arrive, and new commands at those indexes would be treated as already applied.
+   * Stops applying if this leader is the only member and its store is ahead of its log. The missing
+   * entries can never arrive, and new commands at those indexes would be treated as already
+   * applied.
    */
   public void requireLogOfStore() {
     long last = node.state().log().lastIndex();
@@ -334,7 +362,9 @@ public final class Applying {
   // --- committed entries
 
   /**
-   * Returns an index above the commit index that must be committed because the store contains it, or 0. A leader may have no other way to commit it, if a follower that it needs is waiting for that very state.
+   * Returns an index above the commit index that must be committed because the store contains it,
+   * or 0. A leader may have no other way to commit it, if a follower that it needs is waiting for
+   * that very state.
    */
   public long committedByState() {
     RaftLog log = node.state().log();
@@ -433,7 +463,8 @@ public final class Applying {
     // A skipped command and its skip entry must be in the same batch.
     long maxBytes = skips().isEmpty() ? MAX_QUEUED_BYTES : Long.MAX_VALUE;
     if (aheadBytes >= maxBytes) {
-      aheadBytes = state.log().heapBytes(Math.max(reportedIndex, state.log().base().index()), handed);
+      aheadBytes =
+          state.log().heapBytes(Math.max(reportedIndex, state.log().base().index()), handed);
     }
     List<LogEntry> entries = new ArrayList<>();
     long end = handed;

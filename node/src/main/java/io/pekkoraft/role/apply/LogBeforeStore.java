@@ -3,7 +3,10 @@ package io.pekkoraft.role.apply;
 import io.pekkoraft.role.context.NodeContext;
 
 /**
- * Keeps the state machine's store from committing entries that are not in the durable log. A member applies entries once a majority has stored them, even if its own disk is behind. If the store committed that state, a group recovered from this member alone would have a store that is ahead of its log.
+ * Keeps the state machine's store from committing entries that are not in the durable log. A member
+ * applies entries once a majority has stored them, even if its own disk is behind. If the store
+ * committed that state, a group recovered from this member alone would have a store that is ahead
+ * of its log.
  *
  * <p>Under constant load, the slowest disk is always behind. So while a commit waits, the member
  * applies only its durable entries. It stops doing so if a write takes an election timeout longer

@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Reads {@linkplain LogEntry#unloaded unloaded} committed entries back from disk for the state machine. This is needed after a restart, after a rollback, and when a stopped member resumes.
+ * Reads {@linkplain LogEntry#unloaded unloaded} committed entries back from disk for the state
+ * machine. This is needed after a restart, after a rollback, and when a stopped member resumes.
  */
 final class LogLoader {
   private final NodeContext node;
@@ -38,7 +39,8 @@ final class LogLoader {
   }
 
   /**
-   * Returns the last index that is available now. Starts a read if no entry after {@code handed} is available.
+   * Returns the last index that is available now. Starts a read if no entry after {@code handed} is
+   * available.
    *
    * @param through the last index that is wanted
    */

@@ -48,7 +48,8 @@ public final class ResultCheck {
   }
 
   /**
-   * Compares the results in a heartbeat with this member's. A leader sends them to locate the first difference, or when a snapshot prevents it from doing the comparison itself.
+   * Compares the results in a heartbeat with this member's. A leader sends them to locate the first
+   * difference, or when a snapshot prevents it from doing the comparison itself.
    */
   public void compare(Header header, Heartbeat heartbeat) {
     NodeId leader = header.from();

@@ -9,12 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Collects recorded events into one batch while the previous batch is being written.
- */
+/** Collects recorded events into one batch while the previous batch is being written. */
 final class EventBatchBuilder {
   /**
-   * Limits the size of a batch, so that copying it on the way to disk is cheap. A larger backlog is split into several batches.
+   * Limits the size of a batch, so that copying it on the way to disk is cheap. A larger backlog is
+   * split into several batches.
    */
   private static final long MAX_BYTES = 1024 * 1024;
 
@@ -33,7 +32,8 @@ final class EventBatchBuilder {
   }
 
   /**
-   * Returns whether the event can be added to this batch. A batch is replayed in a fixed order: snapshot, truncation, entries.
+   * Returns whether the event can be added to this batch. A batch is replayed in a fixed order:
+   * snapshot, truncation, entries.
    */
   boolean takes(RaftEvent event) {
     return empty
@@ -75,7 +75,10 @@ final class EventBatchBuilder {
     }
   }
 
-  /** Notes that the entries after {@code index} were removed from the log, although this batch still writes them. */
+  /**
+   * Notes that the entries after {@code index} were removed from the log, although this batch still
+   * writes them.
+   */
   void removedAbove(long index) {
     through = Math.min(through, index);
   }

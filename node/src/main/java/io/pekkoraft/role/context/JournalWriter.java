@@ -6,7 +6,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Writes recorded events to disk, and tracks which of them are durable. Only one write is in flight at a time. Events that are recorded meanwhile form the next batch.
+ * Writes recorded events to disk, and tracks which of them are durable. Only one write is in flight
+ * at a time. Events that are recorded meanwhile form the next batch.
  */
 final class JournalWriter {
   private final NodePorts ports;
@@ -59,7 +60,10 @@ final class JournalWriter {
     last.add(event, after);
   }
 
-  /** Notes a truncation, so that no completed or pending write counts for the entries after this index. */
+  /**
+   * Notes a truncation, so that no completed or pending write counts for the entries after this
+   * index.
+   */
   void removedAbove(long index) {
     durableIndex = Math.min(durableIndex, index);
     writingThrough = Math.min(writingThrough, index);

@@ -6,7 +6,8 @@ import io.pekkoraft.rules.StickinessRule;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the last contact with a leader, across roles and terms, and the time until which leader stickiness makes this member refuse votes. The start of the member counts as a contact.
+ * Tracks the last contact with a leader, across roles and terms, and the time until which leader
+ * stickiness makes this member refuse votes. The start of the member counts as a contact.
  */
 public final class LeaderContact {
   private final long startNanos;
@@ -26,7 +27,10 @@ public final class LeaderContact {
     refuseVotesAfterStart(electionTimeoutNanos);
   }
 
-  /** Refuses votes for this long after the start, because the member may have promised that to a leader before it restarted. */
+  /**
+   * Refuses votes for this long after the start, because the member may have promised that to a
+   * leader before it restarted.
+   */
   public void refuseVotesAfterStart(long stickyNanos) {
     earlierRunsUntilNanos = startNanos + stickyNanos;
     othersUntilNanos = earlierRunsUntilNanos;
@@ -54,7 +58,8 @@ public final class LeaderContact {
   }
 
   /**
-   * Renews leader stickiness after sleep, as if the leader had just sent a message. The leader is not told, so no lease depends on the renewal.
+   * Renews leader stickiness after sleep, as if the leader had just sent a message. The leader is
+   * not told, so no lease depends on the renewal.
    */
   public void resume(long nowNanos, long stickyNanos) {
     untilNanos = later(untilNanos, nowNanos + stickyNanos);
@@ -75,7 +80,9 @@ public final class LeaderContact {
   }
 
   /**
-   * Keeps the transfer id of the most recently sent message, so that a delayed message cannot revive an aborted transfer. If two messages with the same send time disagree, no transfer is assumed.
+   * Keeps the transfer id of the most recently sent message, so that a delayed message cannot
+   * revive an aborted transfer. If two messages with the same send time disagree, no transfer is
+   * assumed.
    */
   private void noteTransfer(boolean first, long sentNanos, long named) {
     long order = sentNanos - newestSentNanos;

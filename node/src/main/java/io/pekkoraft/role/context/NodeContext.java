@@ -20,9 +20,12 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The services that all components of a member share: its state, the clock, {@link #record} and {@link #send}. A handler's writes and messages are flushed after it returns, and are discarded if it throws.
+ * The services that all components of a member share: its state, the clock, {@link #record} and
+ * {@link #send}. A handler's writes and messages are flushed after it returns, and are discarded if
+ * it throws.
  *
- * <p>Production and simulations run the same code, with different {@link NodePorts}. Confined to the member's actor.
+ * <p>Production and simulations run the same code, with different {@link NodePorts}. Confined to
+ * the member's actor.
  */
 public final class NodeContext {
   private final NodeIdentity identity;
@@ -128,7 +131,10 @@ public final class NodeContext {
     outbox.durable(ticket);
   }
 
-  /** Sends the messages that are ready, and starts the next write. Returns whether a write was started. */
+  /**
+   * Sends the messages that are ready, and starts the next write. Returns whether a write was
+   * started.
+   */
   public boolean flush() {
     outbox.flush(ports::transmit); // first, because remote writes take longer than the local one
     return journal.writeNext();
@@ -148,7 +154,9 @@ public final class NodeContext {
   // --- messages
 
   /**
-   * Sends a message to the peer's most recently seen process. A message that makes a promise, such as a vote or an acknowledgement, waits until all events recorded so far are durable. It is dropped if a new term or a truncation makes it obsolete first.
+   * Sends a message to the peer's most recently seen process. A message that makes a promise, such
+   * as a vote or an acknowledgement, waits until all events recorded so far are durable. It is
+   * dropped if a new term or a truncation makes it obsolete first.
    */
   public void send(NodeId to, PeerMessage message) {
     outbox.add(
@@ -157,7 +165,10 @@ public final class NodeContext {
         journal.durableTicket());
   }
 
-  /** Sends a message at once, even if the handler fails afterwards. The message must not depend on durable state. */
+  /**
+   * Sends a message at once, even if the handler fails afterwards. The message must not depend on
+   * durable state.
+   */
   public void sendNow(NodeId to, PeerMessage message) {
     ports.transmit(new Envelope(headerTo(to, bootIds.of(to)), message));
   }
@@ -188,7 +199,9 @@ public final class NodeContext {
   }
 
   /**
-   * Builds the header for a peer. The sender of the latest message is addressed by the incarnation in that message, because a lagging member's configuration may omit the sender or have an older incarnation.
+   * Builds the header for a peer. The sender of the latest message is addressed by the incarnation
+   * in that message, because a lagging member's configuration may omit the sender or have an older
+   * incarnation.
    */
   public Header headerTo(NodeId to, long bootId) {
     Member member = state.configuration().member(to);
@@ -215,7 +228,9 @@ public final class NodeContext {
   }
 
   /**
-   * Returns whether both this member and the peer are known to support a feature. Heartbeats, and messages that are not {@linkplain PeerMessage#isOfMembersOnly restricted to members}, must not require any feature, because they can reach a peer that has been downgraded.
+   * Returns whether both this member and the peer are known to support a feature. Heartbeats, and
+   * messages that are not {@linkplain PeerMessage#isOfMembersOnly restricted to members}, must not
+   * require any feature, because they can reach a peer that has been downgraded.
    */
   public boolean isUnderstoodBy(NodeId peer, Feature feature) {
     Member member = state.configuration().member(peer);
@@ -265,7 +280,10 @@ public final class NodeContext {
     return ports.sleepAfterNanos();
   }
 
-  /** A group with an autopilot never sleeps, because the autopilot needs heartbeats to track liveness. */
+  /**
+   * A group with an autopilot never sleeps, because the autopilot needs heartbeats to track
+   * liveness.
+   */
   public boolean maySleep() {
     return sleepAfterNanos() > 0 && settings.autopilot().equals(AutopilotSettings.OFF);
   }

@@ -23,14 +23,18 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member's interface to the network, disk, clock and state machine. It is implemented with actors in production, and on virtual time in simulations. The methods are called from the member's actor and never block. Results come back as {@link NodeCommand}s.
+ * A member's interface to the network, disk, clock and state machine. It is implemented with actors
+ * in production, and on virtual time in simulations. The methods are called from the member's actor
+ * and never block. Results come back as {@link NodeCommand}s.
  *
  * <p>No method has a default, so that the compiler finds an implementation that omits one.
  */
 public interface NodePorts {
 
   /**
-   * Sends a message at most once, without a guarantee of order. A message to an unreachable or unknown peer is dropped. This method is thread-safe, because the state machine's actor replies to forwarded requests.
+   * Sends a message at most once, without a guarantee of order. A message to an unreachable or
+   * unknown peer is dropped. This method is thread-safe, because the state machine's actor replies
+   * to forwarded requests.
    */
   void transmit(Envelope envelope);
 
@@ -43,12 +47,15 @@ public interface NodePorts {
   void heard(Envelope envelope, boolean accepted, long committedIndex);
 
   /**
-   * Returns whether the peer's process responds on a connection. If the result changes after this call, the member receives {@code ContactChanged}.
+   * Returns whether the peer's process responds on a connection. If the result changes after this
+   * call, the member receives {@code ContactChanged}.
    */
   boolean isWatched(NodeId peer);
 
   /**
-   * Returns whether the member may start a pre-vote now. The groups of a process take turns. If the member has to wait, its election timer fires again when its turn comes, unless it arms or cancels that timer first.
+   * Returns whether the member may start a pre-vote now. The groups of a process take turns. If the
+   * member has to wait, its election timer fires again when its turn comes, unless it arms or
+   * cancels that timer first.
    */
   boolean takeElectionTurn();
 
@@ -62,7 +69,8 @@ public interface NodePorts {
   boolean keepsLease();
 
   /**
-   * Starts writing a batch. The reply is {@code Persisted} or {@code StorageFailed}. Only one write may be in flight.
+   * Starts writing a batch. The reply is {@code Persisted} or {@code StorageFailed}. Only one write
+   * may be in flight.
    */
   void write(long ticket, LogBatch batch);
 
@@ -84,17 +92,20 @@ public interface NodePorts {
   }
 
   /**
-   * Stores the descriptor of a durable snapshot, and deletes the batches and snapshot files that it supersedes. Best effort.
+   * Stores the descriptor of a durable snapshot, and deletes the batches and snapshot files that it
+   * supersedes. Best effort.
    */
   void compact(SnapshotDescriptor snapshot, Kept kept);
 
   /**
-   * Reads log entries back from disk: the given entry, the next one, and more up to {@code maxBytes}. The reply is {@code LogRead}.
+   * Reads log entries back from disk: the given entry, the next one, and more up to {@code
+   * maxBytes}. The reply is {@code LogRead}.
    */
   void readLog(long firstIndex, long maxBytes);
 
   /**
-   * Reports the log's heap usage, and returns its share of the budget that all groups of the process use. The share is positive, but may be less than the current usage.
+   * Reports the log's heap usage, and returns its share of the budget that all groups of the
+   * process use. The share is positive, but may be less than the current usage.
    *
    * @param multiple the multiple of the process's budget that all logs together may use
    */
@@ -106,7 +117,8 @@ public interface NodePorts {
   void cancel(Timeout timer);
 
   /**
-   * Reads a monotonic clock that keeps running while the process is paused. Its origin is arbitrary.
+   * Reads a monotonic clock that keeps running while the process is paused. Its origin is
+   * arbitrary.
    */
   long monotonicNanos();
 
@@ -127,41 +139,50 @@ public interface NodePorts {
   /** See {@link Applier#storedBytes}. */
   long storedBytes();
 
-  /** See {@link io.pekkoraft.machine.CheckedState#needsCheck}. The check runs after a later message. */
+  /**
+   * See {@link io.pekkoraft.machine.CheckedState#needsCheck}. The check runs after a later message.
+   */
   boolean awaitsStateCheck();
 
   /** See {@link io.pekkoraft.machine.CheckedState#finding}. */
   String stateFinding();
 
   /**
-   * Returns the bit set of the {@link Feature}s that this member may use. {@link Feature#SLEEP} may be added at run time.
+   * Returns the bit set of the {@link Feature}s that this member may use. {@link Feature#SLEEP} may
+   * be added at run time.
    */
   long features();
 
   /**
-   * Passes committed entries to the state machine. The reply is {@code Applied} or {@code StateMachineFailed}. Calls of this method, {@link #restore} and {@link #takeSnapshot} are executed in order.
+   * Passes committed entries to the state machine. The reply is {@code Applied} or {@code
+   * StateMachineFailed}. Calls of this method, {@link #restore} and {@link #takeSnapshot} are
+   * executed in order.
    *
    * @param requests for each entry, the request to complete when the entry is applied, or null
    */
   void apply(List<LogEntry> entries, List<@Nullable ClientRequest> requests);
 
   /**
-   * Passes reads to the state machine, which answers each once. They see the entries of all earlier calls of {@link #apply}, and none of later calls.
+   * Passes reads to the state machine, which answers each once. They see the entries of all earlier
+   * calls of {@link #apply}, and none of later calls.
    */
   void query(List<ReadRequest> reads);
 
   /**
-   * Tells the state machine to run its pending effects. Their outcomes come back as {@code Proposals}.
+   * Tells the state machine to run its pending effects. Their outcomes come back as {@code
+   * Proposals}.
    */
   void carryOutEffects();
 
   /**
-   * Tells the state machine to take a snapshot. The reply is {@code SnapshotTaken} or {@code SnapshotNotTaken}.
+   * Tells the state machine to take a snapshot. The reply is {@code SnapshotTaken} or {@code
+   * SnapshotNotTaken}.
    */
   void takeSnapshot();
 
   /**
-   * Like {@link #takeSnapshot}, but always writes a file. A state machine with its own store needs such a file only to send its state to others.
+   * Like {@link #takeSnapshot}, but always writes a file. A state machine with its own store needs
+   * such a file only to send its state to others.
    */
   void takeSnapshotToSend();
 
@@ -171,33 +192,42 @@ public interface NodePorts {
   /** Stops snapshot writes and transfers from yielding to requests for the given time. */
   void hurrySnapshots(long forNanos);
 
-  /** Returns the total bytes of captured state written so far. Growth shows that a snapshot is making progress. */
+  /**
+   * Returns the total bytes of captured state written so far. Growth shows that a snapshot is
+   * making progress.
+   */
   long capturedBytesWritten();
 
   /**
-   * Replaces the state machine's state with a local snapshot. The reply is {@code Applied} or a failure.
+   * Replaces the state machine's state with a local snapshot. The reply is {@code Applied} or a
+   * failure.
    *
    * @param snapshot the snapshot; index 0 without a file stands for the initial state
    */
   void restore(SnapshotDescriptor snapshot);
 
   /**
-   * Called after a handler's messages and writes have been flushed. The state machine may run inside this call, because the peers and the disk are already working.
+   * Called after a handler's messages and writes have been flushed. The state machine may run
+   * inside this call, because the peers and the disk are already working.
    */
   void handlerReturned();
 
   /**
-   * Reads a part of a local snapshot file for sending. The reply is {@code SnapshotPartRead}, which is empty if the file no longer exists.
+   * Reads a part of a local snapshot file for sending. The reply is {@code SnapshotPartRead}, which
+   * is empty if the file no longer exists.
    */
   void readSnapshotPart(NodeId follower, SnapshotDescriptor snapshot, long offset, int maxBytes);
 
   /**
-   * Stores a received part of a snapshot. A part with a new content hash starts a new file, and a part at an unexpected offset is ignored. Each call is answered by {@code SnapshotPartStored}, in order. The last part is answered only when the whole snapshot is verified and durable.
+   * Stores a received part of a snapshot. A part with a new content hash starts a new file, and a
+   * part at an unexpected offset is ignored. Each call is answered by {@code SnapshotPartStored},
+   * in order. The last part is answered only when the whole snapshot is verified and durable.
    */
   void storeSnapshotPart(SnapshotDescriptor snapshot, long offset, Bytes bytes);
 
   /**
-   * Publishes this member's leadership, or withdraws it if the argument is null. The withdrawal precedes any message that could let another member be elected.
+   * Publishes this member's leadership, or withdraws it if the argument is null. The withdrawal
+   * precedes any message that could let another member be elected.
    */
   void leading(@Nullable Leadership leadership);
 

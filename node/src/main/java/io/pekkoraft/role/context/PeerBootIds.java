@@ -9,9 +9,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the latest boot id of each peer, to which messages are addressed. A boot id is a random number that identifies one run of a process.
+ * Tracks the latest boot id of each peer, to which messages are addressed. A boot id is a random
+ * number that identifies one run of a process.
  *
- * <p>Boot ids are unordered, so a late message from an earlier run looks like a restart. Such a message is accepted: its term, round and promises are checked as usual, and the next message from the current run corrects the address. Rejecting a boot id permanently would be a guess, and a wrong guess would exclude the peer until its next restart. {@code DuplicateProcesses} detects two processes that run at the same time.
+ * <p>Boot ids are unordered, so a late message from an earlier run looks like a restart. Such a
+ * message is accepted: its term, round and promises are checked as usual, and the next message from
+ * the current run corrects the address. Rejecting a boot id permanently would be a guess, and a
+ * wrong guess would exclude the peer until its next restart. {@code DuplicateProcesses} detects two
+ * processes that run at the same time.
  */
 public final class PeerBootIds {
   /** Larger than any group. It bounds the memory that senders outside the group can use. */
@@ -68,7 +73,10 @@ public final class PeerBootIds {
     spokeLast = id;
   }
 
-  /** Records that this leader has admitted the peer, so that no message is addressed to its earlier incarnation. */
+  /**
+   * Records that this leader has admitted the peer, so that no message is addressed to its earlier
+   * incarnation.
+   */
   public void admitted(NodeId id, long incarnation) {
     if (hasSpokenLast(id) && incarnationOf(id) != incarnation) {
       spokeLast = null;
@@ -91,13 +99,18 @@ public final class PeerBootIds {
     return peer == null ? Header.UNKNOWN_LIFE : peer.bootId;
   }
 
-  /** Returns the incarnation from the peer's latest message or else its introduction, or 0 if it is unknown. */
+  /**
+   * Returns the incarnation from the peer's latest message or else its introduction, or 0 if it is
+   * unknown.
+   */
   public long incarnationOf(NodeId id) {
     Peer peer = peers.get(id);
     return peer == null ? 0 : peer.incarnation == 0 ? peer.introducedIncarnation : peer.incarnation;
   }
 
-  /** Records that the peer's current run has reported its start number (see {@code StaleDiskCheck}). */
+  /**
+   * Records that the peer's current run has reported its start number (see {@code StaleDiskCheck}).
+   */
   public void numbered(NodeId id) {
     Peer peer = peers.get(id);
     if (peer != null) {
@@ -111,7 +124,10 @@ public final class PeerBootIds {
     return peer == null || !peer.hasRestarted || peer.numberedBootId == peer.bootId;
   }
 
-  /** Records that the peer's current run has acknowledged this position as durable. See {@link LossRule}. */
+  /**
+   * Records that the peer's current run has acknowledged this position as durable. See {@link
+   * LossRule}.
+   */
   public void promised(NodeId id, LogPosition promised) {
     Peer peer = peers.get(id);
     if (peer != null) {
@@ -135,7 +151,9 @@ public final class PeerBootIds {
     return one.compareTo(other) >= 0 ? one : other;
   }
 
-  /** Discards the acknowledged positions, which are meaningless if two processes have used this id. */
+  /**
+   * Discards the acknowledged positions, which are meaningless if two processes have used this id.
+   */
   public void forgetPromises(NodeId id) {
     Peer peer = peers.get(id);
     if (peer != null) {

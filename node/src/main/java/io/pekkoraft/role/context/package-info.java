@@ -1,5 +1,6 @@
 /**
- * The state, clock, log writer and outbox that every role uses. Start at {@link io.pekkoraft.role.context.NodeContext}.
+ * The state, clock, log writer and outbox that every role uses. Start at {@link
+ * io.pekkoraft.role.context.NodeContext}.
  */
 @InternalApi
 @NullMarked

@@ -3,7 +3,8 @@ package io.pekkoraft.role.identity;
 import io.pekkoraft.log.NodeId;
 
 /**
- * Signals that two processes ran with this member's id, on copies of one data directory. The group has kept the process that it knew first, so this process is excluded permanently.
+ * Signals that two processes ran with this member's id, on copies of one data directory. The group
+ * has kept the process that it knew first, so this process is excluded permanently.
  */
 public final class DuplicateProcessException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -16,22 +16,33 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects two processes that use the same member id, for example after a data directory was copied. Their votes and acknowledgements may conflict, so the id is then <em>in doubt</em>, and neither process counts towards a majority. The leader stops the process that appeared later.
+ * Detects two processes that use the same member id, for example after a data directory was copied.
+ * Their votes and acknowledgements may conflict, so the id is then <em>in doubt</em>, and neither
+ * process counts towards a majority. The leader stops the process that appeared later.
  *
- * <p>A late message from an earlier run looks like a second process. So a member that sees two boot ids of a peer in quick succession reports them to all members, which forward the report to that peer. Each process that receives the report confirms that it is still running after the other boot id appeared. If both processes confirm this, they run concurrently, because reordered messages cannot produce both confirmations.
+ * <p>A late message from an earlier run looks like a second process. So a member that sees two boot
+ * ids of a peer in quick succession reports them to all members, which forward the report to that
+ * peer. Each process that receives the report confirms that it is still running after the other
+ * boot id appeared. If both processes confirm this, they run concurrently, because reordered
+ * messages cannot produce both confirmations.
  *
- * <p>The doubt ends when enough members have seen only one process for some time, so that the other could not form a majority. Silence on one side of a partition proves nothing.
+ * <p>The doubt ends when enough members have seen only one process for some time, so that the other
+ * could not form a majority. Silence on one side of a partition proves nothing.
  */
 public final class DuplicateProcesses {
   /** A process counts as stopped after this many election timeouts of silence. */
   private static final int SILENT_TIMEOUTS = 10;
 
   /**
-   * The longest assumed network delay. A duplicate that can send but not receive never confirms a report, so it is detected only by sending messages for longer than this.
+   * The longest assumed network delay. A duplicate that can send but not receive never confirms a
+   * report, so it is detected only by sending messages for longer than this.
    */
   private static final long MAX_DELAY_NANOS = 30_000_000_000L;
 
-  /** A live process sends a message within this many election timeouts, because without a leader it starts a pre-vote within two. */
+  /**
+   * A live process sends a message within this many election timeouts, because without a leader it
+   * starts a pre-vote within two.
+   */
   private static final int ALIVE_TIMEOUTS = 3;
 
   private final NodeContext node;
@@ -117,7 +128,9 @@ public final class DuplicateProcesses {
   }
 
   /**
-   * Handles a message with a peer's id from an unexpected address, by probing the known process. If that process stays silent, the peer may have moved. If it replies, the new process is a duplicate.
+   * Handles a message with a peer's id from an unexpected address, by probing the known process. If
+   * that process stays silent, the peer may have moved. If it replies, the new process is a
+   * duplicate.
    *
    * @return the reply to the new process, or null
    */
@@ -243,7 +256,9 @@ public final class DuplicateProcesses {
       "Stop the one that should not run, and delete its data directory or rename it, so that it"
           + " does not start again. When you move a member, do so before the moved one starts";
 
-  /** Checks whether any doubt has ended, at most once per election timeout. Call this frequently. */
+  /**
+   * Checks whether any doubt has ended, at most once per election timeout. Call this frequently.
+   */
   public void check() {
     if (byPeer.isEmpty() && !shared) {
       return;
@@ -271,7 +286,10 @@ public final class DuplicateProcesses {
     }
   }
 
-  /** Returns whether a majority is impossible without this member and the agreeing ones, even with the doubted peer's vote. */
+  /**
+   * Returns whether a majority is impossible without this member and the agreeing ones, even with
+   * the doubted peer's vote.
+   */
   private boolean areEnough(Set<NodeId> agreeing) {
     return !node.state()
         .configuration()
@@ -284,14 +302,16 @@ public final class DuplicateProcesses {
   }
 
   /**
-   * Orders the later of two duplicate processes to stop. The leader calls this at each heartbeat, once it has led long enough to know an earlier leader's decision.
+   * Orders the later of two duplicate processes to stop. The leader calls this at each heartbeat,
+   * once it has led long enough to know an earlier leader's decision.
    */
   public void decide() {
     long now = node.monotonicNanos();
     byPeer.forEach(
         (peer, known) -> {
           if (known.isDoubted() && known.ending() == Header.UNKNOWN_LIFE) {
-            known.end(known.laterOfTwo(now, ALIVE_TIMEOUTS * electionTimeoutNanos, MAX_DELAY_NANOS));
+            known.end(
+                known.laterOfTwo(now, ALIVE_TIMEOUTS * electionTimeoutNanos, MAX_DELAY_NANOS));
             tell(peer, known);
           }
         });

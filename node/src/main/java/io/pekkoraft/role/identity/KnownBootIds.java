@@ -15,7 +15,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The boot ids that were seen for one member id, with the evidence that two of them run concurrently. */
+/**
+ * The boot ids that were seen for one member id, with the evidence that two of them run
+ * concurrently.
+ */
 final class KnownBootIds {
 
   /** One run of the member's process. */
@@ -63,7 +66,8 @@ final class KnownBootIds {
   }
 
   /**
-   * Returns whether this run overlaps with another recent one. Either each has confirmed that it was alive after the other had started, or both kept sending for longer than any network delay.
+   * Returns whether this run overlaps with another recent one. Either each has confirmed that it
+   * was alive after the other had started, or both kept sending for longer than any network delay.
    */
   boolean isTwoProcesses(long bootId, long nowNanos, long withinNanos, long maxDelayNanos) {
     Run one = bootIds.get(bootId);
@@ -92,7 +96,8 @@ final class KnownBootIds {
   }
 
   /**
-   * Returns the boot id that appeared later among two overlapping runs, or {@link Header#UNKNOWN_LIFE} if no runs overlap.
+   * Returns the boot id that appeared later among two overlapping runs, or {@link
+   * Header#UNKNOWN_LIFE} if no runs overlap.
    */
   long laterOfTwo(long nowNanos, long withinNanos, long maxDelayNanos) {
     List<Long> inOrder =
@@ -140,7 +145,10 @@ final class KnownBootIds {
     doubted = true;
   }
 
-  /** Returns the boot id that must stop permanently, or {@link Header#UNKNOWN_LIFE} if that is undecided. */
+  /**
+   * Returns the boot id that must stop permanently, or {@link Header#UNKNOWN_LIFE} if that is
+   * undecided.
+   */
   long ending() {
     return ending;
   }

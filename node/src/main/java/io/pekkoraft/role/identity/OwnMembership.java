@@ -11,7 +11,9 @@ public final class OwnMembership {
   private final NodeContext node;
   private final DuplicateProcesses duplicates;
 
-  /** A committed position at which this node is not a member, or null if no peer has reported one. */
+  /**
+   * A committed position at which this node is not a member, or null if no peer has reported one.
+   */
   private @Nullable LogPosition removedAt;
 
   public OwnMembership(NodeContext node, DuplicateProcesses duplicates) {
@@ -19,7 +21,9 @@ public final class OwnMembership {
     this.duplicates = duplicates;
   }
 
-  /** Records a peer's notice that the configuration at this committed position excludes this node. */
+  /**
+   * Records a peer's notice that the configuration at this committed position excludes this node.
+   */
   public void removed(LogPosition committed) {
     boolean before = isRemoved();
     if (removedAt == null || committed.compareTo(removedAt) > 0) {
@@ -31,7 +35,8 @@ public final class OwnMembership {
   }
 
   /**
-   * Returns whether this node was told of its removal, and has no newer configuration in its log or snapshot. A node that was admitted again has a newer one.
+   * Returns whether this node was told of its removal, and has no newer configuration in its log or
+   * snapshot. A node that was admitted again has a newer one.
    */
   public boolean isRemoved() {
     SnapshotDescriptor snapshot = node.state().snapshot();

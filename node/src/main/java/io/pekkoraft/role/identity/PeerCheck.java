@@ -16,7 +16,9 @@ import io.pekkoraft.state.NodeState;
 import java.util.function.Consumer;
 
 /**
- * The first check on each incoming message: it must be addressed to this process, and come from a member of this group that has no duplicate process. {@link IdentityRule} makes the decision, and this class keeps its inputs.
+ * The first check on each incoming message: it must be addressed to this process, and come from a
+ * member of this group that has no duplicate process. {@link IdentityRule} makes the decision, and
+ * this class keeps its inputs.
  */
 public final class PeerCheck {
   private final NodeContext node;
@@ -96,7 +98,10 @@ public final class PeerCheck {
     return header.toLife() != Header.UNKNOWN_LIFE;
   }
 
-  /** Handles a message with a member's id from an unexpected address. It is used only to detect duplicates. */
+  /**
+   * Handles a message with a member's id from an unexpected address. It is used only to detect
+   * duplicates.
+   */
   public void saidElsewhere(NodeCommand.SaidElsewhere said) {
     Header header = said.header();
     NodeId member = header.from();
@@ -119,7 +124,8 @@ public final class PeerCheck {
   }
 
   /**
-   * Returns whether the peer's current start number is recorded here, so that an old copy of its disk would be detected. Its acknowledgements count only then.
+   * Returns whether the peer's current start number is recorded here, so that an old copy of its
+   * disk would be detected. Its acknowledgements count only then.
    */
   public boolean knowsStartOf(NodeId peer) {
     return bootIds.isNumbered(peer);

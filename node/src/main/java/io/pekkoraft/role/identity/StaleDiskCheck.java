@@ -14,11 +14,17 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Detects that this member has started on an old copy of its disk. After a start it greets its peers, and each replies with its record of the member's earlier runs. A disk that is behind such a record is stale.
+ * Detects that this member has started on an old copy of its disk. After a start it greets its
+ * peers, and each replies with its record of the member's earlier runs. A disk that is behind such
+ * a record is stale.
  *
- * <p>Each start has a number. The member stores the number once a peer's reply has shown no problem, and then the peers store it too. So a stale disk is detected even after all members have restarted.
+ * <p>Each start has a number. The member stores the number once a peer's reply has shown no
+ * problem, and then the peers store it too. So a stale disk is detected even after all members have
+ * restarted.
  *
- * <p>With a stale disk, the member handles only the messages that detect duplicate processes, because the missing data may have been acknowledged by a duplicate. If no duplicate is found in time, the member is dismissed.
+ * <p>With a stale disk, the member handles only the messages that detect duplicate processes,
+ * because the missing data may have been acknowledged by a duplicate. If no duplicate is found in
+ * time, the member is dismissed.
  */
 public final class StaleDiskCheck {
   /** The number of election timeouts after which all members would know of a duplicate process. */
@@ -62,7 +68,8 @@ public final class StaleDiskCheck {
   }
 
   /**
-   * Announces this start to all peers, unless it is the member's first. This also reveals a duplicate process sooner.
+   * Announces this start to all peers, unless it is the member's first. This also reveals a
+   * duplicate process sooner.
    */
   public void greetAll() {
     if (!fresh) {
@@ -71,7 +78,8 @@ public final class StaleDiskCheck {
   }
 
   /**
-   * Asks a peer about this member's earlier runs, unless it has already replied. The peer may have been down or unreachable when this member started.
+   * Asks a peer about this member's earlier runs, unless it has already replied. The peer may have
+   * been down or unreachable when this member started.
    *
    * @return true if the peer was asked, and is a member whose reply will count
    */
@@ -118,7 +126,9 @@ public final class StaleDiskCheck {
     }
   }
 
-  /** Only a peer's first reply counts, because a later one may describe a duplicate of this process. */
+  /**
+   * Only a peer's first reply counts, because a later one may describe a duplicate of this process.
+   */
   private void compare(NodeId from, Acknowledged known) {
     if (outlives) {
       claim(from, known.knownStart());
@@ -143,7 +153,9 @@ public final class StaleDiskCheck {
   }
 
   /**
-   * Called when a duplicate of this process has been stopped, and the peer counts this member again. The peer may know a higher start number from the duplicate, so this process asks for that number in order to exceed it.
+   * Called when a duplicate of this process has been stopped, and the peer counts this member
+   * again. The peer may know a higher start number from the duplicate, so this process asks for
+   * that number in order to exceed it.
    */
   void outlives(NodeId peer) {
     outlives = true;
@@ -151,7 +163,9 @@ public final class StaleDiskCheck {
   }
 
   /**
-   * Handles the leader's request for the start number. A member has none in its first run, and is asked only after another process has used its id. It then takes a number, because its acknowledgements would otherwise never count again.
+   * Handles the leader's request for the start number. A member has none in its first run, and is
+   * asked only after another process has used its id. It then takes a number, because its
+   * acknowledgements would otherwise never count again.
    */
   public void askedByLeader(NodeId leader) {
     long now = node.monotonicNanos();

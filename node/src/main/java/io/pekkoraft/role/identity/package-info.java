@@ -1,5 +1,6 @@
 /**
- * Checks the identity of members. It detects duplicate processes, and members that have started on an old copy of their disk.
+ * Checks the identity of members. It detects duplicate processes, and members that have started on
+ * an old copy of their disk.
  */
 @InternalApi
 @NullMarked

@@ -3,16 +3,21 @@ package io.pekkoraft.role.leadership;
 import io.pekkoraft.role.context.NodeContext;
 
 /**
- * Adapts the length of this member's election rounds. A round that is shorter than a round trip plus a disk flush can never be won, so the length doubles in two cases:
+ * Adapts the length of this member's election rounds. A round that is shorter than a round trip
+ * plus a disk flush can never be won, so the length doubles in two cases:
  *
  * <ul>
  *   <li>A pre-vote is granted after its round has expired.
- *   <li>An election times out with votes missing, and the next pre-vote is won at once. The voters are reachable, so a disk was too slow. Waiting for a late vote would not detect this, because the next term cancels a vote that is still being written.
+ *   <li>An election times out with votes missing, and the next pre-vote is won at once. The voters
+ *       are reachable, so a disk was too slow. Waiting for a late vote would not detect this,
+ *       because the next term cancels a vote that is still being written.
  * </ul>
  *
- * <p>Both cases require a reply, so a long outage does not delay the election that follows it. The length is reset when a leader is known.
+ * <p>Both cases require a reply, so a long outage does not delay the election that follows it. The
+ * length is reset when a leader is known.
  *
- * <p>These times affect only liveness. A late grant is still ignored, and neither leader stickiness nor leases depend on them.
+ * <p>These times affect only liveness. A late grant is still ignored, and neither leader stickiness
+ * nor leases depend on them.
  */
 public final class ElectionRounds {
   private static final int LONGEST_TIMEOUTS = 8;
@@ -64,7 +69,9 @@ public final class ElectionRounds {
     wereVotesOverdue = false;
   }
 
-  /** Called when an election has timed out without a reply from a member that granted the pre-vote. */
+  /**
+   * Called when an election has timed out without a reply from a member that granted the pre-vote.
+   */
   public void votesOverdue() {
     wereVotesOverdue = true;
   }
@@ -82,7 +89,8 @@ public final class ElectionRounds {
   }
 
   /**
-   * Returns the minimum time that a new leader waits for its first heartbeat replies. It is twice the duration of the pre-vote and election, because a short round may have been won by luck.
+   * Returns the minimum time that a new leader waits for its first heartbeat replies. It is twice
+   * the duration of the pre-vote and election, because a short round may have been won by luck.
    */
   public long firstAnswersNanos() {
     long tookNanos = node.monotonicNanos() - attemptBeganNanos;

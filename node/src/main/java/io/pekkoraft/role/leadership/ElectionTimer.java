@@ -7,7 +7,9 @@ import io.pekkoraft.role.context.RoleSettings;
 import java.util.function.LongSupplier;
 
 /**
- * A follower's election timer (Raft 5.2). Messages from the leader do not restart the timer, but only record their arrival time. When the timer fires, the follower waits for any {@link #leftNanos}, and then for any {@link #extraNanos}.
+ * A follower's election timer (Raft 5.2). Messages from the leader do not restart the timer, but
+ * only record their arrival time. When the timer fires, the follower waits for any {@link
+ * #leftNanos}, and then for any {@link #extraNanos}.
  */
 public final class ElectionTimer {
   private final NodeContext node;
@@ -39,7 +41,9 @@ public final class ElectionTimer {
   }
 
   /**
-   * Shortens the first timeout if reading the log has outlasted leader stickiness, so that a group elects its leader sooner after a full restart. The member still waits for a few heartbeat intervals, in case a leader exists, and for the random part of the timeout.
+   * Shortens the first timeout if reading the log has outlasted leader stickiness, so that a group
+   * elects its leader sooner after a full restart. The member still waits for a few heartbeat
+   * intervals, in case a leader exists, and for the random part of the timeout.
    */
   public void countRecovery() {
     RoleSettings settings = node.settings();
@@ -67,7 +71,9 @@ public final class ElectionTimer {
   }
 
   /**
-   * Shortens the timeout after the connection to the leader has closed. Leader stickiness still applies, but the random part is replaced: the members stand one after another, in the order of the configuration. A small margin allows for peers that heard from the leader slightly later.
+   * Shortens the timeout after the connection to the leader has closed. Leader stickiness still
+   * applies, but the random part is replaced: the members stand one after another, in the order of
+   * the configuration. A small margin allows for peers that heard from the leader slightly later.
    */
   public void leaderMayBeDead(NodeId leader) {
     long base = node.settings().electionTimeoutNanos();
@@ -100,7 +106,9 @@ public final class ElectionTimer {
   }
 
   /**
-   * Returns how much longer to wait after the normal timeout, or at most 0 if there is no reason to. The reasons are a slow election, and a silent leader whose process still responds. Both can end at any moment, so the result is at most one timeout.
+   * Returns how much longer to wait after the normal timeout, or at most 0 if there is no reason
+   * to. The reasons are a slow election, and a silent leader whose process still responds. Both can
+   * end at any moment, so the result is at most one timeout.
    */
   public long extraNanos() {
     if (isLeaderExcused()) {
@@ -124,7 +132,8 @@ public final class ElectionTimer {
   }
 
   /**
-   * Returns how long the leader may be silent. This grows with the leader's election timeout, because a shorter time could expire between two of its heartbeats.
+   * Returns how long the leader may be silent. This grows with the leader's election timeout,
+   * because a shorter time could expire between two of its heartbeats.
    */
   private long patienceNanos() {
     return timeoutNanos + stickiness.nanos() - node.settings().electionTimeoutNanos();

@@ -11,9 +11,14 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
- * Lets a follower with fast links ask a leader with slow links to resign. Such a leader still gets replies, but too late to hold a lease or to transfer the leadership.
+ * Lets a follower with fast links ask a leader with slow links to resign. Such a leader still gets
+ * replies, but too late to hold a lease or to transfer the leadership.
  *
- * <p>The freshness proof in a heartbeat is two round trips old when it arrives. While that age exceeds two election timeouts, the follower measures its own round trips to the other voters, with a read index request that they refuse at once. It asks the leader to resign only if a majority without the leader replies quickly. So a network that is slow everywhere keeps its leader.
+ * <p>The freshness proof in a heartbeat is two round trips old when it arrives. While that age
+ * exceeds two election timeouts, the follower measures its own round trips to the other voters,
+ * with a read index request that they refuse at once. It asks the leader to resign only if a
+ * majority without the leader replies quickly. So a network that is slow everywhere keeps its
+ * leader.
  *
  * <p>This affects only liveness, because a leader may step down at any time.
  */

@@ -9,14 +9,15 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Determines how long this member refuses votes after a message from a leader. The time is its own election timeout, or the leader's if that is longer. The two can differ during a rolling change of the settings.
+ * Determines how long this member refuses votes after a message from a leader. The time is its own
+ * election timeout, or the leader's if that is longer. The two can differ during a rolling change
+ * of the settings.
  *
- * <p>Leases depend on this promise, so it must survive a restart: a duration is promised only once it is on disk. A shorter duration is stored only after all longer promises have expired.
+ * <p>Leases depend on this promise, so it must survive a restart: a duration is promised only once
+ * it is on disk. A shorter duration is stored only after all longer promises have expired.
  */
 public final class LeaderStickiness {
-  /**
-   * Caps the timeout that a leader announces, because a wrong value would be stored on disk.
-   */
+  /** Caps the timeout that a leader announces, because a wrong value would be stored on disk. */
   private static final long LONGEST_NANOS = Duration.ofMinutes(10).toNanos();
 
   private final NodeContext node;

@@ -19,7 +19,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's side of a leadership transfer (thesis 3.10), which starts on request or because the leader cannot continue. Client requests wait in {@link HeldRequests} meanwhile.
+ * The leader's side of a leadership transfer (thesis 3.10), which starts on request or because the
+ * leader cannot continue. Client requests wait in {@link HeldRequests} meanwhile.
  */
 public final class LeadershipTransfer {
   private final NodeContext node;
@@ -85,7 +86,10 @@ public final class LeadershipTransfer {
     return stalled.mustStepDown();
   }
 
-  /** Returns whether a vote request with this candidate, transfer id and term belongs to the current transfer. */
+  /**
+   * Returns whether a vote request with this candidate, transfer id and term belongs to the current
+   * transfer.
+   */
   public boolean matches(NodeId candidate, long named, long askedTerm) {
     return transfer != null && transfer.matches(candidate, named, askedTerm, node.state().term());
   }
@@ -95,7 +99,10 @@ public final class LeadershipTransfer {
     start(asked, quorum.isHeard());
   }
 
-  /** Starts a transfer even without recent contact with a majority, because this leader cannot continue. */
+  /**
+   * Starts a transfer even without recent contact with a majority, because this leader cannot
+   * continue.
+   */
   void handOverTo(NodeId target) {
     long end = node.monotonicNanos() + node.settings().electionTimeoutNanos();
     start(new NodeCommand.TransferLeadership(target, end, outcome -> {}), true);
@@ -165,7 +172,9 @@ public final class LeadershipTransfer {
   }
 
   /**
-   * Sends {@code TimeoutNow} once the target has the whole log, and both the target and a majority know of the transfer. The whole log must also be committed, so that no client is left with an unknown outcome. Aborts the transfer at its deadline.
+   * Sends {@code TimeoutNow} once the target has the whole log, and both the target and a majority
+   * know of the transfer. The whole log must also be committed, so that no client is left with an
+   * unknown outcome. Aborts the transfer at its deadline.
    */
   public void proceed() {
     TransferAttempt present = transfer;

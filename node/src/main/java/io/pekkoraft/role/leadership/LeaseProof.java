@@ -8,7 +8,10 @@ import io.pekkoraft.rules.LeaderLease;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Tracks the voters' promises of leader stickiness. No other leader can be elected while the promises of a majority hold. */
+/**
+ * Tracks the voters' promises of leader stickiness. No other leader can be elected while the
+ * promises of a majority hold.
+ */
 final class LeaseProof {
   private final NodeContext node;
   private final PeerCheck peers;

@@ -10,7 +10,9 @@ import io.pekkoraft.role.replication.LeaderClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes the leader's lease to other code in its process. The lease is published once an entry of the current term is applied, and holds while no other leader can be elected. It is withdrawn while the state is being restored.
+ * Publishes the leader's lease to other code in its process. The lease is published once an entry
+ * of the current term is applied, and holds while no other leader can be elected. It is withdrawn
+ * while the state is being restored.
  */
 @SuppressWarnings("deprecation") // only this class may prolong and end a Leadership
 public final class PublishedLeadership {
@@ -58,7 +60,9 @@ public final class PublishedLeadership {
   }
 
   /**
-   * Extends or publishes the lease. After an aborted transfer, a majority must first acknowledge a later message, because voters that have not seen the abort could still elect the transfer's target.
+   * Extends or publishes the lease. After an aborted transfer, a majority must first acknowledge a
+   * later message, because voters that have not seen the abort could still elect the transfer's
+   * target.
    */
   public void prove() {
     long provenNanos = proof.quorumProvenNanos();
@@ -80,7 +84,8 @@ public final class PublishedLeadership {
   }
 
   /**
-   * Returns whether the lease is valid now. Reads the clock, because the process may have been paused.
+   * Returns whether the lease is valid now. Reads the clock, because the process may have been
+   * paused.
    */
   public boolean holds() {
     return leadership != null && leadership.holds(node.monotonicNanos());

@@ -6,7 +6,10 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Measures how long a leader has had no reply from a majority (thesis 6.2). It counts <em>running time</em>, in which the gap between two heartbeat ticks is capped at two intervals. So a leader whose process was paused can first read its queued replies, but an isolated leader steps down even if its timer is always a little late.
+ * Measures how long a leader has had no reply from a majority (thesis 6.2). It counts <em>running
+ * time</em>, in which the gap between two heartbeat ticks is capped at two intervals. So a leader
+ * whose process was paused can first read its queued replies, but an isolated leader steps down
+ * even if its timer is always a little late.
  *
  * <p>Leases do not depend on this class. They use the send times of acknowledged messages.
  */
@@ -68,13 +71,17 @@ public final class QuorumWatch {
     return heard != null && ranNanos - heard < node.settings().electionTimeoutNanos();
   }
 
-  /** Returns whether this leader accepts requests: a majority has replied recently, or gets more time from {@link ProcessWatch}. */
+  /**
+   * Returns whether this leader accepts requests: a majority has replied recently, or gets more
+   * time from {@link ProcessWatch}.
+   */
   public boolean isHeard() {
     return quietNanos() < node.settings().leaseNanos() || isMajorityExcused();
   }
 
   /**
-   * Returns whether this leader must step down for lack of a majority. A congested network delivers in bursts, so a leader keeps its longer initial timeout until it has seen quick replies.
+   * Returns whether this leader must step down for lack of a majority. A congested network delivers
+   * in bursts, so a leader keeps its longer initial timeout until it has seen quick replies.
    */
   public boolean isLost() {
     return quietNanos() >= node.settings().electionTimeoutNanos()
@@ -97,7 +104,10 @@ public final class QuorumWatch {
     return "this leader has not heard a majority for " + quietNanos() / 1_000_000 + " ms";
   }
 
-  /** Returns the running time since a majority last replied. The election counts as a reply from all voters. */
+  /**
+   * Returns the running time since a majority last replied. The election counts as a reply from all
+   * voters.
+   */
   public long quietNanos() {
     long heard =
         node.state()

@@ -8,7 +8,8 @@ import io.pekkoraft.role.snapshot.StallDetector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces a leader whose disk or state machine has stalled, provided that another member is healthier. If all members are slow, the leader stays.
+ * Replaces a leader whose disk or state machine has stalled, provided that another member is
+ * healthier. If all members are slow, the leader stays.
  */
 final class StalledLeader {
   /** The pause between attempts. A transfer takes at most one election timeout. */
@@ -21,7 +22,9 @@ final class StalledLeader {
   private final LeadershipTransfer transfer;
   private @Nullable Long triedNanos;
 
-  /** The last log index when damage to the store was found, or 0. A successor must have applied it. */
+  /**
+   * The last log index when damage to the store was found, or 0. A successor must have applied it.
+   */
   private long damageSeenAt;
 
   StalledLeader(

@@ -13,7 +13,8 @@ import io.pekkoraft.state.NodeState;
 import java.util.List;
 
 /**
- * Lets a leader that has stopped applying fetch a snapshot from a learner. If a voter has the state, {@link StalledLeader} transfers the leadership instead, but a learner cannot lead.
+ * Lets a leader that has stopped applying fetch a snapshot from a learner. If a voter has the
+ * state, {@link StalledLeader} transfers the leadership instead, but a learner cannot lead.
  */
 public final class StateFromLearners {
   private final NodeContext node;

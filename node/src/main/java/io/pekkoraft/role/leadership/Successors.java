@@ -19,7 +19,8 @@ final class Successors {
   }
 
   /**
-   * Returns whether the target has the whole log on disk, and both the target and a majority have acknowledged a message with the transfer's id.
+   * Returns whether the target has the whole log on disk, and both the target and a majority have
+   * acknowledged a message with the transfer's id.
    */
   boolean isPrepared(TransferAttempt transfer) {
     Progress target = replication.progress(transfer.target());
@@ -30,7 +31,8 @@ final class Successors {
   }
 
   /**
-   * Returns the eligible voter with the highest match index, or null. The most recent reply breaks a tie.
+   * Returns the eligible voter with the highest match index, or null. The most recent reply breaks
+   * a tie.
    *
    * @param appliedIndex the minimum index that the voter must have applied
    */
@@ -84,7 +86,8 @@ final class Successors {
   }
 
   /**
-   * Returns whether a majority without this member could store its votes within an election timeout.
+   * Returns whether a majority without this member could store its votes within an election
+   * timeout.
    */
   boolean writeInTime() {
     return node.state().configuration().isMajority(this::writesInTime);

@@ -17,7 +17,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes and reports the decisions of {@link AutopilotRule} while this member is the leader. Its record of past leadership transfers is kept across terms.
+ * Executes and reports the decisions of {@link AutopilotRule} while this member is the leader. Its
+ * record of past leadership transfers is kept across terms.
  */
 public final class Autopilot {
   private final NodeContext node;
@@ -45,7 +46,8 @@ public final class Autopilot {
   /**
    * Called when this member becomes the leader.
    *
-   * @param handedOverBy the leader that transferred the leadership, or null after an ordinary election
+   * @param handedOverBy the leader that transferred the leadership, or null after an ordinary
+   *     election
    */
   public void leads(@Nullable NodeId handedOverBy) {
     previousLeader = handedOverBy;
@@ -93,7 +95,10 @@ public final class Autopilot {
     }
   }
 
-  /** Deals first with lost members, then with the number of voters, and then with the preferred leader. */
+  /**
+   * Deals first with lost members, then with the number of voters, and then with the preferred
+   * leader.
+   */
   private @Nullable Decision decide(AutopilotSettings settings, PeerLiveness liveness) {
     Configuration members = node.state().configuration();
     if (members.voterCount() != voters) {
@@ -130,7 +135,10 @@ public final class Autopilot {
     node.observer().autopilot(decision);
   }
 
-  /** Describes the current obstacle, or else the last action. The result is empty if there is neither. */
+  /**
+   * Describes the current obstacle, or else the last action. The result is empty if there is
+   * neither.
+   */
   public String decision() {
     return obstacle == null ? lastAction : obstacle.reason();
   }

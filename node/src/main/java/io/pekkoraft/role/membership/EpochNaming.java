@@ -14,7 +14,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the group's epoch to the log once the state needs it and all members support it. The state needs it for the ids of effects, or after the session table has refused a request. It is not written earlier, because older releases cannot read the entry, so it prevents a downgrade. An instance lasts for one term.
+ * Writes the group's epoch to the log once the state needs it and all members support it. The state
+ * needs it for the ids of effects, or after the session table has refused a request. It is not
+ * written earlier, because older releases cannot read the entry, so it prevents a downgrade. An
+ * instance lasts for one term.
  */
 public final class EpochNaming {
 
@@ -60,7 +63,8 @@ public final class EpochNaming {
   }
 
   /**
-   * Returns whether effects may run now. They wait while their ids are about to change. A result of true fixes the effect ids of all entries that the state machine has received so far.
+   * Returns whether effects may run now. They wait while their ids are about to change. A result of
+   * true fixes the effect ids of all entries that the state machine has received so far.
    */
   public boolean releasesEffects() {
     if (isUnderWay() || (isNeeded && appliers().allMatch(this::mayUnderstand))) {

@@ -14,13 +14,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Holds back the first commands of a new group until the newest state machine version that all members support is active. Every log begins with version 1, which may have bugs that later versions fix. A group that already has commands never waits, because a member is down during every rolling upgrade.
+ * Holds back the first commands of a new group until the newest state machine version that all
+ * members support is active. Every log begins with version 1, which may have bugs that later
+ * versions fix. A group that already has commands never waits, because a member is down during
+ * every rolling upgrade.
  *
- * <p>This class only delays commands, and leaves the choice of the version to {@link VersionUpgrade}. An instance lasts for one term.
+ * <p>This class only delays commands, and leaves the choice of the version to {@link
+ * VersionUpgrade}. An instance lasts for one term.
  */
 public final class FirstCommands {
   /**
-   * How many election timeouts a leader waits for members to report their versions. This must be well below the request timeouts, because those members may be down.
+   * How many election timeouts a leader waits for members to report their versions. This must be
+   * well below the request timeouts, because those members may be down.
    */
   private static final int PATIENCE_TIMEOUTS = 4;
 
@@ -66,7 +71,10 @@ public final class FirstCommands {
     }
   }
 
-  /** Returns false once a command has been let through, or if the state machine has only one version. */
+  /**
+   * Returns false once a command has been let through, or if the state machine has only one
+   * version.
+   */
   public boolean arePending() {
     return arePending;
   }

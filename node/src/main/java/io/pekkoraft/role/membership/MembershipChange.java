@@ -27,11 +27,17 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Executes membership changes on the leader, one step at a time, as {@link MembershipRule} decides. A joint configuration is completed even without a request, because an earlier leader may have begun it.
+ * Executes membership changes on the leader, one step at a time, as {@link MembershipRule} decides.
+ * A joint configuration is completed even without a request, because an earlier leader may have
+ * begun it.
  *
- * <p>Several changes may be pending at once. Each takes its next step when it can, and {@link MembershipRule} refuses those that are based on an outdated configuration. So a new member that is catching up delays only its own promotion.
+ * <p>Several changes may be pending at once. Each takes its next step when it can, and {@link
+ * MembershipRule} refuses those that are based on an outdated configuration. So a new member that
+ * is catching up delays only its own promotion.
  *
- * <p>A leader that would lose its vote first transfers the leadership to a remaining voter, which then gets the request. If no voter can take over, the leader makes the change itself, and afterwards transfers the leadership or steps down.
+ * <p>A leader that would lose its vote first transfers the leadership to a remaining voter, which
+ * then gets the request. If no voter can take over, the leader makes the change itself, and
+ * afterwards transfers the leadership or steps down.
  */
 public final class MembershipChange {
 
@@ -83,7 +89,10 @@ public final class MembershipChange {
   private final List<PendingChange> asked = new ArrayList<>();
   private boolean gaveAway;
 
-  /** A member has caught up if it reaches this index within an election timeout of {@link #roundNanos}. */
+  /**
+   * A member has caught up if it reaches this index within an election timeout of {@link
+   * #roundNanos}.
+   */
   private long roundIndex;
 
   private long roundNanos;
@@ -175,7 +184,8 @@ public final class MembershipChange {
   }
 
   /**
-   * Starts a change that has no client, and returns false if that is not possible now. {@link MembershipRule#unfinished} supplies the remaining steps.
+   * Starts a change that has no client, and returns false if that is not possible now. {@link
+   * MembershipRule#unfinished} supplies the remaining steps.
    */
   public boolean begin(Configuration wanted) {
     NodeState state = node.state();
@@ -194,7 +204,10 @@ public final class MembershipChange {
     return false;
   }
 
-  /** Takes the next step of a change if possible. Returns true if this leader is done with the request. */
+  /**
+   * Takes the next step of a change if possible. Returns true if this leader is done with the
+   * request.
+   */
   private boolean advance(PendingChange present) {
     if (present.request.isDone() || transfer.isUnderWay()) {
       return present.request.isDone();
@@ -247,7 +260,10 @@ public final class MembershipChange {
     return true;
   }
 
-  /** A change that lacks a live majority gets only one election timeout, instead of its full deadline. */
+  /**
+   * A change that lacks a live majority gets only one election timeout, instead of its full
+   * deadline.
+   */
   private boolean hasTimedOut(PendingChange present, MembershipRule.Wait wait) {
     long now = node.monotonicNanos();
     boolean silent =
@@ -256,7 +272,10 @@ public final class MembershipChange {
     return silent || now - present.endNanos >= 0;
   }
 
-  /** A refusal guarantees that the voters are unchanged, so a change that has begun ends as unknown instead. */
+  /**
+   * A refusal guarantees that the voters are unchanged, so a change that has begun ends as unknown
+   * instead.
+   */
   private static void refuse(PendingChange present, Refusal why, String explanation) {
     present.request.complete(
         present.isBegun
@@ -286,7 +305,8 @@ public final class MembershipChange {
   }
 
   /**
-   * Notifies removed members, which receive no more entries. A member that misses the notice gets it again when it requests a pre-vote.
+   * Notifies removed members, which receive no more entries. A member that misses the notice gets
+   * it again when it requests a pre-vote.
    */
   private void tellLeaving() {
     if (!leaving.isEmpty() && node.state().isConfigurationCommitted()) {
@@ -372,7 +392,9 @@ public final class MembershipChange {
 
   // --- removing the leader
 
-  /** Returns true if a leadership transfer has begun, after which the new leader gets the request. */
+  /**
+   * Returns true if a leadership transfer has begun, after which the new leader gets the request.
+   */
   private boolean handsOver(PendingChange present) {
     Configuration wanted = present.members.wanted();
     if (wanted.isVoter(node.self()) || present.triedTransfer) {
@@ -386,7 +408,8 @@ public final class MembershipChange {
   }
 
   /**
-   * Returns true if a committed configuration has removed this leader's vote, and no member has taken over. Called at each heartbeat.
+   * Returns true if a committed configuration has removed this leader's vote, and no member has
+   * taken over. Called at each heartbeat.
    */
   public boolean mustStepDown() {
     NodeState state = node.state();

@@ -11,19 +11,26 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks how long each follower has been responsive and up to date, or silent. It counts only the leader's running time since the election (see {@link QuorumWatch}). So a member does not appear lost merely because the leader was isolated, was paused, or is new.
+ * Tracks how long each follower has been responsive and up to date, or silent. It counts only the
+ * leader's running time since the election (see {@link QuorumWatch}). So a member does not appear
+ * lost merely because the leader was isolated, was paused, or is new.
  */
 public final class PeerLiveness {
 
   /** The record for one follower. Times are in {@link QuorumWatch#ranNanos} unless noted. */
   private static final class Seen {
-    /** Compared by identity, because a member that rejoins under the same id gets a new instance. */
+    /**
+     * Compared by identity, because a member that rejoins under the same id gets a new instance.
+     */
     final Progress progress;
 
     long answeredNanos;
     @Nullable Long steadyNanos;
 
-    /** Since when the follower has also kept up with applying. Uses the monotonic clock, so sleep counts. */
+    /**
+     * Since when the follower has also kept up with applying. Uses the monotonic clock, so sleep
+     * counts.
+     */
     @Nullable Long fitSinceNanos;
 
     Seen(Progress progress, long nowNanos) {
@@ -89,7 +96,10 @@ public final class PeerLiveness {
     }
   }
 
-  /** Starts timing the sleep. It counts as silence of the absent members, because their return would wake the leader. */
+  /**
+   * Starts timing the sleep. It counts as silence of the absent members, because their return would
+   * wake the leader.
+   */
   public void fallAsleep() {
     asleepSinceNanos = node.monotonicNanos();
   }
@@ -128,7 +138,8 @@ public final class PeerLiveness {
   }
 
   /**
-   * Returns how long each follower has been fit, which means that it replies, and stores and applies committed entries within about an election timeout. Other followers are omitted.
+   * Returns how long each follower has been fit, which means that it replies, and stores and
+   * applies committed entries within about an election timeout. Other followers are omitted.
    */
   public Map<NodeId, Long> fitNanos() {
     Map<NodeId, Long> fit = new HashMap<>();

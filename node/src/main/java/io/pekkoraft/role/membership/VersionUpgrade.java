@@ -12,9 +12,12 @@ import io.pekkoraft.role.replication.Replication;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Activates the next state machine version with a log entry, once all members that apply commands support it. That includes learners, and members that are joining or leaving. If a majority were enough, members that a rolling upgrade has not reached would stop.
+ * Activates the next state machine version with a log entry, once all members that apply commands
+ * support it. That includes learners, and members that are joining or leaving. If a majority were
+ * enough, members that a rolling upgrade has not reached would stop.
  *
- * <p>A reported version does not count if the member has since restarted or gone silent, because it may return with an older state machine.
+ * <p>A reported version does not count if the member has since restarted or gone silent, because it
+ * may return with an older state machine.
  */
 public final class VersionUpgrade {
   private final NodeContext node;
@@ -44,10 +47,13 @@ public final class VersionUpgrade {
   }
 
   /**
-   * Returns the request that activates the next version, or null if none is due. Called at each heartbeat, and more often while {@link FirstCommands} holds commands.
+   * Returns the request that activates the next version, or null if none is due. Called at each
+   * heartbeat, and more often while {@link FirstCommands} holds commands.
    */
   public @Nullable ClientRequest raise() {
-    if (activeVersion == 0 || (pending != null && !pending.isDone()) || !allKnow(activeVersion + 1)) {
+    if (activeVersion == 0
+        || (pending != null && !pending.isDone())
+        || !allKnow(activeVersion + 1)) {
       return null;
     }
     pending = new InternalRequest(new SessionRequest.RaiseVersion(activeVersion + 1));
@@ -73,11 +79,13 @@ public final class VersionUpgrade {
   }
 
   /**
-   * Returns whether a new member supports the active version and features. Otherwise it would be a voter without the state, and reduce the group's fault tolerance.
+   * Returns whether a new member supports the active version and features. Otherwise it would be a
+   * voter without the state, and reduce the group's fault tolerance.
    */
   boolean canApply(Member newcomer) {
     return lackedFeature(newcomer) == null
-        && (newcomer.witness() || (activeVersion != 0 && replication.version(newcomer.id()) >= activeVersion));
+        && (newcomer.witness()
+            || (activeVersion != 0 && replication.version(newcomer.id()) >= activeVersion));
   }
 
   /** Returns a feature that the log uses and the member has not advertised, or null. */
@@ -92,7 +100,8 @@ public final class VersionUpgrade {
   }
 
   /**
-   * Describes the wanted voters that are known to lack the active version or a feature. The result is empty if there are none.
+   * Describes the wanted voters that are known to lack the active version or a feature. The result
+   * is empty if there are none.
    */
   String lacking(Configuration wanted) {
     if (activeVersion == 0) {

@@ -12,7 +12,9 @@ import io.pekkoraft.role.context.NodeContext;
 import java.util.List;
 
 /**
- * A follower's side of ReadIndex (thesis 6.4). The leader supplies the index that the reads must see, and the local state machine answers them. One request to the leader serves a whole batch of reads.
+ * A follower's side of ReadIndex (thesis 6.4). The leader supplies the index that the reads must
+ * see, and the local state machine answers them. One request to the leader serves a whole batch of
+ * reads.
  */
 public final class FollowerReads {
   private final NodeContext node;
@@ -51,7 +53,8 @@ public final class FollowerReads {
   }
 
   /**
-   * Called at each heartbeat, and resends the request if its reply is overdue. The round number stays the same, because a reply to either copy is recent enough for these reads.
+   * Called at each heartbeat, and resends the request if its reply is overdue. The round number
+   * stays the same, because a reply to either copy is recent enough for these reads.
    */
   public void heard(NodeId leader) {
     long patienceNanos = 2 * node.settings().heartbeatInterval().toNanos();

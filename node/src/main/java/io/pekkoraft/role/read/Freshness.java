@@ -7,11 +7,17 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An upper bound on the age of this member's state. The leader supplies the proof: its commit index covers all writes that were completed before a majority last confirmed its leadership. The leader expresses that time on the follower's clock, using the clock reading in the follower's latest reply.
+ * An upper bound on the age of this member's state. The leader supplies the proof: its commit index
+ * covers all writes that were completed before a majority last confirmed its leadership. The leader
+ * expresses that time on the follower's clock, using the clock reading in the follower's latest
+ * reply.
  */
 final class Freshness {
 
-  /** The state at {@code index} includes all writes completed before {@code atNanos}, on this member's clock. */
+  /**
+   * The state at {@code index} includes all writes completed before {@code atNanos}, on this
+   * member's clock.
+   */
   private record Proof(long index, long atNanos) {}
 
   /** Returned instead of an index if no proof is recent enough. */
@@ -23,7 +29,9 @@ final class Freshness {
   private final LongSupplier reached;
   private @Nullable Proof newest;
 
-  /** A proof for an index that the state has not reached yet. Newer proofs are ignored meanwhile. */
+  /**
+   * A proof for an index that the state has not reached yet. Newer proofs are ignored meanwhile.
+   */
   private @Nullable Proof pending;
 
   private @Nullable Long pausedNanos;
@@ -55,9 +63,11 @@ final class Freshness {
   }
 
   /**
-   * Freezes the age while the member sleeps. The age is then no longer a true bound, so reads must not use it.
+   * Freezes the age while the member sleeps. The age is then no longer a true bound, so reads must
+   * not use it.
    *
-   * <p>The age is also capped. A group sleeps only when all members have applied everything, so a high age is due to late messages, and would keep the member unready for the whole sleep.
+   * <p>The age is also capped. A group sleeps only when all members have applied everything, so a
+   * high age is due to late messages, and would keep the member unready for the whole sleep.
    */
   void pause() {
     long now = node.monotonicNanos();
@@ -79,7 +89,8 @@ final class Freshness {
   }
 
   /**
-   * Returns an index that covers all writes completed more than {@code age} ago, or {@link #UNKNOWN}. Allows for clock drift.
+   * Returns an index that covers all writes completed more than {@code age} ago, or {@link
+   * #UNKNOWN}. Allows for clock drift.
    */
   long indexNoOlderThan(Duration age) {
     Duration oldest = age();
@@ -87,9 +98,7 @@ final class Freshness {
     return proof != null && oldest != null && oldest.compareTo(age) <= 0 ? proof.index() : UNKNOWN;
   }
 
-  /**
-   * Returns the maximum age of the state, allowing for clock drift, or null if it is unknown.
-   */
+  /** Returns the maximum age of the state, allowing for clock drift, or null if it is unknown. */
   @Nullable Duration age() {
     adoptPendingProof();
     Proof proof = newest;

@@ -18,7 +18,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The leader's side of ReadIndex (thesis 6.4), which serves reads without a log entry. A read must see the commit index as of its arrival, and this member must still have been the leader then. So a majority has to acknowledge a message that was sent after the read arrived. A new leader first commits an entry of its own term, because until then its commit index may be too low.
+ * The leader's side of ReadIndex (thesis 6.4), which serves reads without a log entry. A read must
+ * see the commit index as of its arrival, and this member must still have been the leader then. So
+ * a majority has to acknowledge a message that was sent after the read arrived. A new leader first
+ * commits an entry of its own term, because until then its commit index may be too low.
  */
 public final class LeaderReads {
   private static final byte[] NOTHING = {};
@@ -96,7 +99,10 @@ public final class LeaderReads {
     }
   }
 
-  /** Records that the commit index covers all writes completed before a majority last confirmed this leader. */
+  /**
+   * Records that the commit index covers all writes completed before a majority last confirmed this
+   * leader.
+   */
   public void proveFreshness() {
     NodeState state = node.state();
     if (state.committed().term() == state.term()) {
@@ -130,7 +136,8 @@ public final class LeaderReads {
 
   public boolean has(ClientRequest read) {
     return rounds.hasAny(
-        requester -> requester instanceof LocalClient own && RaftRequest.original(own.read()) == read);
+        requester ->
+            requester instanceof LocalClient own && RaftRequest.original(own.read()) == read);
   }
 
   public void forgetDone() {

@@ -6,7 +6,9 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Batches the reads that wait for a read index. Only one round is in flight at a time, and a read that arrives meanwhile joins the next one. It must not join the round in flight, because that round's index may be older than the read.
+ * Batches the reads that wait for a read index. Only one round is in flight at a time, and a read
+ * that arrives meanwhile joins the next one. It must not join the round in flight, because that
+ * round's index may be older than the read.
  */
 final class ReadRounds<T> {
   private List<T> queued = new ArrayList<>();
@@ -21,7 +23,8 @@ final class ReadRounds<T> {
   }
 
   /**
-   * Starts a round if reads are queued and none is in flight. Returns true if the caller must now send the request.
+   * Starts a round if reads are queued and none is in flight. Returns true if the caller must now
+   * send the request.
    */
   boolean begin() {
     if (isUnderWay() || queued.isEmpty()) {

@@ -18,7 +18,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds local reads whose read index is known. Each is passed to the state machine after the entries up to that index, so it sees them applied.
+ * Holds local reads whose read index is known. Each is passed to the state machine after the
+ * entries up to that index, so it sees them applied.
  */
 public final class Reads {
 
@@ -60,13 +61,19 @@ public final class Reads {
     return index != Freshness.UNKNOWN;
   }
 
-  /** Records that the index covers all writes completed before the given time, on this member's clock. */
+  /**
+   * Records that the index covers all writes completed before the given time, on this member's
+   * clock.
+   */
   public void provenFresh(long index, long atNanos) {
     handedFreshness.proven(index, atNanos);
     appliedFreshness.proven(index, atNanos);
   }
 
-  /** Called when the member falls asleep or wakes. Time asleep ages the state for reads, but not for the status. */
+  /**
+   * Called when the member falls asleep or wakes. Time asleep ages the state for reads, but not for
+   * the status.
+   */
   public void sleeps(boolean asleep) {
     if (asleep) {
       appliedFreshness.pause();
@@ -75,7 +82,9 @@ public final class Reads {
     }
   }
 
-  /** Returns the maximum age of the applied state, excluding time asleep, or null if it is unknown. */
+  /**
+   * Returns the maximum age of the applied state, excluding time asleep, or null if it is unknown.
+   */
   public @Nullable Duration appliedAge() {
     return appliedFreshness.age();
   }
@@ -86,7 +95,8 @@ public final class Reads {
   }
 
   /**
-   * Releases the reads whose index has been reached. Called after each message. Reads also wait during the replay after a rollback, so that they never go back in time.
+   * Releases the reads whose index has been reached. Called after each message. Reads also wait
+   * during the replay after a rollback, so that they never go back in time.
    */
   public void proceed() {
     if (waiting.isEmpty()) {

@@ -92,7 +92,10 @@ public final class CommandAdmission {
     return obstacle == null ? refusalOfOld(skip) : new Outcome.Rejected(obstacle);
   }
 
-  /** Refuses to skip a very old command, because members would need all later commands in the heap at once. */
+  /**
+   * Refuses to skip a very old command, because members would need all later commands in the heap
+   * at once.
+   */
   private @Nullable Outcome refusalOfOld(SkippedEntry skip) {
     RaftLog log = node.state().log();
     long since = log.payloadBytes(skip.index(), log.unloadedIndex());

@@ -18,7 +18,8 @@ import java.util.List;
 /**
  * Tells a follower to fetch a snapshot, with the minimum index and a list of sources.
  *
- * <p>Members that already have a suitable snapshot come first, so that none is written needlessly. Followers are preferred to the leader, because they are less busy and the leader may change.
+ * <p>Members that already have a suitable snapshot come first, so that none is written needlessly.
+ * Followers are preferred to the leader, because they are less busy and the leader may change.
  */
 final class FetchOrder implements SnapshotDelivery {
   private static final long UNKNOWN = Long.MAX_VALUE;
@@ -74,7 +75,10 @@ final class FetchOrder implements SnapshotDelivery {
     stored = reply.nextOffset();
   }
 
-  /** Sends the order. If no other source is known, waits briefly first, because a new leader has yet to learn of the followers' snapshots. */
+  /**
+   * Sends the order. If no other source is known, waits briefly first, because a new leader has yet
+   * to learn of the followers' snapshots.
+   */
   @Override
   public void proceed() {
     List<Progress> others = others();
@@ -88,7 +92,10 @@ final class FetchOrder implements SnapshotDelivery {
     }
   }
 
-  /** Keeps the snapshot that the follower is already fetching if the log after it still exists. Otherwise picks a newer one. */
+  /**
+   * Keeps the snapshot that the follower is already fetching if the log after it still exists.
+   * Otherwise picks a newer one.
+   */
   private void chooseSnapshot(List<Progress> others) {
 
     SnapshotDescriptor own = node.state().snapshot();
@@ -105,7 +112,9 @@ final class FetchOrder implements SnapshotDelivery {
   }
 
   /**
-   * Asks the other followers to keep the log after the snapshot, because one of them may be the next leader. The fetching follower asks them too, but a process that has just started may be too slow to do so before they compact.
+   * Asks the other followers to keep the log after the snapshot, because one of them may be the
+   * next leader. The fetching follower asks them too, but a process that has just started may be
+   * too slow to do so before they compact.
    */
   private void askToKeep(SnapshotDescriptor snapshot, List<Progress> others) {
     for (Progress other : others) {
@@ -123,7 +132,8 @@ final class FetchOrder implements SnapshotDelivery {
   }
 
   /**
-   * Returns the index of the newest follower snapshot from which this leader's log continues, or else the index of the leader's own snapshot.
+   * Returns the index of the newest follower snapshot from which this leader's log continues, or
+   * else the index of the leader's own snapshot.
    */
   private long newest() {
     long newest = 0;
@@ -155,7 +165,10 @@ final class FetchOrder implements SnapshotDelivery {
     return others;
   }
 
-  /** Lists the followers with a suitable snapshot, then this leader, and then the followers that would have to write one. */
+  /**
+   * Lists the followers with a suitable snapshot, then this leader, and then the followers that
+   * would have to write one.
+   */
   private List<Source> sources(List<Progress> others) {
     List<Source> from = new ArrayList<>();
     int have = 0;

@@ -41,7 +41,9 @@ final class HeartbeatSender {
   }
 
   /**
-   * Sends a heartbeat to the chosen followers. Even lagging followers get the full commit index, so that they can refuse candidates that lack it. The index is sent only if its entry is from the current term, which lets them infer the entry's term.
+   * Sends a heartbeat to the chosen followers. Even lagging followers get the full commit index, so
+   * that they can refuse candidates that lack it. The index is sent only if its entry is from the
+   * current term, which lets them infer the entry's term.
    */
   void sendTo(Predicate<Progress> chosen) {
     long now = clock.stamp();
@@ -66,7 +68,9 @@ final class HeartbeatSender {
   }
 
   /**
-   * Backs off while a heartbeat is unanswered, in groups that may sleep. Many such groups can wake at once, and more messages would worsen the delay. The next heartbeat follows within half an election timeout, so no follower times out.
+   * Backs off while a heartbeat is unanswered, in groups that may sleep. Many such groups can wake
+   * at once, and more messages would worsen the delay. The next heartbeat follows within half an
+   * election timeout, so no follower times out.
    */
   boolean isDue(Progress progress) {
     RoleSettings settings = node.settings();
@@ -104,7 +108,9 @@ final class HeartbeatSender {
   }
 
   /**
-   * Returns the result hashes for a follower. Hashes of single results are sent ahead of its known applied index, so that the target of a leadership transfer can check all results that this leader has returned.
+   * Returns the result hashes for a follower. Hashes of single results are sent ahead of its known
+   * applied index, so that the target of a leadership transfer can check all results that this
+   * leader has returned.
    */
   private Results resultsFor(Progress progress, long nowNanos) {
     long differsBy = progress.differsBy();

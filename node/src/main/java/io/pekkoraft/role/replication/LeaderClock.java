@@ -4,7 +4,8 @@ import io.pekkoraft.message.PeerMessage;
 import io.pekkoraft.role.context.NodeContext;
 
 /**
- * Supplies the timestamp and the leadership transfer id for a leader's messages. Followers order the messages by the timestamp, and echo it so that the leader can match their replies.
+ * Supplies the timestamp and the leadership transfer id for a leader's messages. Followers order
+ * the messages by the timestamp, and echo it so that the leader can match their replies.
  */
 public final class LeaderClock {
   private final NodeContext node;
@@ -32,7 +33,8 @@ public final class LeaderClock {
   }
 
   /**
-   * Returns a timestamp that is later than the given one, even if the clock has not advanced, so that replies to the two messages can be told apart.
+   * Returns a timestamp that is later than the given one, even if the clock has not advanced, so
+   * that replies to the two messages can be told apart.
    */
   long stampAfter(long otherNanos) {
     newestNanos = later(newestNanos, otherNanos + 1);
@@ -63,7 +65,9 @@ public final class LeaderClock {
   }
 
   /**
-   * Returns the timestamp of the last message with a transfer id, or a time before the election if there was none. A voter that has acknowledged no later message may still take part in that transfer.
+   * Returns the timestamp of the last message with a transfer id, or a time before the election if
+   * there was none. A voter that has acknowledged no later message may still take part in that
+   * transfer.
    */
   public long namedNanos() {
     return namedNanos;

@@ -12,7 +12,10 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's source of <em>log time</em>, which it writes into the entries that need a time. Once the leader has applied its first entry, it continues from the latest time in the log, using its monotonic clock. So log time never goes back, and stands still without a leader. Sessions and timers therefore expire at the same entry on all members, and never early.
+ * The leader's source of <em>log time</em>, which it writes into the entries that need a time. Once
+ * the leader has applied its first entry, it continues from the latest time in the log, using its
+ * monotonic clock. So log time never goes back, and stands still without a leader. Sessions and
+ * timers therefore expire at the same entry on all members, and never early.
  */
 public final class LogClock {
   private final LongSupplier monotonicNanos;
@@ -32,7 +35,10 @@ public final class LogClock {
     this.firstIndex = firstIndex;
   }
 
-  /** Starts the clock when this term's first entry is applied, because all earlier times are known by then. */
+  /**
+   * Starts the clock when this term's first entry is applied, because all earlier times are known
+   * by then.
+   */
   public void applied(NodeCommand.Applied applied) {
     if (!known && applied.index() >= firstIndex) {
       known = true;
@@ -51,9 +57,7 @@ public final class LogClock {
     return atElectionNanos + (monotonicNanos.getAsLong() - knownSinceNanos);
   }
 
-  /**
-   * Refuses a request that needs log time before it is known. The client's session retries it.
-   */
+  /** Refuses a request that needs log time before it is known. The client's session retries it. */
   public boolean admits(ClientRequest request) {
     if (known
         || request.kind() != LogEntry.Kind.SESSION
@@ -72,7 +76,9 @@ public final class LogClock {
   }
 
   /**
-   * Returns the payload to append for a request. A command without a session need not wait until log time is known. It then carries no time, and is applied at the latest time in the log, from which this leader will continue.
+   * Returns the payload to append for a request. A command without a session need not wait until
+   * log time is known. It then carries no time, and is applied at the latest time in the log, from
+   * which this leader will continue.
    */
   public byte[] payload(ClientRequest request) {
     return request.kind() == LogEntry.Kind.SESSION
@@ -80,14 +86,15 @@ public final class LogClock {
         : request.command();
   }
 
-  /** Returns the time until the next expiry. It is 0 or less if an expiry is due, or log time is unknown. */
+  /**
+   * Returns the time until the next expiry. It is 0 or less if an expiry is due, or log time is
+   * unknown.
+   */
   public long nanosUntilDue() {
     return known ? dueNanos - nowNanos() : 0;
   }
 
-  /**
-   * Returns a request that advances log time if an expiry is due, and null otherwise.
-   */
+  /** Returns a request that advances log time if an expiry is due, and null otherwise. */
   public @Nullable ClientRequest tick() {
     if (!known || nowNanos() < dueNanos || (tick != null && !tick.isDone())) {
       return null;

@@ -23,7 +23,9 @@ public final class Progress {
 
   public final NodeId follower;
 
-  /** The follower's data directory. Its acknowledgements do not carry over to another incarnation. */
+  /**
+   * The follower's data directory. Its acknowledgements do not carry over to another incarnation.
+   */
   public final long incarnation;
 
   private final Deque<Sent> inflight = new ArrayDeque<>();
@@ -42,7 +44,9 @@ public final class Progress {
 
   private long differsAt;
 
-  /** Whether each result's hash must be sent, because one side has no cumulative hash to compare. */
+  /**
+   * Whether each result's hash must be sent, because one side has no cumulative hash to compare.
+   */
   private boolean needsSingles;
 
   /** The last index whose result was in all heartbeats since {@link #singlesNanos}, or 0. */
@@ -100,7 +104,8 @@ public final class Progress {
   }
 
   /**
-   * Returns whether the follower keeps up. That begins when it has been sent the whole log, and ends when it is silent or makes no progress for {@code patienceNanos}.
+   * Returns whether the follower keeps up. That begins when it has been sent the whole log, and
+   * ends when it is silent or makes no progress for {@code patienceNanos}.
    */
   boolean keepsUp(long nowNanos, long lastIndex, long patienceNanos) {
     if (matchIndex >= lastIndex) {
@@ -116,7 +121,8 @@ public final class Progress {
   }
 
   /**
-   * Returns the match index that counts towards a commit. It is 0 after the follower restarts, until the follower has confirmed its earlier acknowledgements.
+   * Returns the match index that counts towards a commit. It is 0 after the follower restarts,
+   * until the follower has confirmed its earlier acknowledgements.
    */
   long countedIndex() {
     return restarted ? 0 : matchIndex;
@@ -137,7 +143,8 @@ public final class Progress {
   }
 
   /**
-   * Returns how long the follower has been silent, excluding time asleep. This is no proof of contact, so leases and reads use {@link #ackedSentNanos}.
+   * Returns how long the follower has been silent, excluding time asleep. This is no proof of
+   * contact, so leases and reads use {@link #ackedSentNanos}.
    */
   public long quietNanos(long nowNanos) {
     return nowNanos - LeaderClock.later(ackedSentNanos, wokeNanos);
@@ -189,7 +196,8 @@ public final class Progress {
   }
 
   /**
-   * Records that the follower's durable log matches up to {@code index}. Never lowers the match index.
+   * Records that the follower's durable log matches up to {@code index}. Never lowers the match
+   * index.
    *
    * @return true if the match index has grown
    */
@@ -224,7 +232,10 @@ public final class Progress {
     appliedIndex = index;
   }
 
-  /** Returns the newest state machine version that the follower supports, or 0 if it has not reported one since it started. */
+  /**
+   * Returns the newest state machine version that the follower supports, or 0 if it has not
+   * reported one since it started.
+   */
   int version() {
     return version;
   }
@@ -305,7 +316,8 @@ public final class Progress {
   }
 
   /**
-   * Returns whether a rejection of the append after {@code previousIndex} is current rather than stale.
+   * Returns whether a rejection of the append after {@code previousIndex} is current rather than
+   * stale.
    */
   boolean isRefused(long previousIndex) {
     return switch (mode) {
@@ -316,7 +328,8 @@ public final class Progress {
   }
 
   /**
-   * Returns whether the follower has rejected the latest probe at an index that it had already acknowledged. Reordered messages cannot explain that, so it has lost entries.
+   * Returns whether the follower has rejected the latest probe at an index that it had already
+   * acknowledged. Reordered messages cannot explain that, so it has lost entries.
    */
   boolean contradicts(long previousIndex, long sentNanos) {
     return mode == Mode.PROBE
@@ -334,9 +347,7 @@ public final class Progress {
     compared(0, true);
   }
 
-  /**
-   * Records a contradiction, and returns true if it is the first since the follower started.
-   */
+  /** Records a contradiction, and returns true if it is the first since the follower started. */
   boolean contradicted() {
     boolean first = !contradicted;
     contradicted = true;
@@ -364,7 +375,9 @@ public final class Progress {
   }
 
   /**
-   * Returns whether a heartbeat reply shows that an append was lost, or that the follower has forgotten how far the logs match. Only a periodic heartbeat after the latest append can show this, because a heartbeat for a read may overtake the append.
+   * Returns whether a heartbeat reply shows that an append was lost, or that the follower has
+   * forgotten how far the logs match. Only a periodic heartbeat after the latest append can show
+   * this, because a heartbeat for a read may overtake the append.
    *
    * @param lastIndex the last index that the follower knows to match, whether durable or not
    */
@@ -410,7 +423,10 @@ public final class Progress {
     delivery = null;
   }
 
-  /** Returns the index of the follower's newest snapshot, or {@code Long.MAX_VALUE} if it is unknown. */
+  /**
+   * Returns the index of the follower's newest snapshot, or {@code Long.MAX_VALUE} if it is
+   * unknown.
+   */
   long snapshotIndex() {
     return snapshotIndex;
   }

@@ -25,10 +25,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's side of log replication (Raft 5.3, thesis 10.2.1). It keeps one {@link Progress} per follower, chooses the entries to send, and handles the replies.
+ * The leader's side of log replication (Raft 5.3, thesis 10.2.1). It keeps one {@link Progress} per
+ * follower, chooses the entries to send, and handles the replies.
  *
- * <p>Entries in memory are sent from here. {@link StoredLogSender} sends those that are only on disk,
- * {@link SnapshotSender} the snapshots, and {@link HeartbeatSender} the heartbeats.
+ * <p>Entries in memory are sent from here. {@link StoredLogSender} sends those that are only on
+ * disk, {@link SnapshotSender} the snapshots, and {@link HeartbeatSender} the heartbeats.
  */
 public final class Replication {
   private final NodeContext node;
@@ -94,7 +95,8 @@ public final class Replication {
   // --- progress of the members
 
   /**
-   * Returns the last index of the leader's log that the voter has on disk. The leader's own disk counts like any other.
+   * Returns the last index of the leader's log that the voter has on disk. The leader's own disk
+   * counts like any other.
    */
   public long durableMatch(NodeId voter) {
     if (voter.equals(node.self())) {
@@ -108,7 +110,8 @@ public final class Replication {
   }
 
   /**
-   * Returns the index of the voter's newest snapshot or of its store. Returns {@code Long.MAX_VALUE} if that is unknown or the voter is silent.
+   * Returns the index of the voter's newest snapshot or of its store. Returns {@code
+   * Long.MAX_VALUE} if that is unknown or the voter is silent.
    */
   long snapshotIndex(NodeId voter) {
     if (voter.equals(node.self())) {
@@ -127,7 +130,10 @@ public final class Replication {
     return member.equals(node.self()) ? node.version() : progress == null ? 0 : progress.version();
   }
 
-  /** Returns the send time of the latest message that a majority, including this leader, has acknowledged. */
+  /**
+   * Returns the send time of the latest message that a majority, including this leader, has
+   * acknowledged.
+   */
   public long quorumSentNanos(long nowNanos) {
     return node.state().configuration().reachedByMajority(voter -> ackedNanos(voter, nowNanos));
   }
@@ -140,7 +146,9 @@ public final class Replication {
   }
 
   /**
-   * Returns a time before which no newer leader can have committed anything. It is the send time of the latest message that a majority has acknowledged, counting only the voters that also count for a commit.
+   * Returns a time before which no newer leader can have committed anything. It is the send time of
+   * the latest message that a majority has acknowledged, counting only the voters that also count
+   * for a commit.
    */
   public long ledUntilNanos() {
     long now = node.monotonicNanos();
@@ -170,7 +178,10 @@ public final class Replication {
     return null;
   }
 
-  /** Runs the handler with the sender's progress. Ignores replies to messages from before this election. */
+  /**
+   * Runs the handler with the sender's progress. Ignores replies to messages from before this
+   * election.
+   */
   private void withSender(NodeId from, long sentNanos, Consumer<Progress> handler) {
     Progress progress = progress(from);
     if (progress != null && sentNanos - electedNanos >= 0) {
@@ -184,7 +195,8 @@ public final class Replication {
   // --- sending
 
   /**
-   * Introduces this leader to a follower that may not recognize it, because the follower lacks the current configuration or the leader is no longer a voter in it.
+   * Introduces this leader to a follower that may not recognize it, because the follower lacks the
+   * current configuration or the leader is no longer a voter in it.
    */
   void introduceTo(Progress progress) {
     NodeState state = node.state();
@@ -194,7 +206,10 @@ public final class Replication {
     }
   }
 
-  /** Sends new entries to all followers. Followers at the same index share a slice, which is serialized once. */
+  /**
+   * Sends new entries to all followers. Followers at the same index share a slice, which is
+   * serialized once.
+   */
   public void sendEntries() {
     for (Progress progress : followers) {
       sendRuns(progress);

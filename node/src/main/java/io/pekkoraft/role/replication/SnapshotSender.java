@@ -9,7 +9,9 @@ import io.pekkoraft.state.RaftLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses how a follower gets a snapshot (Raft 7). Most followers are {@linkplain FetchOrder told to fetch one}. The leader {@linkplain SnapshotTransfer sends one} to a witness, and to a member that runs an older release.
+ * Chooses how a follower gets a snapshot (Raft 7). Most followers are {@linkplain FetchOrder told
+ * to fetch one}. The leader {@linkplain SnapshotTransfer sends one} to a witness, and to a member
+ * that runs an older release.
  */
 final class SnapshotSender {
   private final NodeContext node;
@@ -54,7 +56,10 @@ final class SnapshotSender {
         : new SnapshotTransfer(node, compaction, clock, progress.follower, snapshot);
   }
 
-  /** Starts a delivery to a follower that has the log but needs a new state. Log replication continues. */
+  /**
+   * Starts a delivery to a follower that has the log but needs a new state. Log replication
+   * continues.
+   */
   void sendState(Progress progress, long index) {
     SnapshotDelivery delivery =
         canFetch(progress)
@@ -68,7 +73,9 @@ final class SnapshotSender {
   }
 
   /**
-   * Protects the entries that lagging followers need from compaction. For a follower that was sent a snapshot, the entries stay on disk. For any other responsive follower, the next snapshot is postponed. The lag in bytes is estimated from the number of entries.
+   * Protects the entries that lagging followers need from compaction. For a follower that was sent
+   * a snapshot, the entries stay on disk. For any other responsive follower, the next snapshot is
+   * postponed. The lag in bytes is estimated from the number of entries.
    */
   void trackLaggingFollowers() {
     RaftLog log = node.state().log();

@@ -14,14 +14,16 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a snapshot to a follower that does not {@linkplain FetchOrder fetch} it. The parts are sent in order, and pipelined.
+ * Sends a snapshot to a follower that does not {@linkplain FetchOrder fetch} it. The parts are sent
+ * in order, and pipelined.
  */
 final class SnapshotTransfer implements SnapshotDelivery {
   private static final long NOTHING = -1;
   private static final Bytes NO_BYTES = new Bytes(new byte[0]);
 
   /**
-   * An unacknowledged part is resent after one election timeout, then after two, and then after four.
+   * An unacknowledged part is resent after one election timeout, then after two, and then after
+   * four.
    */
   private static final int MAX_DOUBLINGS = 2;
 
@@ -63,7 +65,10 @@ final class SnapshotTransfer implements SnapshotDelivery {
     return snapshot.length() - answered;
   }
 
-  /** Reads the next part if the window has room. Only one read is pending, so parts are sent in order. */
+  /**
+   * Reads the next part if the window has room. Only one read is pending, so parts are sent in
+   * order.
+   */
   @Override
   public void proceed() {
     boolean fits = inFlight.isEmpty() || window.fits(next - answered);
@@ -104,7 +109,8 @@ final class SnapshotTransfer implements SnapshotDelivery {
   }
 
   /**
-   * Switches to the newest snapshot, because the current file cannot be read. If it already is the newest, the read is retried later.
+   * Switches to the newest snapshot, because the current file cannot be read. If it already is the
+   * newest, the read is retried later.
    */
   private void replace() {
     SnapshotDescriptor newest = compaction.withState();
@@ -145,7 +151,10 @@ final class SnapshotTransfer implements SnapshotDelivery {
     proceed();
   }
 
-  /** Removes and returns the part with this timestamp, or null if it is not in flight. Drops all earlier parts. */
+  /**
+   * Removes and returns the part with this timestamp, or null if it is not in flight. Drops all
+   * earlier parts.
+   */
   private @Nullable Part take(long sentNanos) {
     while (!inFlight.isEmpty() && inFlight.getFirst().sentNanos() - sentNanos < 0) {
       inFlight.removeFirst();
@@ -155,13 +164,10 @@ final class SnapshotTransfer implements SnapshotDelivery {
         : inFlight.removeFirst();
   }
 
-  /**
-   * Resends with exponential backoff, because frequent retries would make a slow link slower.
-   */
+  /** Resends with exponential backoff, because frequent retries would make a slow link slower. */
   @Override
   public void repeatLost() {
-    long patienceNanos =
-        node.settings().electionTimeoutNanos() << Math.min(retries, MAX_DOUBLINGS);
+    long patienceNanos = node.settings().electionTimeoutNanos() << Math.min(retries, MAX_DOUBLINGS);
     if (readingFrom == NOTHING && node.monotonicNanos() - progressedNanos >= patienceNanos) {
       progressedNanos = node.monotonicNanos();
       retries++;

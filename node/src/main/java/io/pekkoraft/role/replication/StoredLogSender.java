@@ -14,7 +14,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a follower the entries that the leader no longer has in memory. They are read back from disk, several appends at a time, and sent as soon as they have been read.
+ * Sends a follower the entries that the leader no longer has in memory. They are read back from
+ * disk, several appends at a time, and sent as soon as they have been read.
  */
 final class StoredLogSender {
   /** The size of one disk read, in append messages. */
@@ -31,13 +32,18 @@ final class StoredLogSender {
   }
 
   /**
-   * Returns the first index to read for a follower that needs the entries after {@code previous}. An append includes the term of the preceding entry, so that entry is read too if its term is unknown.
+   * Returns the first index to read for a follower that needs the entries after {@code previous}.
+   * An append includes the term of the preceding entry, so that entry is read too if its term is
+   * unknown.
    */
   long firstToRead(Progress progress, long previous) {
     return position(progress, previous) == null ? previous : previous + 1;
   }
 
-  /** Returns whether the log may be on disk from this index on. The log kept for absent members is not used for a witness, whose snapshot is cheaper. */
+  /**
+   * Returns whether the log may be on disk from this index on. The log kept for absent members is
+   * not used for a witness, whose snapshot is cheaper.
+   */
   boolean mayHaveLogFrom(Progress progress, long index) {
     return compaction.retention().hasLogFrom(index)
         || (!progress.isWitness() && compaction.absent().mayHaveLogFrom(index));
@@ -114,7 +120,8 @@ final class StoredLogSender {
     LogPosition previous =
         Objects.requireNonNullElse(position(progress, progress.nextIndex() - 1), LogPosition.ZERO);
     int end =
-        (int) Math.min(entries.size(), replication.sendLimit(progress) - entries.get(0).index() + 1);
+        (int)
+            Math.min(entries.size(), replication.sendLimit(progress) - entries.get(0).index() + 1);
     int at = 0;
     if (progress.nextIndex() == entries.get(0).index() + 1) {
       previous = entries.get(0).position();
@@ -134,7 +141,9 @@ final class StoredLogSender {
     }
   }
 
-  /** Returns the exclusive end of the entries that fit into one append, which takes at least one. */
+  /**
+   * Returns the exclusive end of the entries that fit into one append, which takes at least one.
+   */
   private int endOfAppend(List<LogEntry> entries, int first, int end) {
     int most = Math.min(end, first + node.settings().maxAppendEntries());
     long bytes = entries.get(first).payload().length;

@@ -6,7 +6,8 @@ import io.pekkoraft.role.apply.Applying;
 import io.pekkoraft.role.context.NodeContext;
 
 /**
- * Measures the time that a command spends in each stage on the leader. It samples one command at a time, so the cost does not grow with the load.
+ * Measures the time that a command spends in each stage on the leader. It samples one command at a
+ * time, so the cost does not grow with the load.
  */
 public final class TimedCommand {
   private final NodeContext node;

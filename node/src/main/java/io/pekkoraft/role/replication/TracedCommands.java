@@ -24,7 +24,9 @@ public final class TracedCommands {
     }
   }
 
-  /** Must be called before the committed entries are applied, because applying ends their traces. */
+  /**
+   * Must be called before the committed entries are applied, because applying ends their traces.
+   */
   public void proceed(long durableIndex, long commitIndex) {
     reached(notDurable, durableIndex, RequestTrace::durable);
     reached(notCommitted, commitIndex, RequestTrace::committed);

@@ -1,5 +1,6 @@
 /**
- * The leader's side of appending and replicating entries (Raft 5.3). Start at {@link io.pekkoraft.role.replication.Replication}.
+ * The leader's side of appending and replicating entries (Raft 5.3). Start at {@link
+ * io.pekkoraft.role.replication.Replication}.
  */
 @InternalApi
 @NullMarked

@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Collects the outcomes of forwarded requests, and sends them back in batches. A batch is sent when it is full, or after the member has handled its next message. There always is such a message, because the state machine reports the entries that it has applied. Thread-safe.
+ * Collects the outcomes of forwarded requests, and sends them back in batches. A batch is sent when
+ * it is full, or after the member has handled its next message. There always is such a message,
+ * because the state machine reports the entries that it has applied. Thread-safe.
  */
 public final class ForwardReplies {
   private final NodePorts ports;
@@ -46,7 +48,10 @@ public final class ForwardReplies {
     }
   }
 
-  /** Stops batching, because the member has stopped but its state machine may still produce outcomes. */
+  /**
+   * Stops batching, because the member has stopped but its state machine may still produce
+   * outcomes.
+   */
   public void stopWaiting() {
     synchronized (this) {
       stopped = true;
@@ -70,7 +75,8 @@ public final class ForwardReplies {
                 Answered::carriedBytes,
                 maxBytes,
                 some ->
-                    ports.transmit(new Envelope(route.back(), new ForwardReply(route.term(), some)))));
+                    ports.transmit(
+                        new Envelope(route.back(), new ForwardReply(route.term(), some)))));
   }
 
   private synchronized List<Waiting> take() {

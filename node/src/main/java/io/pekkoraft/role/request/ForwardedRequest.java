@@ -16,7 +16,9 @@ import io.pekkoraft.message.RequestTrace;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A request that a peer has forwarded to this leader. The peer enforces the deadline. The request is appended only in the term in which it was forwarded, so that the peer can determine the outcome from its own log (see {@link Forwards}).
+ * A request that a peer has forwarded to this leader. The peer enforces the deadline. The request
+ * is appended only in the term in which it was forwarded, so that the peer can determine the
+ * outcome from its own log (see {@link Forwards}).
  */
 abstract class ForwardedRequest implements ClientRequest {
   private final ForwardReplies answers;
@@ -146,7 +148,9 @@ abstract class ForwardedRequest implements ClientRequest {
     }
   }
 
-  /** Replaces a result that is too large to send. The peer then gets it from its own state machine. */
+  /**
+   * Replaces a result that is too large to send. The peer then gets it from its own state machine.
+   */
   private Outcome sendable(Outcome outcome) {
     return outcome instanceof Outcome.Committed done && done.result().length > maxResultBytes
         ? new Outcome.Indeterminate(

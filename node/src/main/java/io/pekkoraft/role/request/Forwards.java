@@ -24,19 +24,25 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the requests that this member has forwarded, until their outcomes are known. Usually the leader replies. If the leader is lost, the outcome is derived from the log:
+ * Tracks the requests that this member has forwarded, until their outcomes are known. Usually the
+ * leader replies. If the leader is lost, the outcome is derived from the log:
  *
  * <ul>
- *   <li>A forwarded request can be appended only in the term in which it was forwarded. So its outcome is final once an entry of a newer term is committed.
- *   <li>The leader marks the entries that hold this member's requests ({@link Placed}). The local state machine answers such a request when its entry is committed.
- *   <li>Entries that arrive from a later leader, or in a snapshot, have no such marks. A request that could be among them ends as indeterminate.
- *   <li>Any other request was not appended, or its entry was discarded. It can be retried without taking effect twice.
+ *   <li>A forwarded request can be appended only in the term in which it was forwarded. So its
+ *       outcome is final once an entry of a newer term is committed.
+ *   <li>The leader marks the entries that hold this member's requests ({@link Placed}). The local
+ *       state machine answers such a request when its entry is committed.
+ *   <li>Entries that arrive from a later leader, or in a snapshot, have no such marks. A request
+ *       that could be among them ends as indeterminate.
+ *   <li>Any other request was not appended, or its entry was discarded. It can be retried without
+ *       taking effect twice.
  * </ul>
  */
 public final class Forwards {
 
   /**
-   * A request that either the leader or the local state machine can answer. It is indeterminate only if neither knows the outcome.
+   * A request that either the leader or the local state machine can answer. It is indeterminate
+   * only if neither knows the outcome.
    */
   private static final class Forward implements ClientRequest {
     final ClientRequest client;
@@ -141,8 +147,7 @@ public final class Forwards {
     }
 
     boolean mayHold(ClientRequest request) {
-      return !unmarkedCommands.isEmpty()
-          && unmarkedCommands.contains(new Bytes(request.command()));
+      return !unmarkedCommands.isEmpty() && unmarkedCommands.contains(new Bytes(request.command()));
     }
   }
 
@@ -153,7 +158,9 @@ public final class Forwards {
   private long nextRequestId = 1;
   private boolean distrustsOwnResults;
 
-  /** While this member's results differ from the leader's, clients get only the leader's results. */
+  /**
+   * While this member's results differ from the leader's, clients get only the leader's results.
+   */
   public void distrustOwnResults(boolean distrust) {
     distrustsOwnResults = distrust;
   }
@@ -180,7 +187,9 @@ public final class Forwards {
   }
 
   /**
-   * Returns the requests that this term's leader has not acknowledged in time, for example because a connection broke. Resending them unchanged is safe, because the leader drops duplicates ({@link ForwardedOnce}).
+   * Returns the requests that this term's leader has not acknowledged in time, for example because
+   * a connection broke. Resending them unchanged is safe, because the leader drops duplicates
+   * ({@link ForwardedOnce}).
    */
   public List<Forwarded> dueForResend(long term, long nowNanos) {
     InTerm newest = terms.peekLast();
@@ -214,9 +223,11 @@ public final class Forwards {
   // --- messages from the leader
 
   /**
-   * Handles the leader's reply. An indeterminate outcome is withheld while the log may still reveal the real one.
+   * Handles the leader's reply. An indeterminate outcome is withheld while the log may still reveal
+   * the real one.
    *
-   * @return the request if it was refused for lack of a leader, and so can be retried; otherwise null
+   * @return the request if it was refused for lack of a leader, and so can be retried; otherwise
+   *     null
    */
   public @Nullable ClientRequest answered(Answered answered) {
     Outcome outcome = answered.outcome();
@@ -240,7 +251,8 @@ public final class Forwards {
   /**
    * Records which entries of an accepted append hold this member's requests.
    *
-   * @param addressed false if the leader did not know this member's boot id, and so could not mark the entries
+   * @param addressed false if the leader did not know this member's boot id, and so could not mark
+   *     the entries
    */
   public void told(AppendEntries append, boolean addressed) {
     InTerm newest = terms.peekLast();

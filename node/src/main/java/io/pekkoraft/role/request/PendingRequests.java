@@ -49,7 +49,9 @@ public final class PendingRequests {
     return 0;
   }
 
-  /** Removes and returns the request of each committed entry, with null for an entry that has none. */
+  /**
+   * Removes and returns the request of each committed entry, with null for an entry that has none.
+   */
   public List<@Nullable ClientRequest> take(List<LogEntry> entries) {
     List<@Nullable ClientRequest> requests = new ArrayList<>(entries.size());
     for (LogEntry entry : entries) {
@@ -65,7 +67,10 @@ public final class PendingRequests {
     return requests;
   }
 
-  /** Completes the appended requests as indeterminate, because the next leader may or may not commit them. */
+  /**
+   * Completes the appended requests as indeterminate, because the next leader may or may not commit
+   * them.
+   */
   public void leadershipLost(String reason) {
     appended.forEach(pending -> pending.request().complete(new Outcome.Indeterminate(reason)));
     appended.clear();

@@ -20,7 +20,9 @@ import java.util.Map;
 public final class Placements {
   private record Placement(long index, long bootId, long requestId) {}
 
-  /** In log order. A placement is removed once the follower has its entry on disk or in a snapshot. */
+  /**
+   * In log order. A placement is removed once the follower has its entry on disk or in a snapshot.
+   */
   private final Map<NodeId, Deque<Placement>> followers = new HashMap<>();
 
   void add(ForwardedRequest request, long index) {

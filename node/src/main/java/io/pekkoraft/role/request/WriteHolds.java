@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Briefly holds back a leader's commands, so that several groups can be backed up at one consistent point in time.
+ * Briefly holds back a leader's commands, so that several groups can be backed up at one consistent
+ * point in time.
  */
 public final class WriteHolds {
   private final Set<Long> ids = new HashSet<>();

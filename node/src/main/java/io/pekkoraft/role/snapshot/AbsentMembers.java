@@ -4,9 +4,12 @@ import io.pekkoraft.log.KeptLog;
 import io.pekkoraft.role.context.NodeContext;
 
 /**
- * Decides how much of the log stays on disk for absent members, so that they need not fetch a large snapshot. Every member keeps that log, because any of them may be the leader when the absent member returns.
+ * Decides how much of the log stays on disk for absent members, so that they need not fetch a large
+ * snapshot. Every member keeps that log, because any of them may be the leader when the absent
+ * member returns.
  *
- * <p>Only the storage layer knows how much has fitted on the disk. So a leader tries to read the entries, and falls back to a snapshot.
+ * <p>Only the storage layer knows how much has fitted on the disk. So a leader tries to read the
+ * entries, and falls back to a snapshot.
  */
 public final class AbsentMembers {
   private final NodeContext node;

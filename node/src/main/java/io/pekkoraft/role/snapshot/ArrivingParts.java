@@ -9,7 +9,8 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the snapshot parts that are being written to disk, so that each reply can identify its part. Several writes can be pending, even with parts from different leaders.
+ * Tracks the snapshot parts that are being written to disk, so that each reply can identify its
+ * part. Several writes can be pending, even with parts from different leaders.
  */
 public final class ArrivingParts {
 
@@ -33,7 +34,8 @@ public final class ArrivingParts {
   }
 
   /**
-   * Stores a part. For a fetched part, the progress report to the leader refers to the leader's latest message.
+   * Stores a part. For a fetched part, the progress report to the leader refers to the leader's
+   * latest message.
    *
    * @param term the term of that message
    * @param sentNanos its send time, on the leader's clock
@@ -43,7 +45,10 @@ public final class ArrivingParts {
     ports.storeSnapshotPart(snapshot, offset, bytes);
   }
 
-  /** Removes and returns the oldest pending part, whose write has completed. Returns null if there is none. */
+  /**
+   * Removes and returns the oldest pending part, whose write has completed. Returns null if there
+   * is none.
+   */
   @Nullable Sent stored() {
     return stored.pollFirst();
   }

@@ -10,12 +10,16 @@ import io.pekkoraft.state.RaftLog;
 import java.util.List;
 
 /**
- * Limits the size of the log. The heap budget is {@code retained-log-bytes}, or less if the other groups of the process leave less ({@link NodePorts#logAllowance}). With a large snapshot, the log also has a disk budget for unloaded commands ({@link UnloadRule}). A snapshot is due when either budget is used up.
+ * Limits the size of the log. The heap budget is {@code retained-log-bytes}, or less if the other
+ * groups of the process leave less ({@link NodePorts#logAllowance}). With a large snapshot, the log
+ * also has a disk budget for unloaded commands ({@link UnloadRule}). A snapshot is due when either
+ * budget is used up.
  */
 public final class LogBudget {
 
   /**
-   * The hard limit, as a multiple of the budget. A log reaches it when applying or snapshots lag, and then accepts no more commands, whether from clients or from the leader.
+   * The hard limit, as a multiple of the budget. A log reaches it when applying or snapshots lag,
+   * and then accepts no more commands, whether from clients or from the leader.
    */
   private static final int MAX_ROOMS = UnloadRule.MAX_ROOMS;
 
@@ -64,7 +68,9 @@ public final class LogBudget {
     return heapBytes(MAX_ROOMS);
   }
 
-  /** Returns how much of the log stays in memory after compaction, for slightly lagging followers. */
+  /**
+   * Returns how much of the log stays in memory after compaction, for slightly lagging followers.
+   */
   public long bytesAfterCompaction() {
     return heapBytes(1) / 2;
   }
@@ -74,7 +80,10 @@ public final class LogBudget {
     return Math.min(rooms * configuredBytes, ports.logAllowance(log().retainedBytes(), rooms));
   }
 
-  /** Returns the disk budget. It is 0 for a state machine with its own store, whose snapshots are cheap commits. */
+  /**
+   * Returns the disk budget. It is 0 for a state machine with its own store, whose snapshots are
+   * cheap commits.
+   */
   long diskBytes() {
     boolean hasStore = ports.storedIndex() != Applier.NO_STORE;
     return hasStore ? 0 : unloading.diskBytes(node.state().snapshot());
@@ -85,7 +94,9 @@ public final class LogBudget {
     return log().retainedBytes() <= limitBytes();
   }
 
-  /** Returns whether the log is full, or would be if a stopped member had not unloaded its commands. */
+  /**
+   * Returns whether the log is full, or would be if a stopped member had not unloaded its commands.
+   */
   boolean isExceeded() {
     return !hasRoom()
         || log().retainedBytes() + log().unloadedBytes() - limitBytes() > MAX_ROOMS * diskBytes();
@@ -96,7 +107,10 @@ public final class LogBudget {
     return log().retainedBytes() <= limitBytes() / 2;
   }
 
-  /** Returns whether the log has used half of any limit: in the heap, on disk, or for a lagging member. */
+  /**
+   * Returns whether the log has used half of any limit: in the heap, on disk, or for a lagging
+   * member.
+   */
   boolean isHalfUsed() {
     return !isHalfEmpty()
         || log().unloadedBytes() > MAX_ROOMS / 2 * diskBytes()
@@ -104,7 +118,9 @@ public final class LogBudget {
   }
 
   /**
-   * Returns whether a follower must stop accepting commands, because its unapplied backlog would otherwise grow without bound. Uncommitted entries do not count, because the leader may need this member to commit them.
+   * Returns whether a follower must stop accepting commands, because its unapplied backlog would
+   * otherwise grow without bound. Uncommitted entries do not count, because the leader may need
+   * this member to commit them.
    *
    * @param stateIsComing see {@link Applying#needsMoreEntries}
    */
@@ -140,7 +156,10 @@ public final class LogBudget {
         && beyondRooms - limitBytes() - extraBytes > node.settings().snapshots().keptLogBytes();
   }
 
-  /** Returns whether the log is full because snapshots fail, and accepts only a {@link Trickle} of commands. */
+  /**
+   * Returns whether the log is full because snapshots fail, and accepts only a {@link Trickle} of
+   * commands.
+   */
   public boolean awaitsRepair() {
     return isUnwritable() && (!hasRoom() || exceedsKeptLog(0));
   }
@@ -180,7 +199,9 @@ public final class LogBudget {
   }
 
   /**
-   * Returns whether the log is over budget, and a snapshot would free much of it. If most entries are unapplied, a snapshot would only slow the state machine down further. It also frees little while the log is kept on disk for another member.
+   * Returns whether the log is over budget, and a snapshot would free much of it. If most entries
+   * are unapplied, a snapshot would only slow the state machine down further. It also frees little
+   * while the log is kept on disk for another member.
    */
   boolean needsSnapshot(long appliedIndex, boolean followerCatchesUp) {
     RaftLog log = log();
@@ -196,11 +217,15 @@ public final class LogBudget {
 
   private boolean isFull(boolean followerCatchesUp) {
     // Compaction leaves half of the budget in use, so the interval is the other half.
-    double rooms = followerCatchesUp ? LAGGING_FOLLOWER_FACTOR : (1 + stateSize.intervalShare()) / 2;
+    double rooms =
+        followerCatchesUp ? LAGGING_FOLLOWER_FACTOR : (1 + stateSize.intervalShare()) / 2;
     return log().retainedBytes() > rooms * heapBytes(1);
   }
 
-  /** Returns whether the settings require a snapshot, given the entries and the time since the last one. */
+  /**
+   * Returns whether the settings require a snapshot, given the entries and the time since the last
+   * one.
+   */
   boolean isDue(long entries, long nanos) {
     double share = stateSize.intervalShare();
     return node.settings().snapshots().isDue((long) (entries / share), (long) (nanos / share));
@@ -217,7 +242,8 @@ public final class LogBudget {
   }
 
   /**
-   * Removes applied commands from the heap until the hard limit on disk is reached. While the state machine cannot write snapshots, unloading continues beyond that limit.
+   * Removes applied commands from the heap until the hard limit on disk is reached. While the state
+   * machine cannot write snapshots, unloading continues beyond that limit.
    */
   void unload(long appliedIndex) {
     if (log().unloadedBytes() < MAX_ROOMS * diskBytes() || (isUnwritable() && !isHalfEmpty())) {
@@ -237,7 +263,8 @@ public final class LogBudget {
   }
 
   /**
-   * Returns the first index to keep after a snapshot. Older entries stay until they fill half of the budget, so that slightly lagging followers need no snapshot.
+   * Returns the first index to keep after a snapshot. Older entries stay until they fill half of
+   * the budget, so that slightly lagging followers need no snapshot.
    */
   long firstIndexToKeep(long snapshotIndex) {
     RaftLog log = log();

@@ -26,12 +26,14 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the log within its {@link LogBudget}, by taking snapshots and dropping the entries that they cover (Raft 7).
+ * Keeps the log within its {@link LogBudget}, by taking snapshots and dropping the entries that
+ * they cover (Raft 7).
  */
 public final class LogCompaction implements Applying.Listener {
 
   /**
-   * The retry delay after a failed snapshot. It is long, because each attempt blocks the state machine.
+   * The retry delay after a failed snapshot. It is long, because each attempt blocks the state
+   * machine.
    */
   private static final int PAUSE_ELECTION_TIMEOUTS = 10;
 
@@ -86,7 +88,9 @@ public final class LogCompaction implements Applying.Listener {
   }
 
   /**
-   * Returns the oldest index to which this member can roll back on its own in order to skip a command, or {@link Applier#UNKNOWN}. A snapshot file counts once the log refers to it. A commit of the state machine's store is irreversible, so it counts as soon as it is requested.
+   * Returns the oldest index to which this member can roll back on its own in order to skip a
+   * command, or {@link Applier#UNKNOWN}. A snapshot file counts once the log refers to it. A commit
+   * of the state machine's store is irreversible, so it counts as soon as it is requested.
    */
   public long oldestStateIndex() {
     long stored = ports.storedIndex();
@@ -96,7 +100,9 @@ public final class LogCompaction implements Applying.Listener {
   }
 
   /**
-   * Returns {@link #oldestStateIndex} as it is reported to the leader. A member that has lost its store must not block a skip, because the others may be unable to serve it a snapshot until the skip is done.
+   * Returns {@link #oldestStateIndex} as it is reported to the leader. A member that has lost its
+   * store must not block a skip, because the others may be unable to serve it a snapshot until the
+   * skip is done.
    */
   public long reportedStateIndex() {
     long oldest = oldestStateIndex();
@@ -137,7 +143,8 @@ public final class LogCompaction implements Applying.Listener {
   }
 
   /**
-   * Cancels all pending snapshot work, because a failed state machine neither writes nor restores snapshots.
+   * Cancels all pending snapshot work, because a failed state machine neither writes nor restores
+   * snapshots.
    */
   @Override
   public void stopped(long index) {
@@ -151,7 +158,8 @@ public final class LogCompaction implements Applying.Listener {
   }
 
   /**
-   * Called when no snapshot was written. A snapshot that the state machine has postponed is retried when more entries are applied. A failed one is retried after a delay.
+   * Called when no snapshot was written. A snapshot that the state machine has postponed is retried
+   * when more entries are applied. A failed one is retried after a delay.
    */
   public void notTaken(Throwable cause) {
     if (taking && cause instanceof UnwritableStateException) {
@@ -167,9 +175,7 @@ public final class LogCompaction implements Applying.Listener {
     }
   }
 
-  /**
-   * Sets whether a follower still needs entries that the next snapshot would drop.
-   */
+  /** Sets whether a follower still needs entries that the next snapshot would drop. */
   public void followerCatchesUp(boolean value) {
     followerCatchesUp = value;
   }
@@ -255,7 +261,8 @@ public final class LogCompaction implements Applying.Listener {
   }
 
   /**
-   * Drops entries that the last compaction kept for slow followers, if the budget has shrunk since. An idle group takes no further snapshot, and would otherwise keep them indefinitely.
+   * Drops entries that the last compaction kept for slow followers, if the budget has shrunk since.
+   * An idle group takes no further snapshot, and would otherwise keep them indefinitely.
    */
   private void dropCoveredIfCrowded() {
     SnapshotDescriptor newest = node.state().snapshot();
@@ -268,7 +275,9 @@ public final class LogCompaction implements Applying.Listener {
   }
 
   /**
-   * Returns whether snapshots must stop yielding to requests. That is so when a caller has waited too long, or the log has used half of its limit. It is also so when applying stalls, because the group may need the snapshot's receiver for a majority.
+   * Returns whether snapshots must stop yielding to requests. That is so when a caller has waited
+   * too long, or the log has used half of its limit. It is also so when applying stalls, because
+   * the group may need the snapshot's receiver for a majority.
    */
   private boolean cannotWait() {
     long now = node.monotonicNanos();
@@ -285,7 +294,8 @@ public final class LogCompaction implements Applying.Listener {
     if (taking || applying.appliedIndex() <= state.snapshotIndex()) {
       return;
     }
-    boolean isAskedFor = requestedIndex > state.snapshotIndex() && requestedIndex <= applying.appliedIndex();
+    boolean isAskedFor =
+        requestedIndex > state.snapshotIndex() && requestedIndex <= applying.appliedIndex();
     if ((isAskedFor
             || budget.isUnwritable()
             || isDue(state)
@@ -313,7 +323,8 @@ public final class LogCompaction implements Applying.Listener {
   }
 
   /**
-   * Returns whether the state at this index includes a command that a later entry skips, even if that entry is uncommitted. A snapshot of that state would make the rollback impossible.
+   * Returns whether the state at this index includes a command that a later entry skips, even if
+   * that entry is uncommitted. A snapshot of that state would make the rollback impossible.
    */
   private boolean holdsSkipped(long index) {
     for (LogEntry skip : applying.skips()) {
@@ -325,7 +336,8 @@ public final class LogCompaction implements Applying.Listener {
   }
 
   /**
-   * Returns the newest snapshot that can be sent, if it covers this index. Otherwise requests one, and returns null.
+   * Returns the newest snapshot that can be sent, if it covers this index. Otherwise requests one,
+   * and returns null.
    */
   public @Nullable SnapshotDescriptor reaching(long index) {
     if (applying.isDamaged()) {
@@ -349,7 +361,8 @@ public final class LogCompaction implements Applying.Listener {
   }
 
   /**
-   * Returns the newest snapshot that can be sent. Returns null if the state must first be exported from the state machine's store, and starts that export.
+   * Returns the newest snapshot that can be sent. Returns null if the state must first be exported
+   * from the state machine's store, and starts that export.
    */
   public @Nullable SnapshotDescriptor withState() {
     return reaching(Math.min(retention.baseIndex(), node.state().snapshotIndex()));
@@ -389,7 +402,10 @@ public final class LogCompaction implements Applying.Listener {
     return ports.capturedBytesWritten();
   }
 
-  /** Called when a part of a snapshot cannot be read. If it is the newest snapshot, a new one is taken. */
+  /**
+   * Called when a part of a snapshot cannot be read. If it is the newest snapshot, a new one is
+   * taken.
+   */
   void unreadable(SnapshotDescriptor snapshot) {
     export.forget(snapshot);
     if (snapshot.equals(node.state().snapshot())) {
@@ -424,7 +440,8 @@ public final class LogCompaction implements Applying.Listener {
   }
 
   /**
-   * Treats a received snapshot that replaces only the state like a local one, once it has been restored.
+   * Treats a received snapshot that replaces only the state like a local one, once it has been
+   * restored.
    */
   @Override
   public void received(SnapshotDescriptor snapshot) {
@@ -435,7 +452,9 @@ public final class LogCompaction implements Applying.Listener {
   }
 
   /**
-   * Called when a received snapshot has replaced the log. Compaction waits until that is durable and the snapshot is restored, because it deletes older snapshot files that the state machine may still have to read.
+   * Called when a received snapshot has replaced the log. Compaction waits until that is durable
+   * and the snapshot is restored, because it deletes older snapshot files that the state machine
+   * may still have to read.
    */
   void installed(SnapshotDescriptor snapshot) {
     installed = snapshot;
@@ -444,7 +463,8 @@ public final class LogCompaction implements Applying.Listener {
   }
 
   /**
-   * Runs any compaction that was waiting. A snapshot may replace entries only once they are durable, because the stored log can be cut only at a batch that it contains.
+   * Runs any compaction that was waiting. A snapshot may replace entries only once they are
+   * durable, because the stored log can be cut only at a batch that it contains.
    */
   public void compactIfReady() {
     SnapshotDescriptor received = installed;

@@ -13,11 +13,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Requests the parts of one snapshot from a peer. Several requests are in flight at once. Each part is verified before it is stored, and requested again if it is lost.
+ * Requests the parts of one snapshot from a peer. Several requests are in flight at once. Each part
+ * is verified before it is stored, and requested again if it is lost.
  */
 final class PartRequests {
 
-  /** A missing part is requested again after one election timeout, then after two, and then after four. */
+  /**
+   * A missing part is requested again after one election timeout, then after two, and then after
+   * four.
+   */
   private static final int MAX_DOUBLINGS = 2;
 
   private record Request(long end, long atNanos, long number) {}
@@ -74,7 +78,9 @@ final class PartRequests {
   }
 
   /**
-   * Returns whether to give up on the source. The silence must also last as long as the transfer had run before it, because starting over would cost about that much. Retries must have failed too, because this process may merely have been paused.
+   * Returns whether to give up on the source. The silence must also last as long as the transfer
+   * had run before it, because starting over would cost about that much. Retries must have failed
+   * too, because this process may merely have been paused.
    */
   boolean isSilentFor(long atLeastNanos) {
     long silentNanos = node.monotonicNanos() - progressedNanos;
@@ -112,8 +118,7 @@ final class PartRequests {
   }
 
   void repeatLost() {
-    long patienceNanos =
-        node.settings().electionTimeoutNanos() << Math.min(retries, MAX_DOUBLINGS);
+    long patienceNanos = node.settings().electionTimeoutNanos() << Math.min(retries, MAX_DOUBLINGS);
     long now = node.monotonicNanos();
     long sinceNanos = now - (repeatedNanos - progressedNanos > 0 ? repeatedNanos : progressedNanos);
     if (storing == 0 && sinceNanos >= patienceNanos) {
@@ -145,7 +150,10 @@ final class PartRequests {
     proceed();
   }
 
-  /** Repeats the earlier requests that a later reply has overtaken, because they are presumably lost. */
+  /**
+   * Repeats the earlier requests that a later reply has overtaken, because they are presumably
+   * lost.
+   */
   private void askAgainBefore(long offset, long number) {
     for (Map.Entry<Long, Request> one : List.copyOf(inFlight.headMap(offset).entrySet())) {
       if (one.getValue().number() < number) {

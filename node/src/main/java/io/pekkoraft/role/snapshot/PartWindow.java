@@ -4,7 +4,8 @@ import io.pekkoraft.role.context.NodeContext;
 import io.pekkoraft.role.context.RoleSettings;
 
 /**
- * The congestion window of a snapshot transfer. It grows while replies are quick. It shrinks when a reply is late, because parts are then queued in the network, where they delay heartbeats.
+ * The congestion window of a snapshot transfer. It grows while replies are quick. It shrinks when a
+ * reply is late, because parts are then queued in the network, where they delay heartbeats.
  */
 public final class PartWindow {
   /** A reply is late after the election timeout divided by this number. */

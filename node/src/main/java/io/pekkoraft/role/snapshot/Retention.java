@@ -12,7 +12,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps data on disk for each member that is catching up: the snapshot that it is receiving, and the log after that snapshot. So the member can finish, however many newer snapshots are taken meanwhile.
+ * Keeps data on disk for each member that is catching up: the snapshot that it is receiving, and
+ * the log after that snapshot. So the member can finish, however many newer snapshots are taken
+ * meanwhile.
  */
 public final class Retention {
 
@@ -37,7 +39,10 @@ public final class Retention {
   /** The total size of the entries that compaction has dropped. */
   private long droppedBytes;
 
-  /** Whether a member exceeded the limit and had to start over. Cleared once no member is catching up. */
+  /**
+   * Whether a member exceeded the limit and had to start over. Cleared once no member is catching
+   * up.
+   */
   private boolean limitWasExceeded;
 
   /**
@@ -109,7 +114,10 @@ public final class Retention {
     return droppedBytes - need.droppedBefore() - diskBudget.getAsLong();
   }
 
-  /** Returns whether a member has used half of the retention limit, or the limit was recently exceeded. */
+  /**
+   * Returns whether a member has used half of the retention limit, or the limit was recently
+   * exceeded.
+   */
   boolean isScarce() {
     for (Need need : needs.values()) {
       if (!hasExpired(need) && keptBytes(need) > node.settings().snapshots().keptLogBytes() / 2) {

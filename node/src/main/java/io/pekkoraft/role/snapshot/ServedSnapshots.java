@@ -12,7 +12,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the snapshots that peers fetch from this member, in any role. Each snapshot and the log after it are retained until the peer has caught up.
+ * Serves the snapshots that peers fetch from this member, in any role. Each snapshot and the log
+ * after it are retained until the peer has caught up.
  */
 public final class ServedSnapshots {
 
@@ -55,7 +56,10 @@ public final class ServedSnapshots {
         : SnapshotPart.writing(term, coming, compaction.capturedBytesWritten());
   }
 
-  /** Prefers the snapshot that the member has begun to fetch. Returns null if no suitable snapshot exists yet. */
+  /**
+   * Prefers the snapshot that the member has begun to fetch. Returns null if no suitable snapshot
+   * exists yet.
+   */
   private @Nullable SnapshotDescriptor choose(NodeId member, long index) {
     Given before = given.get(member);
     if (before != null
@@ -67,7 +71,10 @@ public final class ServedSnapshots {
     return node.isWitness() ? null : compaction.reaching(index);
   }
 
-  /** Sends a part that was read from disk, unless it was read for a transfer that the leader initiated. */
+  /**
+   * Sends a part that was read from disk, unless it was read for a transfer that the leader
+   * initiated.
+   */
   public void read(SnapshotPartRead read) {
     boolean isUnreadable = read.bytes().length() == 0 && read.offset() < read.snapshot().length();
     if (isUnreadable) {

@@ -16,7 +16,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches a snapshot from a peer, when the leader's log no longer has the entries that this member needs (Raft 7).
+ * Fetches a snapshot from a peer, when the leader's log no longer has the entries that this member
+ * needs (Raft 7).
  *
  * <p>The fetch continues when the leader or the role of either member changes. Stored parts are
  * identified by their content alone, so the fetch also continues after a restart.
@@ -26,20 +27,26 @@ public final class SnapshotFetch {
   /** How long a source may be silent before its first part. */
   private static final int SILENT_ELECTION_TIMEOUTS = 2;
 
-  /** The minimum wait for a source that goes silent during the transfer, which allows for a restart. */
+  /**
+   * The minimum wait for a source that goes silent during the transfer, which allows for a restart.
+   */
   private static final int BREAK_ELECTION_TIMEOUTS = 4;
 
   /** How long a source may report that it has no snapshot yet. */
   private static final int NO_SNAPSHOT_ELECTION_TIMEOUTS = 3;
 
   /**
-   * How long a source may be writing a snapshot without visible progress. The wait is long, because the next source would have to write one too. It doubles after each expiry, because some sources cannot report progress.
+   * How long a source may be writing a snapshot without visible progress. The wait is long, because
+   * the next source would have to write one too. It doubles after each expiry, because some sources
+   * cannot report progress.
    */
   private static final int WRITING_ELECTION_TIMEOUTS = 120;
 
   private static final int POLLS_PER_ELECTION_TIMEOUT = 10;
 
-  /** A source is abandoned only after this many polls, because this process may have been paused. */
+  /**
+   * A source is abandoned only after this many polls, because this process may have been paused.
+   */
   private static final int MIN_FAILED_POLLS = 5;
 
   private final NodeContext node;
@@ -58,7 +65,10 @@ public final class SnapshotFetch {
   /** The snapshot after which peers are asked to keep the log, until this member has caught up. */
   private @Nullable SnapshotDescriptor kept;
 
-  /** A fully stored snapshot. The fetch repeats until it can be installed, but it is reported only once. */
+  /**
+   * A fully stored snapshot. The fetch repeats until it can be installed, but it is reported only
+   * once.
+   */
   private @Nullable SnapshotDescriptor whole;
 
   private boolean sourceWrites;
@@ -257,7 +267,10 @@ public final class SnapshotFetch {
             || (!sourceWrites && hasWaited(sinceNanos, NO_SNAPSHOT_ELECTION_TIMEOUTS)));
   }
 
-  /** Asks the other sources to keep the log after the snapshot, because any of them may be the next leader. */
+  /**
+   * Asks the other sources to keep the log after the snapshot, because any of them may be the next
+   * leader.
+   */
   private void askToKeep(SnapshotDescriptor present) {
     LogPosition committed = node.state().heardCommitted();
     if (source == null && node.state().log().lastIndex() >= committed.index()) {

@@ -16,9 +16,13 @@ import io.pekkoraft.state.RaftEvent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A follower's side of InstallSnapshot (Raft, Figure 13). The parts are sent by the leader or {@linkplain SnapshotFetch fetched} from any member. Once all are on disk, the snapshot replaces the whole log and the state.
+ * A follower's side of InstallSnapshot (Raft, Figure 13). The parts are sent by the leader or
+ * {@linkplain SnapshotFetch fetched} from any member. Once all are on disk, the snapshot replaces
+ * the whole log and the state.
  *
- * <p>If the log already has the snapshot's last entry, the follower applies its own entries instead. Keeping only the later entries, as the paper does, could make a restart depend on deleted entries.
+ * <p>If the log already has the snapshot's last entry, the follower applies its own entries
+ * instead. Keeping only the later entries, as the paper does, could make a restart depend on
+ * deleted entries.
  */
 public final class SnapshotReceiver {
   private final NodeContext node;
@@ -82,7 +86,8 @@ public final class SnapshotReceiver {
   /**
    * Called when a part is on disk.
    *
-   * @param leader the current leader. If it is null, nothing is installed, and the next leader restarts the transfer
+   * @param leader the current leader. If it is null, nothing is installed, and the next leader
+   *     restarts the transfer
    */
   public void onPartStored(SnapshotPartStored stored, @Nullable NodeId leader) {
     ArrivingParts.Sent part = arriving.stored();
@@ -108,7 +113,10 @@ public final class SnapshotReceiver {
     noRoom = refusal;
   }
 
-  /** Describes the lack of disk space for a snapshot that is still needed, or returns an empty string. */
+  /**
+   * Describes the lack of disk space for a snapshot that is still needed, or returns an empty
+   * string.
+   */
   public String trouble() {
     return noRoom != null && applying.appliedIndex() < noRoom.index
         ? String.valueOf(noRoom.getMessage())
@@ -125,7 +133,9 @@ public final class SnapshotReceiver {
     node.contact().matched(snapshot.index());
   }
 
-  /** If the log makes the snapshot unnecessary, commits up to the snapshot's index and returns true. */
+  /**
+   * If the log makes the snapshot unnecessary, commits up to the snapshot's index and returns true.
+   */
   private boolean commitIfCovered(LogPosition last) {
     boolean covered = covers(last);
     if (covered) {

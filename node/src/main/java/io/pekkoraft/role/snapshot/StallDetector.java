@@ -4,10 +4,13 @@ import io.pekkoraft.role.apply.Applying;
 import io.pekkoraft.role.context.NodeContext;
 
 /**
- * Detects that this member's disk or state machine has stalled. Peers would not notice, because heartbeats wait for neither.
+ * Detects that this member's disk or state machine has stalled. Peers would not notice, because
+ * heartbeats wait for neither.
  */
 public final class StallDetector {
-  /** A disk or state machine counts as stalled after this many election timeouts without progress. */
+  /**
+   * A disk or state machine counts as stalled after this many election timeouts without progress.
+   */
   private static final int PATIENCE_ELECTION_TIMEOUTS = 10;
 
   private static final long NANOS_PER_MS = 1_000_000;
@@ -69,7 +72,10 @@ public final class StallDetector {
     return hasPendingWork() && node.monotonicNanos() - appliedNanos >= patienceNanos();
   }
 
-  /** Returns whether the state machine has entries to apply, or a snapshot to write that blocks commands. */
+  /**
+   * Returns whether the state machine has entries to apply, or a snapshot to write that blocks
+   * commands.
+   */
   private boolean hasPendingWork() {
     return dueIndex > appliedIndex || compaction.holdsUpCommands();
   }
@@ -80,7 +86,10 @@ public final class StallDetector {
     return timeouts * node.settings().electionTimeoutNanos();
   }
 
-  /** Returns the commit index as of the state machine's last progress, which it should have reached by now. */
+  /**
+   * Returns the commit index as of the state machine's last progress, which it should have reached
+   * by now.
+   */
   public long dueIndex() {
     return dueIndex;
   }

@@ -10,7 +10,9 @@ import io.pekkoraft.role.context.NodePorts;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the export of a state machine's store to a snapshot file, for a peer or a backup. The log could fill up during a long export, so the store keeps committing meanwhile, and {@link Retention} keeps the file and the log after it.
+ * Tracks the export of a state machine's store to a snapshot file, for a peer or a backup. The log
+ * could fill up during a long export, so the store keeps committing meanwhile, and {@link
+ * Retention} keeps the file and the log after it.
  */
 final class StateExport {
   private final NodeContext node;
@@ -29,17 +31,26 @@ final class StateExport {
     return writing;
   }
 
-  /** Returns the finished export if it covers this index and all members can read it, and null otherwise. */
+  /**
+   * Returns the finished export if it covers this index and all members can read it, and null
+   * otherwise.
+   */
   @Nullable SnapshotDescriptor reaching(long index) {
     return written != null && written.index() >= index && isReadable(written) ? written : null;
   }
 
-  /** Returns false for a snapshot that is a list of files, if some member does not support that format. */
+  /**
+   * Returns false for a snapshot that is a list of files, if some member does not support that
+   * format.
+   */
   boolean isReadable(SnapshotDescriptor snapshot) {
     return !FileList.isList(snapshot.contentHash()) || mayBeList();
   }
 
-  /** Members with unknown features are ignored, because a member reports them before it gets a snapshot. */
+  /**
+   * Members with unknown features are ignored, because a member reports them before it gets a
+   * snapshot.
+   */
   boolean mayBeList() {
     return node.understands(Feature.FILE_LISTS)
         && node.state().configuration().members().stream()

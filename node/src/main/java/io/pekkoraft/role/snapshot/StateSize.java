@@ -29,7 +29,9 @@ final class StateSize {
   }
 
   /**
-   * Returns the fraction of the usual interval after which this member takes a snapshot: 1 for a small state, and otherwise between 0.7 and 1. The ratio between any two members' fractions is irrational, so their snapshots do not keep coinciding, even after a common start.
+   * Returns the fraction of the usual interval after which this member takes a snapshot: 1 for a
+   * small state, and otherwise between 0.7 and 1. The ratio between any two members' fractions is
+   * irrational, so their snapshots do not keep coinciding, even after a common start.
    */
   double intervalShare() {
     if (!isLarge()) {

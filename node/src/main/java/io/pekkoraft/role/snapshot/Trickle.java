@@ -5,9 +5,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Rate-limits commands while the log is full because no snapshot can be written. Some commands must get through, because only a command can repair the state, and a fixed reserve would be used up by the others.
+ * Rate-limits commands while the log is full because no snapshot can be written. Some commands must
+ * get through, because only a command can repair the state, and a fixed reserve would be used up by
+ * the others.
  *
- * <p>Each command adds a debt that is paid off over time: 100 ms, plus up to ten seconds for its size. Only small commands are admitted while there is a debt, so large ones cannot starve them.
+ * <p>Each command adds a debt that is paid off over time: 100 ms, plus up to ten seconds for its
+ * size. Only small commands are admitted while there is a debt, so large ones cannot starve them.
  */
 final class Trickle {
   private static final long COMMAND_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -27,7 +30,10 @@ final class Trickle {
     return admits;
   }
 
-  /** Returns whether a follower may accept these entries. It is charged half, so that it keeps up with its leader. */
+  /**
+   * Returns whether a follower may accept these entries. It is charged half, so that it keeps up
+   * with its leader.
+   */
   boolean admits(List<LogEntry> entries, long nowNanos) {
     payOff(nowNanos);
     if (debtNanos >= CREDIT_NANOS) {

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 class ApplyingTest {
 
   /**
-   * A single batch could delay the leader's heartbeats long enough to cause an election, and would keep a slow state machine's backlog in memory twice.
+   * A single batch could delay the leader's heartbeats long enough to cause an election, and would
+   * keep a slow state machine's backlog in memory twice.
    */
   @Test
   void a_long_committed_log_is_passed_to_the_state_machine_in_bounded_batches() {

@@ -25,7 +25,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the log of a follower that has stopped applying. Its heap has room for 16 commands, or for 216 entries without their commands.
+ * Tests the log of a follower that has stopped applying. Its heap has room for 16 commands, or for
+ * 216 entries without their commands.
  */
 class StoppedFollowerLogTest {
   private static final int COMMAND = 1000;
@@ -55,7 +56,9 @@ class StoppedFollowerLogTest {
     log[index - 1] = LogEntry.following(before, index, 1, kind, payload);
   }
 
-  /** Sends the entries up to this index, and returns the last one that the follower has accepted. */
+  /**
+   * Sends the entries up to this index, and returns the last one that the follower has accepted.
+   */
   private long offerThrough(int last) {
     for (int index = (int) node.state().log().lastIndex() + 1; index <= last; index++) {
       var slice = RoleUnderTest.slice(log, index - 1, index);

@@ -27,7 +27,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests a log that keeps commands only on disk, so that large snapshots are taken less often (thesis 5.1.2). The heap has room for 4 commands, and the initial snapshot is as large as 20.
+ * Tests a log that keeps commands only on disk, so that large snapshots are taken less often
+ * (thesis 5.1.2). The heap has room for 4 commands, and the initial snapshot is as large as 20.
  */
 class UnloadedLogTest {
   private static final int COMMAND = 10_000;
@@ -253,7 +254,9 @@ class UnloadedLogTest {
     commit(10, 12);
     node.deliver(new Applied(1));
     read(2, 12);
-    assertThat(node.ports.restored).as("one restore at startup, and one for the rollback").hasSize(2);
+    assertThat(node.ports.restored)
+        .as("one restore at startup, and one for the rollback")
+        .hasSize(2);
     assertThat(node.subsystems.applying().awaitsStateAt()).isEqualTo(12);
   }
 

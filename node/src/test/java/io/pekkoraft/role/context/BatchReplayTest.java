@@ -23,7 +23,10 @@ import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests that replaying the written batches restores the member's state, including all data that it had reported as durable. */
+/**
+ * Tests that replaying the written batches restores the member's state, including all data that it
+ * had reported as durable.
+ */
 class BatchReplayTest {
   private static final byte[] BIG = new byte[400_000];
   private static final Configuration CONFIGURATION = RoleUnderTest.configuration("a", "b", "c");

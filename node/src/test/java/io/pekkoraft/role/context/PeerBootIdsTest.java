@@ -14,7 +14,9 @@ import io.pekkoraft.message.PeerMessage.OtherLife;
 import io.pekkoraft.role.RoleUnderTest;
 import org.junit.jupiter.api.Test;
 
-/** Tests how a peer is addressed when its messages from before and after a restart are reordered. */
+/**
+ * Tests how a peer is addressed when its messages from before and after a restart are reordered.
+ */
 class PeerBootIdsTest {
   private final RoleUnderTest node = RoleUnderTest.follower(1, terms(1));
 

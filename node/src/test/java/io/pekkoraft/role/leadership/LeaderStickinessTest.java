@@ -25,7 +25,10 @@ import io.pekkoraft.role.replication.ReplicationTest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests leader stickiness between members with different election timeouts. The member under test has a timeout of one second. */
+/**
+ * Tests leader stickiness between members with different election timeouts. The member under test
+ * has a timeout of one second.
+ */
 class LeaderStickinessTest {
   private static final long SHORT = RoleUnderTest.STICKY_NANOS;
   private static final long LONG = 3 * SHORT;

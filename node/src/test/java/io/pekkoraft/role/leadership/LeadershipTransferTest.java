@@ -85,7 +85,8 @@ public class LeadershipTransferTest {
     acknowledge(leader, B);
     LogPosition last = leader.state().log().last();
     assertThat(timeoutsNow(leader))
-        .containsExactly(new TimeoutNow(2, transferIdSentTo(leader, B), last, RoleUnderTest.STICKY_NANOS));
+        .containsExactly(
+            new TimeoutNow(2, transferIdSentTo(leader, B), last, RoleUnderTest.STICKY_NANOS));
     assertThat(leader.sentTo(C, TimeoutNow.class)).isEmpty();
   }
 

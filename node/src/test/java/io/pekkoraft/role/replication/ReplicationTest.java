@@ -29,7 +29,10 @@ import io.pekkoraft.role.OutcomeTest;
 import io.pekkoraft.role.RoleUnderTest;
 import org.junit.jupiter.api.Test;
 
-/** Tests log replication on both sides (Raft 5.3). Lost messages are resent, and only durable entries count. */
+/**
+ * Tests log replication on both sides (Raft 5.3). Lost messages are resent, and only durable
+ * entries count.
+ */
 public class ReplicationTest {
 
   // --- follower
@@ -290,7 +293,9 @@ public class ReplicationTest {
             STICKY_NANOS));
   }
 
-  /** Returns a leader in term 2 whose followers have its whole log: one command and the no-op entry. */
+  /**
+   * Returns a leader in term 2 whose followers have its whole log: one command and the no-op entry.
+   */
   public static RoleUnderTest caughtUp() {
     RoleUnderTest leader = RoleUnderTest.leader(1, terms(1));
     accept(leader, B);

@@ -17,7 +17,10 @@ import io.pekkoraft.role.RoleUnderTest;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests that a leader with a full log postpones its snapshot for a follower that still needs the log. */
+/**
+ * Tests that a leader with a full log postpones its snapshot for a follower that still needs the
+ * log.
+ */
 class SlowFollowerTest {
   private static final int COMMAND = 1000;
   private static final long ROOM = 10 * LogEntry.heapBytes(COMMAND);

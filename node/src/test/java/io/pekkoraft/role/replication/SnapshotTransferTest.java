@@ -259,7 +259,10 @@ class SnapshotTransferTest {
     assertThat(OutcomeTest.propose(leader, 1).outcomes).isEmpty(); // the command is accepted
   }
 
-  /** Returns a leader that has applied all entries and is writing a snapshot, with a log above its hard limit. */
+  /**
+   * Returns a leader that has applied all entries and is writing a snapshot, with a log above its
+   * hard limit.
+   */
   private static RoleUnderTest fullLeader() {
     LogEntry[] log = terms(1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1);
     RoleUnderTest leader =

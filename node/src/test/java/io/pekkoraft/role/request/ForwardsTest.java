@@ -37,7 +37,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the outcomes of forwarded requests when the leader does not reply. Typically b leads term 2 and dies, c leads term 3, and the member under test follows both. Its commands are told apart by their sizes of 5 and 6 bytes.
+ * Tests the outcomes of forwarded requests when the leader does not reply. Typically b leads term 2
+ * and dies, c leads term 3, and the member under test follows both. Its commands are told apart by
+ * their sizes of 5 and 6 bytes.
  */
 class ForwardsTest {
 

@@ -33,7 +33,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests fetching a snapshot from a peer (Raft 7). Parts have 4 bytes, and up to 3 are in flight. */
+/**
+ * Tests fetching a snapshot from a peer (Raft 7). Parts have 4 bytes, and up to 3 are in flight.
+ */
 class SnapshotFetchTest {
   private static final LogEntry[] LOG = terms(1, 1, 1, 2);
   private static final int PART = 4;
@@ -237,7 +239,10 @@ class SnapshotFetchTest {
     assertThat(askedOf(C)).contains(0L);
   }
 
-  /** Simulates a pause of this process, after which heartbeats arrive before any reply from the source. */
+  /**
+   * Simulates a pause of this process, after which heartbeats arrive before any reply from the
+   * source.
+   */
   private void pause() {
     node.elapse(10_000);
     for (int i = 0; i < 3; i++) {
@@ -260,7 +265,10 @@ class SnapshotFetchTest {
     assertThat(askedOf(C)).isEmpty();
   }
 
-  /** Lets the source report that it is still writing, and returns the seconds until the other source is asked. */
+  /**
+   * Lets the source report that it is still writing, and returns the seconds until the other source
+   * is asked.
+   */
   private int secondsOfWriting(NodeId source, NodeId other) {
     int seconds = 0;
     for (; seconds < 1000 && askedOf(other).isEmpty(); seconds++) {
@@ -331,7 +339,8 @@ class SnapshotFetchTest {
   }
 
   /**
-   * The snapshot may contain commits from a term that the old leader does not know. That leader must not count the acknowledgement towards its own entries.
+   * The snapshot may contain commits from a term that the old leader does not know. That leader
+   * must not count the acknowledgement towards its own entries.
    */
   @Test
   void a_snapshot_of_a_newer_term_is_not_acknowledged_to_the_leader_of_an_older_one() {

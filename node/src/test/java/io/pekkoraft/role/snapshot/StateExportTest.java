@@ -19,7 +19,10 @@ import io.pekkoraft.role.context.NodePorts;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Tests the export of a store for member B. The exporting member follows C, and its log budget is smaller than one entry. */
+/**
+ * Tests the export of a store for member B. The exporting member follows C, and its log budget is
+ * smaller than one entry.
+ */
 class StateExportTest {
   private static final LogEntry[] LOG = RoleUnderTest.terms(1, 1, 1, 1);
   private static final long AN_HOUR = 3_600_000;
