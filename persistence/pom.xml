@@ -17,7 +17,7 @@
   <properties>
     <java.module.name>io.pekkoraft.persistence</java.module.name>
     <flatten.mode>ossrh</flatten.mode>
-    <!-- WalAllocationTest measures what the compiler that optimizes more leaves. -->
+    <!-- WalAllocationTest needs the optimizing JIT compiler. -->
     <test.compiler/>
   </properties>
 
@@ -71,7 +71,7 @@
 
   <profiles>
     <profile>
-      <!-- Much more of what is tested at random: mvn -Psoak -pl persistence verify -->
+      <!-- Longer runs of the randomized tests: mvn -Psoak -pl persistence verify -->
       <id>soak</id>
       <properties>
         <raft.crash.images>25000</raft.crash.images>

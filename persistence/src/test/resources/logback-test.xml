@@ -5,7 +5,7 @@
     </encoder>
   </appender>
   <!-- Quiet, so that the summary of a run can be read. -->
-  <!-- Tests of damage and failure by the thousand; what is logged there is not looked at. -->
+  <!-- The fault injection tests would log thousands of expected errors. -->
   <logger name="io.pekkoraft.persistence.wal" level="OFF"/>
   <logger name="io.pekkoraft.persistence.snapshot" level="OFF"/>
   <root level="WARN">

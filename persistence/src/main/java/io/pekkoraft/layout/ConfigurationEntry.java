@@ -23,7 +23,7 @@ public final class ConfigurationEntry {
   /**
    * Reads what {@link #toPayload} wrote.
    *
-   * @throws MalformedBytesException if it cannot be that; nothing else is thrown
+   * @throws MalformedBytesException for any invalid input
    */
   public static Configuration ofPayload(byte[] payload) {
     try {

@@ -8,30 +8,28 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * A run of entries whose predecessor is known to the reader:
+ * The encoding of consecutive log entries whose predecessor the reader already knows:
  *
  * <pre>
  * count          variable
  * each entry:
- *   tag          1 byte     kind code (0 to 63); +128 if the term is not that of the entry before;
- *                           +64 if it is a command as a witness has it, without payload
- *   term step    variable   only if the term is not the same: how much higher it is
- *   hash         8 bytes    chain hash; only of a command without payload, and the last field then
+ *   tag          1 byte     kind code (0 to 63); +128 if the term differs from the previous one;
+ *                           +64 if the payload is omitted, as in a witness's log
+ *   term step    variable   increase of the term; only if the term differs
+ *   hash         8 bytes    chain hash; only if the payload is omitted, and then ends the entry
  *   length       variable
  *   payload      length bytes
  * last hash      8 bytes    chain hash of the last entry; only if count is above 0
  * </pre>
  *
- * <p>Three bytes beside the payload of a small entry. Indexes are counted on. The chain hashes are
- * computed again when it is read, where there is a payload, so a difference anywhere in the run, or
- * in what is said to stand before it, shows in the last one.
+ * <p>A small entry has about three bytes of overhead, and indexes are implicit. The reader recomputes the chain hash of each entry that has a payload, so a corrupt entry or a wrong predecessor causes a mismatch in the last hash.
  */
 public final class EntryRun {
   private static final int TERM_CHANGES = 0x80;
   private static final int LACKS_PAYLOAD = 0x40;
   private static final int KINDS = 0x3F;
   private static final int MIN_ENTRY_BYTES = 2;
-  private static final int BESIDE_PAYLOAD_BYTES = 10;
+  private static final int OVERHEAD_BYTES = 10;
 
   private EntryRun() {}
 
@@ -39,8 +37,7 @@ public final class EntryRun {
    * Writes a run.
    *
    * @param previousIndex index before the first entry
-   * @param previousTerm term that the first entry's is counted from: of the entry before, or any
-   *     that the reader knows and that is not higher than the first entry's
+   * @param previousTerm base for the first entry's term step. The reader must know this term, and it must not exceed the first entry's term
    * @param previousHash chain hash before the first entry
    * @throws MalformedBytesException if the entries do not follow each other
    */
@@ -74,14 +71,14 @@ public final class EntryRun {
     }
   }
 
-  /** About how much room {@link #write} takes in a {@link PiecesOutput}; seldom more. */
+  /** Returns an estimate of the buffer size that {@link #write} needs in a {@link PiecesOutput}. */
   public static int room(List<LogEntry> entries) {
     if (entries instanceof SharedRun) {
-      return PiecesOutput.LONG_BYTES; // a longer one has its own
+      return PiecesOutput.LONG_BYTES; // a longer run is referenced, not copied
     }
-    int room = BESIDE_PAYLOAD_BYTES;
+    int room = OVERHEAD_BYTES;
     for (int i = 0; i < entries.size(); i++) {
-      room += BESIDE_PAYLOAD_BYTES + PiecesOutput.room(entries.get(i).payload());
+      room += OVERHEAD_BYTES + PiecesOutput.room(entries.get(i).payload());
     }
     return room;
   }
@@ -105,8 +102,8 @@ public final class EntryRun {
   /**
    * Reads what {@link #write} wrote, given the same three values.
    *
-   * @return the entries; cannot be changed
-   * @throws MalformedBytesException if it is not what was written
+   * @return an unmodifiable list of the entries
+   * @throws MalformedBytesException if the input is corrupt
    */
   public static List<LogEntry> read(
       Input input, long previousIndex, long previousTerm, long previousHash) {

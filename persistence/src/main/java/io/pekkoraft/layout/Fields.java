@@ -14,13 +14,12 @@ public final class Fields {
 
   private Fields() {}
 
-  /** How many bytes are left to read. */
   public static int remaining(Input input) {
     return input.limit() - input.position();
   }
 
   /**
-   * Claims bytes before anything is allocated for them.
+   * Validates a length field before memory is allocated for it.
    *
    * @throws MalformedBytesException if {@code length} is negative, above {@code max}, or more than
    *     is left
@@ -42,7 +41,7 @@ public final class Fields {
     return length;
   }
 
-  /** A term, an index, a length: from 0 to below {@link Limits#COUNTER_LIMIT}. Variable length. */
+  /** Writes a term, index or length as a varint. It must be below {@link Limits#COUNTER_LIMIT} and not negative. */
   public static void writeCounter(Output output, String what, long value) {
     output.writeVarLong(checkCounter(what, value), true);
   }
@@ -52,12 +51,12 @@ public final class Fields {
     return checkCounter(what, input.readVarLong(true));
   }
 
-  /** The same, of a field at the end that older versions do not write: 0 if it is not there. */
+  /** Reads a trailing counter that older versions do not write. Returns 0 if it is absent. */
   public static long readAddedCounter(Input input, String what) {
     return remaining(input) == 0 ? 0 : readCounter(input, what);
   }
 
-  /** The version of a state machine; 0 for none. Variable length. */
+  /** Writes the version of a state machine, or 0 for none, as a varint. */
   public static void writeVersion(Output output, int version) {
     writeCounter(output, "version", version);
   }
@@ -71,7 +70,7 @@ public final class Fields {
     return (int) version;
   }
 
-  /** For a counter that is not written as such, as in a difference. */
+  /** Checks that the value is in the range of a counter, and returns it. */
   public static long checkCounter(String what, long value) {
     if (value < 0 || value >= Limits.COUNTER_LIMIT) {
       throw new MalformedBytesException(what + " must be from 0 to below 2^62, is " + value);
@@ -79,7 +78,7 @@ public final class Fields {
     return value;
   }
 
-  /** How many things follow, each of at least {@code bytesEach} bytes. Variable length. */
+  /** Reads the number of the following items, each of which has at least {@code bytesEach} bytes. */
   public static int readCount(Input input, String what, int max, int bytesEach) {
     int count = input.readVarInt(true);
     if (count < 0 || count > max) {
@@ -102,7 +101,7 @@ public final class Fields {
     output.writeVarInt(count, true);
   }
 
-  /** One byte, 0 or 1. */
+  /** Writes one byte, 0 or 1. */
   public static void writeBoolean(Output output, boolean value) {
     output.writeByte(value ? 1 : 0);
   }
@@ -116,9 +115,7 @@ public final class Fields {
     return value == 1;
   }
 
-  /**
-   * A name ({@link io.pekkoraft.log.NameRules}): a byte for its length, then a byte a character.
-   */
+  /** Writes a name ({@link io.pekkoraft.log.NameRules}) as a length byte followed by ASCII. */
   public static void writeName(Output output, String name) {
     int length = name.length();
     if (length > Limits.MAX_NAME_BYTES) {
@@ -134,7 +131,7 @@ public final class Fields {
     }
   }
 
-  /** Reads what {@link #writeName} wrote; whether it is a valid name is for its type to say. */
+  /** Reads what {@link #writeName} wrote. The caller validates the name. */
   public static String readName(Input input) {
     int length = checkLength(input, "name", input.readByte() & 0xFF, Limits.MAX_NAME_BYTES);
     int at = input.position();
@@ -142,7 +139,7 @@ public final class Fields {
     return new String(input.getBuffer(), at, length, StandardCharsets.ISO_8859_1);
   }
 
-  /** Text as UTF-8, its length in bytes before it. */
+  /** Writes length-prefixed UTF-8 text. */
   public static void writeText(Output output, String what, String text, int maxBytes) {
     writeBytes(output, what, text.getBytes(StandardCharsets.UTF_8), maxBytes);
   }
@@ -155,7 +152,7 @@ public final class Fields {
     return new String(input.getBuffer(), at, length, StandardCharsets.UTF_8);
   }
 
-  /** Text for people, as {@link #writeText}: one that is too long is cut. */
+  /** Writes a human-readable reason like {@link #writeText}, truncating it if it is too long. */
   public static void writeReason(Output output, String text) {
     int most = Limits.MAX_REASON_BYTES / 3; // a character takes three bytes at most
     writeText(
@@ -170,7 +167,7 @@ public final class Fields {
     return readText(input, "reason", Limits.MAX_REASON_BYTES);
   }
 
-  /** Bytes, their number before them. */
+  /** Writes length-prefixed bytes. */
   public static void writeBytes(Output output, String what, byte[] bytes, int maxBytes) {
     if (bytes.length > maxBytes) {
       throw new MalformedBytesException(
@@ -187,7 +184,7 @@ public final class Fields {
   }
 
   /**
-   * Ends a record or message.
+   * Checks that a record or message has been read completely.
    *
    * @throws MalformedBytesException if anything follows
    */

@@ -5,16 +5,16 @@ import com.esotericsoftware.kryo.kryo5.io.Output;
 import java.util.zip.CRC32C;
 
 /**
- * What stands around every record and message:
+ * The envelope of every record and message:
  *
  * <pre>
- * magic     1 byte    what kind of bytes these are
- * version   1 byte    format version; decides how all that follows is read
+ * magic     1 byte    identifies the kind of content
+ * version   1 byte    format version of all following fields
  * checksum  4 bytes   CRC-32C of the body
  * body      the rest
  * </pre>
  *
- * <p>The length is that of the bytes as they were handed over; nothing may follow the body.
+ * <p>A frame has no length field, so the body extends to the end of the input.
  */
 public final class Frame {
   /** Bytes before the body. */
@@ -33,9 +33,9 @@ public final class Frame {
   }
 
   /**
-   * Ends a frame: the checksum is put in its place.
+   * Completes a frame by filling in its checksum.
    *
-   * @throws MalformedBytesException if there is more than a reader would accept
+   * @throws MalformedBytesException if the frame exceeds the size limit
    */
   public static void seal(Output output) {
     int end = output.position();
@@ -52,12 +52,12 @@ public final class Frame {
   }
 
   /**
-   * Checks a frame, all of {@code input} that is left, and moves to its body.
+   * Validates the frame that fills the rest of {@code input}, and advances to its body.
    *
-   * @param what what is read, for the error
-   * @return its version
+   * @param what a description of the content, for error messages
+   * @return the frame's format version
    * @throws UnsupportedVersionException if the version is not from {@code oldest} to {@code newest}
-   * @throws MalformedBytesException if it is no such frame, or damaged
+   * @throws MalformedBytesException if the length, magic byte or checksum is wrong
    */
   public static int open(Input input, String what, byte magic, int oldest, int newest) {
     int length = Fields.remaining(input);

@@ -1,9 +1,7 @@
 package io.pekkoraft.layout;
 
 /**
- * Hard caps on what a record or a message may hold. What is above them is neither written nor read,
- * so that nothing can be stored that could not be recovered. They are far above sensible
- * configurations: the limits in daily use are settings.
+ * Hard limits for records and messages. Writers enforce them as well as readers, so everything that is stored can be recovered. The configurable limits are normally much lower.
  */
 public final class Limits {
   /**
@@ -27,7 +25,7 @@ public final class Limits {
   /** Characters of the hash of a snapshot's content. */
   public static final int MAX_CONTENT_HASH_BYTES = 128;
 
-  /** UTF-8 bytes of what is said for people. */
+  /** UTF-8 bytes of a human-readable reason. */
   public static final int MAX_REASON_BYTES = 4 << 10;
 
   /** Entries of one append, and of one batch in the journal. */

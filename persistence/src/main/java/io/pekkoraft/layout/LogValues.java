@@ -15,10 +15,10 @@ import java.util.List;
 public final class LogValues {
   private static final int MIN_MEMBER_BYTES = 11;
 
-  /** In place of the count of voters, of which there is always one. */
-  private static final int OTHERS_TOO = 0;
+  /** Marks the extended layout. It replaces the voter count, which is never 0. */
+  private static final int EXTENDED_LAYOUT = 0;
 
-  /** What a member is, added up. */
+  // Bit flags of a member.
   private static final int WITNESS = 1;
 
   private static final int ONLY_LEARNS = 2;
@@ -57,13 +57,11 @@ public final class LogValues {
   }
 
   /**
-   * The voters, if there are no others and no witnesses. Otherwise 0 (1 byte), voters, old voters,
-   * learners. Each is a count, and for each member its name, incarnation (8 bytes) and address; in
-   * the second case also 1 byte: 1 for a witness, and 2 more for one that only learns.
+   * The short layout, for full voters only, is the list of voters. The extended layout is a zero byte and three lists: voters, old voters, learners. A list is a count followed by each member's name, incarnation (8 bytes) and address. The extended layout adds a flags byte to each member: 1 for a witness, 2 for a permanent learner.
    */
   public static void writeConfiguration(Output output, Configuration configuration) {
     if (!hasFullVotersAlone(configuration)) {
-      output.writeByte(OTHERS_TOO);
+      output.writeByte(EXTENDED_LAYOUT);
       writeMembers(output, configuration.voters(), true);
       writeMembers(output, configuration.outgoing(), true);
       writeMembers(output, configuration.learners(), true);
@@ -72,20 +70,20 @@ public final class LogValues {
     }
   }
 
-  /** Such ones could always be written. */
+  /** Returns whether the short layout, which every format version supports, is sufficient. */
   public static boolean hasFullVotersAlone(Configuration configuration) {
     return configuration.outgoing().isEmpty()
         && configuration.learners().isEmpty()
         && configuration.voters().stream().noneMatch(Member::witness);
   }
 
-  private static void writeMembers(Output output, List<Member> members, boolean withParts) {
+  private static void writeMembers(Output output, List<Member> members, boolean withFlags) {
     Fields.writeCount(output, "members", members.size(), Limits.MAX_MEMBERS);
     for (Member member : members) {
       Fields.writeName(output, member.id().value());
       output.writeLong(member.incarnation());
       Fields.writeText(output, "address", member.address(), Limits.MAX_ADDRESS_BYTES);
-      if (withParts) {
+      if (withFlags) {
         output.writeByte(
             (member.witness() ? WITNESS : 0) | (member.onlyLearns() ? ONLY_LEARNS : 0));
       }
@@ -100,19 +98,19 @@ public final class LogValues {
         : new Configuration(voters);
   }
 
-  private static List<Member> readMembers(Input input, boolean withParts) {
+  private static List<Member> readMembers(Input input, boolean withFlags) {
     int count = Fields.readCount(input, "members", Limits.MAX_MEMBERS, MIN_MEMBER_BYTES);
     List<Member> members = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       NodeId id = readNode(input);
       long incarnation = input.readLong();
       String address = Fields.readText(input, "address", Limits.MAX_ADDRESS_BYTES);
-      int parts = withParts ? input.readByte() : 0;
-      if ((parts & ~(WITNESS | ONLY_LEARNS)) != 0) {
-        throw new MalformedBytesException("a member has no such parts: " + parts);
+      int flags = withFlags ? input.readByte() : 0;
+      if ((flags & ~(WITNESS | ONLY_LEARNS)) != 0) {
+        throw new MalformedBytesException("a member has no such parts: " + flags);
       }
       members.add(
-          new Member(id, incarnation, address, (parts & WITNESS) != 0, (parts & ONLY_LEARNS) != 0));
+          new Member(id, incarnation, address, (flags & WITNESS) != 0, (flags & ONLY_LEARNS) != 0));
     }
     return members;
   }

@@ -1,8 +1,7 @@
 package io.pekkoraft.layout;
 
 /**
- * Bytes that are not what they should be: damaged, cut off, made up, or of a format that this
- * version does not know. The only exception that leaves a decoder.
+ * Thrown for input that is corrupt, truncated or in an unknown format. Decoders throw no other exception.
  */
 public class MalformedBytesException extends IllegalArgumentException {
   private static final long serialVersionUID = 1L;

@@ -10,45 +10,45 @@ public final class Pieces {
   private static final byte[][] NONE = {};
   private static final int[] NOWHERE = {};
 
-  private final byte[] own;
-  private final int ownLength;
-  private final byte[][] others;
+  private final byte[] buffer;
+  private final int bufferLength;
+  private final byte[][] referenced;
   private final int[] offsets;
   private final int[] lengths;
 
-  /** For each of the others, how many of the own bytes stand before it. */
+  /** For each referenced array, the offset in the buffer at which it is inserted. */
   private final int[] places;
 
   private final int count;
   private final int length;
 
   /**
-   * @param own of which the first {@code ownLength} count
-   * @param others of which the first {@code count} do, each from an offset on
+   * @param buffer holds the short parts in its first {@code bufferLength} bytes
+   * @param referenced holds the long parts in its first {@code count} arrays
    */
   Pieces(
-      byte[] own,
-      int ownLength,
-      byte[][] others,
+      byte[] buffer,
+      int bufferLength,
+      byte[][] referenced,
       int[] offsets,
       int[] lengths,
       int[] places,
       int count) {
-    this.own = own;
-    this.ownLength = ownLength;
-    this.others = others;
+    this.buffer = buffer;
+    this.bufferLength = bufferLength;
+    this.referenced = referenced;
     this.offsets = offsets;
     this.lengths = lengths;
     this.places = places;
     this.count = count;
-    long sum = ownLength;
+    long sum = bufferLength;
     for (int i = 0; i < count; i++) {
       sum += lengths[i];
     }
     this.length = Math.toIntExact(sum);
   }
 
-  /** All of them in one array. */
+  /** Wraps an array without copying it. */
   public static Pieces of(byte[] bytes) {
     return of(bytes, bytes.length);
   }
@@ -57,7 +57,7 @@ public final class Pieces {
     return new Pieces(bytes, length, NONE, NOWHERE, NOWHERE, NOWHERE, 0);
   }
 
-  /** Takes some bytes of an array. */
+  /** Consumes a range of an array. */
   public interface Sink {
     void take(byte[] bytes, int offset, int length);
   }
@@ -66,34 +66,34 @@ public final class Pieces {
     return length;
   }
 
-  /** Hands over all pieces in their order. */
+  /** Passes all pieces to the sink, in order. */
   public void forEach(Sink sink) {
     forEach(0, sink);
   }
 
   /**
-   * @param from how many bytes to leave out; no other piece may stand among them
+   * @param from the number of leading bytes to skip, which must precede the first referenced array
    */
   private void forEach(int from, Sink sink) {
     int at = from;
     for (int i = 0; i < count; i++) {
-      sink.take(own, at, places[i] - at);
-      sink.take(others[i], offsets[i], lengths[i]);
+      sink.take(buffer, at, places[i] - at);
+      sink.take(referenced[i], offsets[i], lengths[i]);
       at = places[i];
     }
-    sink.take(own, at, ownLength - at);
+    sink.take(buffer, at, bufferLength - at);
   }
 
-  /** Copies them to {@code at}, and returns where they end. */
+  /** Copies the bytes to offset {@code at} of the target, and returns the end offset. */
   public int copyTo(byte[] target, int at) {
     int from = 0;
     int to = at;
     for (int i = 0; i < count; i++) {
-      to = copy(own, from, places[i], target, to);
-      to = copy(others[i], offsets[i], offsets[i] + lengths[i], target, to);
+      to = copy(buffer, from, places[i], target, to);
+      to = copy(referenced[i], offsets[i], offsets[i] + lengths[i], target, to);
       from = places[i];
     }
-    return copy(own, from, ownLength, target, to);
+    return copy(buffer, from, bufferLength, target, to);
   }
 
   private static int copy(byte[] source, int from, int end, byte[] target, int to) {
@@ -101,17 +101,17 @@ public final class Pieces {
     return to + end - from;
   }
 
-  /** Shared if they stand in one array of their length, otherwise a copy. */
+  /** Returns the backing array if it holds exactly this sequence, and otherwise a copy. */
   public byte[] toArray() {
-    if (own.length == length && count == 0) {
-      return own;
+    if (buffer.length == length && count == 0) {
+      return buffer;
     }
     byte[] bytes = new byte[length];
     copyTo(bytes, 0);
     return bytes;
   }
 
-  /** The CRC-32C of all but the first bytes. */
+  /** Returns the CRC-32C of the bytes that start at offset {@code from}. */
   int checksum(int from) {
     CRC32C crc = new CRC32C();
     forEach(from, crc::update);

@@ -3,25 +3,25 @@ package io.pekkoraft.layout;
 import com.esotericsoftware.kryo.kryo5.io.Output;
 import java.util.Arrays;
 
-/** An output that leaves long arrays where they are, and so makes {@link Pieces}. */
+/** An output that references long arrays instead of copying them, and produces {@link Pieces}. */
 public final class PiecesOutput extends Output {
-  /** To copy a shorter one costs no more than to remember it. */
+  /** Shorter arrays are copied, because that is as cheap as referencing them. */
   static final int LONG_BYTES = 1024;
 
-  private byte[][] others = new byte[4][];
+  private byte[][] referenced = new byte[4][];
   private int[] offsets = new int[4];
   private int[] lengths = new int[4];
   private int[] places = new int[4];
   private int count;
 
   /**
-   * @param bytes for how many there is room at first, beside those that stay where they are
+   * @param bytes the initial buffer size, which excludes referenced arrays
    */
   public PiecesOutput(int bytes) {
     super(bytes, -1);
   }
 
-  /** How much room an array takes here. */
+  /** Returns the buffer space that the array needs. */
   static int room(byte[] bytes) {
     return bytes.length < LONG_BYTES ? bytes.length : 0;
   }
@@ -29,30 +29,28 @@ public final class PiecesOutput extends Output {
   @Override
   public void writeBytes(byte[] bytes, int offset, int length) {
     if (length < bytes.length) {
-      super.writeBytes(bytes, offset, length); // the rest may still be written, and this again
+      super.writeBytes(bytes, offset, length); // copy, because the caller may reuse the array
     } else {
-      leave(bytes, offset, length);
+      referenceOrCopy(bytes, offset, length);
     }
   }
 
-  /** Writes what another output has made. */
   void write(Pieces pieces) {
-    pieces.forEach(this::leave);
+    pieces.forEach(this::referenceOrCopy);
   }
 
-  /** Where it is, if it is long. */
-  private void leave(byte[] bytes, int offset, int length) {
+  private void referenceOrCopy(byte[] bytes, int offset, int length) {
     if (length < LONG_BYTES) {
       super.writeBytes(bytes, offset, length);
       return;
     }
-    if (count == others.length) {
-      others = Arrays.copyOf(others, 2 * count);
+    if (count == referenced.length) {
+      referenced = Arrays.copyOf(referenced, 2 * count);
       offsets = Arrays.copyOf(offsets, 2 * count);
       lengths = Arrays.copyOf(lengths, 2 * count);
       places = Arrays.copyOf(places, 2 * count);
     }
-    others[count] = bytes;
+    referenced[count] = bytes;
     offsets[count] = offset;
     lengths[count] = length;
     places[count] = position;
@@ -65,8 +63,8 @@ public final class PiecesOutput extends Output {
     count = 0;
   }
 
-  /** What was written. They share its memory, so it must not be used again. */
+  /** Returns the written bytes. They share this output's memory, so the output must not be reused. */
   public Pieces pieces() {
-    return new Pieces(buffer, position, others, offsets, lengths, places, count);
+    return new Pieces(buffer, position, referenced, offsets, lengths, places, count);
   }
 }

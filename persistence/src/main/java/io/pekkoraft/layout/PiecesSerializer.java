@@ -1,8 +1,8 @@
 package io.pekkoraft.layout;
 
-/** A serializer of Pekko's that can leave the long arrays of a value where they are. */
+/** A Pekko serializer that can reference the long arrays of a value instead of copying them. */
 public interface PiecesSerializer {
 
-  /** The same bytes as {@code toBinary} makes, and the same exceptions. */
+  /** Returns the same bytes as {@code toBinary}, and throws the same exceptions. */
   Pieces toPieces(Object value);
 }

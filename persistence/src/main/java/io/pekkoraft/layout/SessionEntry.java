@@ -6,27 +6,22 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The payload of an entry of kind {@link LogEntry.Kind#SESSION}: what was asked, and behind it the
- * log time at which the leader appended it (8 bytes, little-endian, nanoseconds).
+ * The payload of an entry of kind {@link LogEntry.Kind#SESSION}: the request, followed by the log time at which the leader appended it (8 bytes, little-endian, nanoseconds).
  *
- * @param logTimeNanos {@link #UNKNOWN} of a command that a new leader appended before it knew
+ * @param logTimeNanos {@link #UNKNOWN} if a new leader appended the command before it knew the log time
  */
 public record SessionEntry(SessionRequest request, long logTimeNanos) {
   public static final int LOG_TIME_BYTES = Long.BYTES;
   public static final long UNKNOWN = 0;
 
-  /**
-   * The payload.
-   *
-   * @param request as {@link SessionRequest#toBytes} writes it
-   */
+  /** Returns the payload for a request that was encoded with {@link SessionRequest#toBytes}. */
   public static byte[] toPayload(byte[] request, long logTimeNanos) {
     byte[] payload = Arrays.copyOf(request, request.length + LOG_TIME_BYTES);
     ByteBuffer.wrap(payload).putLong(request.length, Long.reverseBytes(logTimeNanos));
     return payload;
   }
 
-  /** What was asked, in bytes. */
+  /** Returns the encoded request, without the log time. */
   public static byte[] requestOf(byte[] payload) {
     return Arrays.copyOf(payload, Math.max(0, payload.length - LOG_TIME_BYTES));
   }
@@ -34,7 +29,7 @@ public record SessionEntry(SessionRequest request, long logTimeNanos) {
   /**
    * Reads what {@link #toPayload} wrote.
    *
-   * @throws MalformedBytesException if it cannot be that; nothing else is thrown
+   * @throws MalformedBytesException for any invalid input
    */
   public static SessionEntry ofPayload(byte[] payload) {
     int end = payload.length - LOG_TIME_BYTES;

@@ -11,16 +11,16 @@ import java.time.Duration;
  * key (text) and the command (the rest).
  */
 public sealed interface SessionRequest {
-  /** A key has at most so many bytes of UTF-8. */
+  /** The maximum length of an idempotency key in UTF-8. */
   int MAX_KEY_BYTES = 255;
 
-  /** More than all fields but key and command take. */
+  /** An upper bound for the size of all fields except the key and the command. */
   int FIELD_BYTES = 40;
 
-  /** The operation of {@link Timed}. */
+  /** The operation code of {@link Timed}. */
   byte TIMED = 7;
 
-  /** A new session; the index of its entry is its number from then on. */
+  /** Opens a session. The index of this entry becomes the session's id. */
   record Open(long timeToLiveNanos) implements SessionRequest {
     @Override
     public byte[] toBytes() {
@@ -31,7 +31,7 @@ public sealed interface SessionRequest {
   /**
    * A command of a session.
    *
-   * @param number of the command in its session; the same whenever it is asked again
+   * @param number the command's sequence number in the session, which retries keep
    * @param unanswered the lowest number whose answer the client does not have yet
    */
   @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
@@ -45,7 +45,7 @@ public sealed interface SessionRequest {
     }
   }
 
-  /** The client is there, and has the answers below {@code unanswered}. */
+  /** Renews the session, and acknowledges the replies below {@code unanswered}. */
   record KeepAlive(long session, long unanswered) implements SessionRequest {
     @Override
     public byte[] toBytes() {
@@ -53,7 +53,7 @@ public sealed interface SessionRequest {
     }
   }
 
-  /** Nobody will use the session again. */
+  /** Closes the session. */
   record Close(long session) implements SessionRequest {
     @Override
     public byte[] toBytes() {
@@ -61,11 +61,11 @@ public sealed interface SessionRequest {
     }
   }
 
-  /** A command that any client with its key may repeat, until its time to live is over. */
+  /** A command with an idempotency key. Any client may retry it until the key expires. */
   @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
   record Keyed(String key, long timeToLiveNanos, byte[] command) implements SessionRequest {
     /**
-     * @throws IllegalArgumentException if an argument makes no sense
+     * @throws IllegalArgumentException if the key or the time to live is invalid
      */
     public static Keyed of(String key, Duration timeToLive, byte[] command) {
       int bytes = key.getBytes(StandardCharsets.UTF_8).length;
@@ -94,7 +94,7 @@ public sealed interface SessionRequest {
     }
   }
 
-  /** The leader alone says how late it is, since something has become due. */
+  /** Advances the log time. The leader appends it when a deadline has passed. */
   record Tick() implements SessionRequest {
     @Override
     public byte[] toBytes() {
@@ -102,7 +102,7 @@ public sealed interface SessionRequest {
     }
   }
 
-  /** A command of no session, to which the leader adds how late it is. */
+  /** A command without a session, which the leader stamps with the log time. */
   @SuppressWarnings("ArrayRecordComponent") // handed over, not compared
   record Timed(byte[] command) implements SessionRequest {
     @Override
@@ -123,7 +123,7 @@ public sealed interface SessionRequest {
   }
 
   /**
-   * The next version of the state machine is in force from here on.
+   * Activates the next version of the state machine from this entry on.
    *
    * @param version above 1
    */
@@ -135,9 +135,9 @@ public sealed interface SessionRequest {
   }
 
   /**
-   * The log names its epoch: effects carry it in their ids, and sessions have room of their own.
+   * Records the epoch in the log. From then on, effect ids include the epoch, and sessions have a separate memory limit.
    *
-   * @param fromIndex waiting effects from this entry on have not been carried out, and get it too
+   * @param fromIndex pending effects from this index on have not been carried out, and also get the epoch
    */
   record NameEpoch(long fromIndex, long epoch) implements SessionRequest {
     @Override
@@ -148,7 +148,7 @@ public sealed interface SessionRequest {
     }
   }
 
-  /** From here on, idempotency keys are counted compactly, and have this room to themselves. */
+  /** Gives idempotency keys a separate memory limit, and switches to compact accounting of their size. */
   record LimitKeys(long bytes) implements SessionRequest {
     @Override
     public byte[] toBytes() {
@@ -175,13 +175,13 @@ public sealed interface SessionRequest {
   /**
    * Reads what {@link #toBytes} wrote.
    *
-   * @throws MalformedBytesException if it cannot be that; nothing else is thrown
+   * @throws MalformedBytesException for any invalid input
    */
   static SessionRequest ofBytes(byte[] bytes) {
     return read(new Input(bytes));
   }
 
-  /** Reads all that is left. */
+  /** Reads a request that fills the rest of the input. */
   static SessionRequest read(Input input) {
     try {
       byte operation = input.readByte();

@@ -7,16 +7,15 @@ import java.util.RandomAccess;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A run of entries for several receivers: it is laid out once, and the bytes go when it does. Safe
- * to use from any thread.
+ * Consecutive entries that are sent to several receivers. The list caches its encoding, so the entries are encoded only once. Thread-safe.
  */
 public final class SharedRun extends AbstractList<LogEntry> implements RandomAccess {
   private final List<LogEntry> entries;
 
-  /** Two threads may both make it, and make the same. */
-  private @Nullable LaidOut laidOut;
+  /** Not synchronized: racing threads compute the same value. */
+  private @Nullable Encoded encoded;
 
-  private record LaidOut(long previousTerm, Pieces bytes) {}
+  private record Encoded(long previousTerm, Pieces bytes) {}
 
   /**
    * @param entries must not change any more
@@ -35,14 +34,14 @@ public final class SharedRun extends AbstractList<LogEntry> implements RandomAcc
     return entries.size();
   }
 
-  /** What {@link EntryRun#write} writes, given the same values. */
+  /** Returns the bytes that {@link EntryRun#write} produces for these arguments. */
   Pieces bytes(long previousIndex, long previousTerm, long previousHash) {
-    LaidOut known = laidOut;
+    Encoded known = encoded;
     if (known == null || known.previousTerm() != previousTerm) {
       PiecesOutput output = new PiecesOutput(EntryRun.room(entries));
       EntryRun.write(output, previousIndex, previousTerm, previousHash, entries);
-      known = new LaidOut(previousTerm, output.pieces());
-      laidOut = known;
+      known = new Encoded(previousTerm, output.pieces());
+      encoded = known;
     }
     return known.bytes();
   }

@@ -9,13 +9,11 @@ import java.util.Set;
 
 /**
  * The payload of an entry of kind {@link LogEntry.Kind#SKIP}: index (counter) and chain hash (8
- * bytes) of the entry that is to be skipped. The hash says which entry was meant, whatever took its
- * index since.
+ * bytes) of the entry that is to be skipped. The hash identifies the entry even if another entry has replaced it at that index.
  */
 public record SkippedEntry(long index, long chainHash) {
   private static final int MAX_BYTES = 9 + Long.BYTES;
 
-  /** The payload. */
   public byte[] toPayload() {
     Output output = new Output(MAX_BYTES);
     Fields.writeCounter(output, "index", index);
@@ -26,7 +24,7 @@ public record SkippedEntry(long index, long chainHash) {
   /**
    * Reads what {@link #toPayload} wrote.
    *
-   * @throws MalformedBytesException if it cannot be that; nothing else is thrown
+   * @throws MalformedBytesException for any invalid input
    */
   public static SkippedEntry ofPayload(byte[] payload) {
     try {
@@ -42,7 +40,7 @@ public record SkippedEntry(long index, long chainHash) {
     }
   }
 
-  /** The indexes of the entries that are skipped by those in the list. */
+  /** Returns the indexes that the SKIP entries in the list refer to. */
   public static Set<Long> indexesIn(List<LogEntry> entries) {
     Set<Long> skipped = Set.of();
     for (int i = 0; i < entries.size(); i++) {

@@ -4,23 +4,22 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Supplier;
 
 /**
- * Keeps a few objects for reuse, without a lock. Not bound to threads: a thread may come and go, or
- * be a virtual one.
+ * A small lock-free object pool. It uses no thread-locals, so it also suits short-lived and virtual threads.
  */
 public final class SlotPool<T> {
   private final AtomicReferenceArray<T> slots;
   private final Supplier<T> factory;
 
   /**
-   * @param slots how many to keep at most
-   * @param factory makes another when none is free
+   * @param slots the maximum number of pooled objects
+   * @param factory creates an object when the pool is empty
    */
   public SlotPool(int slots, Supplier<T> factory) {
     this.slots = new AtomicReferenceArray<>(slots);
     this.factory = factory;
   }
 
-  /** Takes one out: the caller's alone until it is given back. */
+  /** Returns a pooled or new object for the caller's exclusive use. */
   public T take() {
     for (int i = 0; i < slots.length(); i++) {
       if (slots.getPlain(i) != null) {
@@ -33,7 +32,7 @@ public final class SlotPool<T> {
     return factory.get();
   }
 
-  /** Gives one back; it is dropped if there are enough. */
+  /** Puts an object back into the pool, or drops it if the pool is full. */
   public void give(T item) {
     for (int i = 0; i < slots.length(); i++) {
       if (slots.getPlain(i) == null && slots.compareAndSet(i, null, item)) {

@@ -1,14 +1,13 @@
 package io.pekkoraft.layout;
 
-/** Bytes in a format version that this version of the library cannot read. */
+/** Thrown for a format version that this version of the library cannot read. */
 public final class UnsupportedVersionException extends MalformedBytesException {
   private static final long serialVersionUID = 1L;
 
-  /** The version that the bytes have. */
   private final int found;
 
   /**
-   * @param what what was being read
+   * @param what a description of the content
    * @param oldest oldest version that can be read
    * @param newest newest version that can be read
    */

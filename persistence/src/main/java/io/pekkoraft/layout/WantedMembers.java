@@ -7,14 +7,13 @@ import io.pekkoraft.log.Configuration;
 /**
  * The bytes of a request to the leader for a membership change. It is not a log entry.
  *
- * @param expected the present members, as the one who asks knows them
- * @param wanted those that there shall be
- * @param patienceNanos for how long newcomers may catch up
+ * @param expected the current configuration, as the requester knows it
+ * @param wanted the target configuration
+ * @param patienceNanos the time limit for new members to catch up
  */
 public record WantedMembers(Configuration expected, Configuration wanted, long patienceNanos) {
   private static final int USUAL_BYTES = 512;
 
-  /** Both configurations, the time (counter). */
   public byte[] toBytes() {
     Output output = new Output(USUAL_BYTES, -1);
     LogValues.writeConfiguration(output, expected);
@@ -26,7 +25,7 @@ public record WantedMembers(Configuration expected, Configuration wanted, long p
   /**
    * Reads what {@link #toBytes} wrote.
    *
-   * @throws MalformedBytesException if it cannot be that; nothing else is thrown
+   * @throws MalformedBytesException for any invalid input
    */
   public static WantedMembers ofBytes(byte[] bytes) {
     try {

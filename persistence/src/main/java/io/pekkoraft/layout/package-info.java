@@ -1,11 +1,7 @@
 /**
- * How values become bytes, for the journal and for the network alike: written by hand, with the
- * buffers of Kryo, every size checked against the bytes that are there before anything is
- * allocated.
+ * Binary encodings for both storage and the network. They use Kryo's buffers but not its serializers. Decoders check every size against the remaining input before they allocate memory.
  *
- * <p>Start with {@link io.pekkoraft.layout.Frame}, which stands around every record and message;
- * then {@link io.pekkoraft.layout.Fields}, and {@link io.pekkoraft.layout.EntryRun} for the entries
- * of the log.
+ * <p>Start with {@link io.pekkoraft.layout.Frame}, the envelope of every record and message. Then see {@link io.pekkoraft.layout.Fields}, and {@link io.pekkoraft.layout.EntryRun} for log entries.
  */
 @InternalApi
 @NullMarked

@@ -6,9 +6,7 @@ import java.nio.ByteOrder;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * The hash that chains an entry to all before it: XXH64 over the payload, seeded with the
- * predecessor's hash, and then mixed with index, term and kind. It finds damage and divergence; it
- * is no defence against a forger (members are trusted not to lie).
+ * The hash that chains an entry to all earlier entries: XXH64 over the payload, seeded with the predecessor's hash, and then mixed with index, term and kind. Members compare it to detect corrupt or diverged logs. It does not protect against forgery: Raft trusts its members, and a cryptographic hash would take longer than the rest of the write path.
  */
 @InternalApi
 public final class ChainHash {
@@ -28,7 +26,7 @@ public final class ChainHash {
 
   private ChainHash() {}
 
-  /** The chain hash of an entry, given that of its predecessor. */
+  /** Returns the chain hash of an entry, given the hash of its predecessor. */
   public static long of(
       long previousHash, long index, long term, LogEntry.Kind kind, byte[] payload) {
     long hash = xxh64(payload, 0, payload.length, previousHash);

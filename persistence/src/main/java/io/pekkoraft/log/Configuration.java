@@ -72,7 +72,7 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
     this(voters, List.of(), learners);
   }
 
-  /** A voter is not also a learner. */
+  /** Clears the {@code onlyLearns} flag, which a voter must not have. */
   private static List<Member> voting(List<Member> members) {
     for (int i = 0; i < members.size(); i++) {
       if (members.get(i).onlyLearns()) {
@@ -110,7 +110,7 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
     }
   }
 
-  // --- who takes part
+  // --- membership
 
   /** Returns all members that receive the log, sorted by id. */
   public List<Member> members() {
@@ -213,7 +213,7 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
     return members.stream().filter(member -> !member.id().equals(id)).toList();
   }
 
-  // --- whose votes count
+  // --- voting
 
   /**
    * Returns whether the member may vote and stand for election. In a joint configuration, that
@@ -260,7 +260,7 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
             + " commands and can lead";
   }
 
-  /** Whether {@link #tooManyWitnesses} has an objection. */
+  /** Returns whether at least half of the voters are witnesses. */
   @InternalApi
   public boolean hasTooManyWitnesses() {
     long witnesses = votingWitnesses();
@@ -334,7 +334,6 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
     return outgoing.isEmpty() ? reached : Math.min(reached, reachedByMajority(outgoing, value));
   }
 
-  /** Sorted, it stands a quorum's size from the top. */
   private static long reachedByMajority(List<Member> voters, ToLongFunction<NodeId> value) {
     int size = voters.size();
     long[] values = new long[size];
@@ -345,7 +344,7 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
     return values[size - quorum(voters)];
   }
 
-  // --- on the way to another one
+  // --- membership changes
 
   /** Returns true while decisions need a majority of both the old and the new voters (Raft 6). */
   public boolean isJoint() {
@@ -416,11 +415,11 @@ public record Configuration(List<Member> voters, List<Member> outgoing, List<Mem
    */
   public String describe() {
     return members().stream()
-        .map(member -> member.id() + (member.witness() ? " (witness)" : "") + part(member.id()))
+        .map(member -> member.id() + (member.witness() ? " (witness)" : "") + roleSuffix(member.id()))
         .collect(Collectors.joining(", "));
   }
 
-  private String part(NodeId id) {
+  private String roleSuffix(NodeId id) {
     if (!isVoter(id)) {
       return " (learns)";
     }

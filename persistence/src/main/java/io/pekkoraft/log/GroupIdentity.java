@@ -16,18 +16,18 @@ import org.apache.pekko.annotation.InternalApi;
  */
 @StableApi
 public record GroupIdentity(String cluster, String group, long incarnation) {
-  /** A group that takes the place of another begins at the next multiple of so many terms. */
+  /** The first term of a recovered or restored group is the next multiple of this number. */
   @InternalApi public static final long TERMS = 1_000_000_000;
 
   private static final int UPPER = 32;
 
-  /** The upper half of a later incarnation is its time in seconds, modulo this: 17 years. */
+  /** The upper half of a successor's incarnation encodes its creation time in seconds, modulo this period (17 years). */
   private static final long PERIOD = 1 << 29;
 
-  /** From this second, in January 2038, a first new beginning adds one period more. */
+  /** From this epoch second (January 2038) on, a group's first successor adds an extra period. */
   private static final long NEXT_PERIOD_BEGINS = 4 * PERIOD;
 
-  /** More than earlier builds, which added up to 2^20 at random, reach in sixteen recoveries. */
+  /** Older builds added a random value of up to 2^20 per recovery. This exceeds sixteen such steps. */
   private static final long ABOVE_EARLIER_BUILDS = 1 << 24;
 
   /** A clock that is behind by fewer seconds than this (12 days) does not begin a new period. */
@@ -48,7 +48,7 @@ public record GroupIdentity(String cluster, String group, long incarnation) {
    * from the same formation and began at an earlier second.
    *
    * @param time when the new group begins
-   * @param isFirst whether this incarnation was drawn at a formation, so that it holds no time
+   * @param isFirst whether this is the original, random incarnation, which encodes no time
    */
   @InternalApi
   public GroupIdentity successor(Instant time, boolean isFirst) {
@@ -67,8 +67,7 @@ public record GroupIdentity(String cluster, String group, long incarnation) {
   }
 
   /**
-   * Returns a number that is the same for groups which one restore or recovery has begun. It means
-   * nothing for a group that was never replaced.
+   * Returns a number that is equal for all groups created by the same restore or recovery. It is meaningless for a group that was never replaced.
    */
   @InternalApi
   public long beginning() {
@@ -76,9 +75,7 @@ public record GroupIdentity(String cluster, String group, long incarnation) {
   }
 
   /**
-   * Returns the incarnation that a copy of a group has in a cluster of another name. The two
-   * descend from different formations, so no client takes the copy for a successor. The result is
-   * not random, because the copy has to recognize the epochs that its state names.
+   * Returns the incarnation for a copy of a group in a cluster with another name. The lower half changes, so clients do not mistake the copy for a successor. The result is deterministic, because the copy has to recognize the epochs recorded in its state.
    */
   @InternalApi
   public static long copiedTo(String cluster, long incarnation) {
@@ -92,13 +89,13 @@ public record GroupIdentity(String cluster, String group, long incarnation) {
     return cluster.equals(other.cluster) && group.equals(other.group);
   }
 
-  /** Whether the other one took the place of this one. */
+  /** Returns whether the other group is a successor of this one. */
   @InternalApi
   public boolean isReplacedBy(GroupIdentity other) {
     return hasSameNames(other) && replaces(other.incarnation, incarnation);
   }
 
-  /** Whether one incarnation took the place of another; the upper half may have run over. */
+  /** Returns whether {@code later} is a successor of {@code earlier}, allowing for overflow of the upper half. */
   @InternalApi
   public static boolean replaces(long later, long earlier) {
     return (int) earlier == (int) later && (int) (later >>> UPPER) - (int) (earlier >>> UPPER) > 0;

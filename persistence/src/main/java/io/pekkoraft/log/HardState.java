@@ -26,7 +26,7 @@ public record HardState(
     long holdOffNanos,
     boolean needsReadmission,
     List<MemberStart> starts) {
-  /** More than a group has members; of those that left, the ones longest ago are forgotten. */
+  /** Exceeds the size of a group, so only the oldest starts of former members are evicted. */
   private static final int STARTS_REMEMBERED = 64;
 
   /** The state of a member that has seen no election. */

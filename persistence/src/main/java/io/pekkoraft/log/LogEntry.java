@@ -77,12 +77,13 @@ public final class LogEntry {
    */
   private static final int OVERHEAD_BYTES = 80;
 
-  /** An entry of a session that is no larger may be one that the protocol reads. */
-  private static final int PROTOCOLS_OWN_BYTES = 32;
+  /** Session entries up to this size are never unloaded, because the protocol may have to read them. */
+  private static final int MAX_CONTROL_ENTRY_BYTES = 32;
 
-  /** These very arrays stand for a command that only others have, and for one in the journal. */
+  /** Sentinel for a payload that a witness does not store. Compared by identity. */
   private static final byte[] WITHHELD = {};
 
+  /** Sentinel for a payload that is only on disk. Compared by identity. */
   private static final byte[] UNLOADED = {};
 
   private final long index;
@@ -121,7 +122,7 @@ public final class LogEntry {
     return new LogEntry(index, term, kind, payload, previousHash, hash, payload.length);
   }
 
-  /** An entry that was there before: its chain hash is known. */
+  /** Recreates an entry whose chain hash is already known. */
   @InternalApi
   public static LogEntry again(
       long previousHash, long hash, long index, long term, Kind kind, byte[] payload) {
@@ -129,10 +130,9 @@ public final class LogEntry {
   }
 
   /**
-   * A command as a witness has it: its chain hash is what the leader says, since it cannot be
-   * computed.
+   * Creates a witness's entry. Its chain hash comes from the leader, because it cannot be computed without the payload.
    *
-   * @param kind one that may hold a command
+   * @param kind a kind that may hold a command
    */
   @InternalApi
   public static LogEntry withoutPayload(
@@ -149,19 +149,18 @@ public final class LogEntry {
   }
 
   /**
-   * This entry without its command, which stays in the journal alone. Entries that the protocol
-   * itself reads stay whole.
+   * Returns this entry without its command, which then exists only on disk. Entries that the protocol has to read are returned unchanged.
    */
   @InternalApi
   public LogEntry unloaded() {
     boolean isCommand =
-        kind == Kind.COMMAND || (kind == Kind.SESSION && payloadBytes > PROTOCOLS_OWN_BYTES);
+        kind == Kind.COMMAND || (kind == Kind.SESSION && payloadBytes > MAX_CONTROL_ENTRY_BYTES);
     return isCommand && payload.length > 0
         ? unloaded(previousHash, hash, index, term, kind, payloadBytes)
         : this;
   }
 
-  /** An entry that was there before, and is unloaded. */
+  /** Recreates an unloaded entry whose chain hash is already known. */
   @InternalApi
   public static LogEntry unloaded(
       long previousHash, long hash, long index, long term, Kind kind, int payloadBytes) {

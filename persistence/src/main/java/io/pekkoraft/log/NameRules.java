@@ -2,9 +2,7 @@ package io.pekkoraft.log;
 
 import org.apache.pekko.annotation.InternalApi;
 
-/**
- * The one rule for names that come from configuration: they appear in paths, log lines and files.
- */
+/** Validates configured names, which appear in paths, log messages and files. */
 @InternalApi
 public final class NameRules {
   private static final int MAX_LENGTH = 64;
@@ -12,7 +10,7 @@ public final class NameRules {
   private NameRules() {}
 
   /**
-   * @param what what the name is for, as the message should call it
+   * @param what a description of the name, for the error message
    * @return {@code name}
    * @throws IllegalArgumentException if the name is empty, too long or has other characters
    */

@@ -5,33 +5,30 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When commands are {@linkplain LogEntry#unloaded unloaded}. The log may grow to half the size of
- * the newest snapshot before the next one is written (thesis 5.1.2), so that snapshots cost as much
- * for each command whatever the size of the state is. Such a log may not fit into the heap.
+ * Decides when commands are {@linkplain LogEntry#unloaded unloaded} from the heap. The log may grow to half the size of the newest snapshot before the next snapshot is written (thesis 5.1.2), which keeps the snapshot cost per command constant. With a large state, such a log may not fit into the heap.
  *
- * @param heapBytes the room for the log in the heap
+ * @param heapBytes the heap budget of the log
  */
 @InternalApi
 public record UnloadRule(long heapBytes) {
   public static final UnloadRule NEVER = new UnloadRule(Long.MAX_VALUE);
 
-  /** A running member has at most this many times its room in the heap. */
+  /** A running member's log uses at most this multiple of its heap budget. */
   public static final int MAX_ROOMS = 4;
 
-  /** So many bytes of commands are unloaded before the next snapshot; 0 if the state is small. */
+  /** Returns how many bytes of commands are unloaded before the next snapshot, or 0 if the state is small. */
   public long diskBytes(@Nullable SnapshotDescriptor newest) {
     long half = newest == null ? 0 : newest.length() / 2;
     return half > heapBytes ? half : 0;
   }
 
-  /** Begins to read a journal. */
+  /** Returns the state for one recovery. */
   public Start start() {
     return new Start(this);
   }
 
   /**
-   * Decides which commands a start leaves in the journal: those above a large snapshot, and those
-   * that do not fit into the heap, because a member had stopped applying them.
+   * Decides which commands a recovery leaves on disk. These are the commands after a large snapshot, and any backlog of unapplied commands that does not fit into the heap.
    */
   public static final class Start {
     private final UnloadRule rule;
@@ -41,12 +38,12 @@ public record UnloadRule(long heapBytes) {
       this.rule = rule;
     }
 
-    /** Whether the next batch above this snapshot is unloaded. */
+    /** Returns whether the next batch after this snapshot has to be unloaded. */
     public boolean unloads(@Nullable SnapshotDescriptor newest) {
       return rule.diskBytes(newest) > 0 || loadedBytes / MAX_ROOMS > rule.heapBytes();
     }
 
-    /** Returns the next batch above this snapshot, as the start keeps it. */
+    /** Returns the replayed batch, unloaded if necessary. */
     public LogBatch recovered(@Nullable SnapshotDescriptor newest, LogBatch batch) {
       if (unloads(newest)) {
         return batch.unloaded();

@@ -10,12 +10,10 @@ import org.jspecify.annotations.Nullable;
  * The log entries that are left after a sequence of batches. Each batch first empties the log if it
  * has a received snapshot, then truncates it, and then appends its entries.
  *
- * <p>The entries stay in the runs in which the batches hold them, and are not copied. Nothing is
- * verified here, so the runs of a damaged journal may have holes or overlap; {@link LogContinuity}
- * finds that out.
+ * <p>The fold references the batches' entry lists ("runs") without copying them. It verifies nothing: {@link LogContinuity} detects gaps and overlaps.
  */
 public final class BatchFold {
-  /** None is empty. */
+  /** No run is empty. */
   private final List<List<LogEntry>> runs = new ArrayList<>();
 
   BatchFold() {}
@@ -58,7 +56,7 @@ public final class BatchFold {
     }
   }
 
-  /** The entries from {@code index} on, in runs of which none is empty. */
+  /** Returns the entries from {@code index} on, as non-empty runs. */
   public List<List<LogEntry>> runsFrom(long index) {
     List<List<LogEntry>> found = new ArrayList<>();
     for (List<LogEntry> run : runs) {
@@ -70,7 +68,6 @@ public final class BatchFold {
     return found;
   }
 
-  /** The newest entry; null if there is none. */
   @Nullable LogEntry last() {
     if (runs.isEmpty()) {
       return null;
@@ -79,7 +76,6 @@ public final class BatchFold {
     return run.get(run.size() - 1);
   }
 
-  /** The entry with this index; null if there is none. */
   @Nullable LogEntry entryAt(long index) {
     for (List<LogEntry> run : runs) {
       long at = index - run.get(0).index();

@@ -14,9 +14,7 @@ import org.apache.pekko.persistence.PersistentEnvelope;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Lets a persistent actor of a member wait while the write-ahead log is full, where Pekko would
- * stop it. A full log has stored nothing of the write, so the same event can be sent again. The
- * retry comes from the actor and not from the plug-in, so that no write outlives its member.
+ * Retries a persistent actor's write while the write-ahead log is full. Pekko would otherwise stop the actor. A rejected write has stored nothing, so it is safe to repeat. The actor retries, rather than the plug-in, so that no write outlives its member.
  */
 public final class FullLogRetry {
   private static final Duration PAUSE = Duration.ofMillis(500);
@@ -27,9 +25,9 @@ public final class FullLogRetry {
   private FullLogRetry() {}
 
   /**
-   * To be called with each message of an actor that persists one event at a time.
+   * Intercepts the messages of a retry. The actor must pass every message to this method, and must persist one event at a time.
    *
-   * @return whether the message belongs to a retry, so that Pekko must not get it
+   * @return true if the message was consumed and must not be passed on to Pekko
    */
   public static boolean takes(Object message, ActorContext context, Supplier<ActorRef> journal) {
     ActorRef self = context.self();

@@ -7,73 +7,64 @@ import io.pekkoraft.log.SnapshotDescriptor;
 import java.util.List;
 
 /**
- * Where a node's batches become durable. One writer; called from the node's actor only; never
- * blocks. Answers come through the {@link Listener} that the journal was opened with.
+ * The durable storage of a member's log. Only the member's actor calls it, and no method blocks. Results are reported to the {@link Listener} that the journal was opened with.
  */
 public interface Journal {
 
   /**
-   * Starts to write a batch. At most one write may be in flight: the next one only after {@link
-   * Listener#persisted}.
+   * Starts to write a batch. The next write must wait for {@link Listener#persisted}.
    *
    * @param ticket number of the batch, given back when it is durable
    */
   void write(long ticket, LogBatch batch);
 
   /**
-   * Keeps the descriptor of a snapshot whose file is durable already, and removes the batches that
-   * lie wholly at or below it. May be called while a write is in flight. Best effort: if it fails,
-   * more than needed is kept, and the next call tries again.
+   * Stores the descriptor of a snapshot whose file is already durable, and deletes the batches that the snapshot fully covers. May be called while a write is in flight. If compaction fails, the batches stay until the next call.
    */
   default void compact(SnapshotDescriptor snapshot) {
     compact(snapshot, snapshot.index() + 1);
   }
 
   /**
-   * The same, but the log stays from {@code firstIndex} on, to be {@link #read}. A restart begins
-   * with the snapshot all the same.
+   * Compacts, but keeps the log from {@code firstIndex} on available to {@link #read}. Recovery still starts from the snapshot.
    */
   default void compact(SnapshotDescriptor snapshot, long firstIndex) {
     compact(snapshot, firstIndex, KeptLog.NONE);
   }
 
-  /** The same, and older entries stay for absent members as far as there is room. */
+  /** Compacts, and also keeps older entries for absent members as far as space allows. */
   void compact(SnapshotDescriptor snapshot, long firstIndex, KeptLog kept);
 
   /**
-   * Reads the log back from an entry on: that one, the next, and more while they have no more than
-   * {@code maxBytes}. Answered by {@link Listener#read}.
+   * Reads entries from {@code firstIndex} on, and passes them to {@link Listener#read}. The result is limited to {@code maxBytes}, but always includes the first two entries if they exist.
    */
   void read(long firstIndex, long maxBytes);
 
   /**
-   * What a journal tells its node; called from the journal's actor, so implementations only pass a
-   * message on.
+   * Receives the journal's results. The journal's actor calls these methods, so implementations should only send a message.
    */
   interface Listener {
 
-    /** Recovery is over. Comes first, once, unless {@link #failed} comes instead. */
+    /** Reports the end of recovery. This is the first callback, unless recovery has {@link #failed}. */
     void recovered(RecoveredLog log);
 
     /** The batch of this ticket, and all before it, are durable. */
     void persisted(long ticket);
 
     /**
-     * This descriptor is durable, so the files of older snapshots are not needed any more. Before
-     * that they are: a restart would come back to them.
+     * Reports that the descriptor is durable. Only now may the files of older snapshots be deleted, because a restart no longer needs them.
      */
     default void compacted(SnapshotDescriptor snapshot) {}
 
     /**
-     * What {@link Journal#read} has found; called by any thread.
+     * Delivers the result of {@link Journal#read}. May be called by any thread.
      *
-     * @param entries contiguous from {@code firstIndex} on; none if that is not there any more
+     * @param entries consecutive entries from {@code firstIndex} on; empty if that entry was deleted
      */
     default void read(long firstIndex, List<LogEntry> entries) {}
 
     /**
-     * The journal is lost to this process: what was not confirmed may or may not be stored. Nothing
-     * comes after it.
+     * Reports that the journal has failed permanently. Unacknowledged writes may or may not be stored. No callback follows.
      */
     void failed(Throwable cause);
   }

@@ -47,37 +47,31 @@ import scala.runtime.BoxedUnit;
  * The persistent actor behind a {@link Journal}. It persists one batch at a time, each as one
  * event, and keeps only the state that compaction needs. It reports a storage failure to the {@link
  * Journal.Listener} once and then stops, because an exception would make its parent restart it
- * silently. A write that finds the write-ahead log full is no failure: it waits for room.
+ * silently. If the write-ahead log is full, the write is retried instead.
  *
- * <p>Compaction: the descriptor is saved as a Pekko snapshot <em>at the sequence number of the last
- * batch that it replaces</em>, then events up to there are deleted, so that the log's tail above
- * the snapshot stays. The newest batch always stays, because it restates the hard state. Events
- * from before the snapshot stay for members that are behind. The next start does not read them; a
- * {@link KeptLogScan} finds them when they are needed.
+ * <p>This actor is separate from the member's, because an actor handles no messages while it persists, and heartbeats must not wait for the disk. {@code persistAsync} could leave gaps, and {@code EventSourcedBehavior} cannot keep the entries that follow a snapshot.
+ *
+ * <p>Compaction saves the descriptor as a Pekko snapshot <em>at the sequence number of the last batch that it replaces</em>, and deletes events only up to that number. The newest batch always stays, because it has the current hard state. Older events may also stay for lagging members. Recovery skips them, and a {@link KeptLogScan} finds them on demand.
  */
 class JournalActor extends AbstractPersistentActor {
   private static final Logger LOG = LoggerFactory.getLogger(JournalActor.class);
 
   /**
-   * So many events are replayed at a time: a journal sends all that it is asked for at once, and
-   * the log above a large snapshot may not fit into the heap.
+   * The number of events per replay request. A journal plug-in sends all requested events at once, and the log after a large snapshot may not fit into the heap.
    */
   private static final int PAGE = 4096;
 
-  /** While commands are unloaded, and at first: an event may name a large snapshot. */
+  /** The page size while commands are unloaded, and for the first page, which may reveal a large snapshot. */
   private static final int SMALL_PAGE = 32;
 
-  /** Asks to write a batch. */
   record Write(long ticket, LogBatch batch) implements NoSerializationVerificationNeeded {}
 
-  /** Asks to keep a descriptor and to delete what it replaces, but for the log from an entry on. */
   record Compact(SnapshotDescriptor snapshot, long firstIndex, KeptLog kept)
       implements NoSerializationVerificationNeeded {}
 
-  /** Asks for a part of the log. */
   record Read(long firstIndex, long maxBytes) implements NoSerializationVerificationNeeded {}
 
-  /** The shared log was damaged, and events of this journal may be lost. */
+  /** The write-ahead log was damaged, and events of this journal may be lost. */
   private record Lost(RuntimeException cause) implements NoSerializationVerificationNeeded {}
 
   /** A descriptor on its way to the snapshot store, and the sequence number it is saved at. */
@@ -89,17 +83,17 @@ class JournalActor extends AbstractPersistentActor {
   private final UnloadRule.Start unloading;
   private final RetainedBatches retained = new RetainedBatches();
 
-  /** Until recovery is over. */
+  /** Null after recovery. */
   private @Nullable RecoveryCheck recovery;
 
-  /** As it is stored; null until recovery is over. */
+  /** The stored first event; null until recovery has completed. */
   private @Nullable Founded founded;
 
   private @Nullable Saving saving;
   private @Nullable Compact compactNext;
   private long savedSequenceNr;
 
-  /** The log up to this entry may be in batches that {@link #retained} lacks; 0 if it has all. */
+  /** Entries up to this index may be in batches that {@link #retained} does not know yet; 0 if it knows all. */
   private long unscannedIndex;
 
   private long unscannedSequenceNr;
@@ -108,7 +102,6 @@ class JournalActor extends AbstractPersistentActor {
   private boolean failed;
   private Runnable endWatch = () -> {};
 
-  /** Only {@link #create} makes one. */
   private JournalActor(JournalSettings settings, Journal.Listener listener) {
     this.settings = settings;
     this.persistenceId = settings.persistenceId();
@@ -118,13 +111,13 @@ class JournalActor extends AbstractPersistentActor {
   }
 
   /**
-   * Makes the actor.
+   * Creates the actor.
    *
    * @throws RuntimeException if a plug-in is not configured or cannot be loaded
    */
   static JournalActor create(JournalSettings settings, Journal.Listener listener) {
-    // Pekko asks for the plug-ins in the constructor of the superclass. What a local class captures
-    // is there before that, the fields of this class are not.
+    // The superclass constructor asks for the plug-in ids. At that point, captured variables are
+    // already initialized, but fields are not.
     return new JournalActor(settings, listener) {
       @Override
       public String journalPluginId() {
@@ -196,7 +189,7 @@ class JournalActor extends AbstractPersistentActor {
     replayNextPage();
   }
 
-  private void onSilence() {
+  private void onReplayTimeout() {
     if (recovery != null) {
       fail(
           new RecoveryTimedOut(
@@ -207,7 +200,7 @@ class JournalActor extends AbstractPersistentActor {
   private void replayNextPage() {
     long replayed = recovering().lastSequenceNr();
     if (replayed >= lastSequenceNr() || replayed < pageEnd) {
-      onRecoveryCompleted(); // which refuses a log that lacks events
+      onRecoveryCompleted(); // rejects the log if events are missing
       return;
     }
     boolean isLarge = unloading.unloads(recovering().newestSnapshot());
@@ -286,7 +279,7 @@ class JournalActor extends AbstractPersistentActor {
         .match(RecoverySuccess.class, page -> orFail(this::replayNextPage))
         .match(ReplayMessagesFailure.class, failure -> fail(failure.cause()))
         .match(Lost.class, lost -> fail(lost.cause()))
-        .match(ReceiveTimeout.class, timeout -> onSilence())
+        .match(ReceiveTimeout.class, timeout -> onReplayTimeout())
         .match(SaveSnapshotSuccess.class, saved -> orFail(this::onSaved))
         .match(SaveSnapshotFailure.class, failure -> orFail(() -> onSaveFailed(failure.cause())))
         .match(DeleteMessagesFailure.class, failure -> onDeleteFailed("events", failure.cause()))
@@ -316,7 +309,7 @@ class JournalActor extends AbstractPersistentActor {
     listener.persisted(ticket);
   }
 
-  /** Runs a step as soon as the batches with the log from this entry on are known. */
+  /** Runs the step as soon as {@link #retained} covers the log from this index on. */
   private void whenScanned(long index, Runnable step) {
     if (unscannedIndex == 0 || index > unscannedIndex) {
       step.run();
@@ -329,7 +322,7 @@ class JournalActor extends AbstractPersistentActor {
   }
 
   private void onScanned(RetainedBatches older) {
-    if (unscannedIndex > 0) { // or else they were deleted meanwhile
+    if (unscannedIndex > 0) { // otherwise the batches were deleted during the scan
       retained.prepend(older);
       unscannedIndex = 0;
     }
@@ -363,7 +356,7 @@ class JournalActor extends AbstractPersistentActor {
     saveSnapshot(new StoredSnapshot(founded, snapshot));
   }
 
-  /** Where a snapshot is saved: not at the newest event, so that the log above it is replayed. */
+  /** Saves the snapshot at the last batch that it replaces, so that later batches are still replayed. */
   @Override
   public long snapshotSequenceNr() {
     return saving == null ? super.snapshotSequenceNr() : saving.sequenceNr();
@@ -419,7 +412,7 @@ class JournalActor extends AbstractPersistentActor {
         cause);
   }
 
-  // --- failure: told once, then the end
+  // --- failures
 
   @Override
   public void onPersistFailure(Throwable cause, @Nullable Object event, long sequenceNr) {
@@ -470,12 +463,12 @@ class JournalActor extends AbstractPersistentActor {
       return;
     }
     failed = true;
-    Throwable told = isDamage(cause) ? refusedForRepair(cause) : cause;
-    // A refusal says itself what helps, and the member tells that.
-    LOG.atLevel(told instanceof JournalRefusedException ? Level.DEBUG : Level.ERROR)
-        .setCause(told)
+    Throwable reported = isDamage(cause) ? refusedForRepair(cause) : cause;
+    // The member reports a refusal, whose message already tells the operator what to do.
+    LOG.atLevel(reported instanceof JournalRefusedException ? Level.DEBUG : Level.ERROR)
+        .setCause(reported)
         .log("{}: the journal failed", persistenceId());
     getContext().stop(getSelf());
-    listener.failed(told);
+    listener.failed(reported);
   }
 }

@@ -23,25 +23,22 @@ import scala.Option;
  * Deletes all events and snapshots of one persistence id, with any journal plug-in. Nothing else
  * may use the id meanwhile. Erasing an id again, or one that was never used, does no harm.
  *
- * <p>A member's log keeps one event, the <em>tombstone</em>. Without it an erased log would look
- * like one that has lost the descriptor of its snapshot. No member starts from a log that has one.
+ * <p>A member's log keeps one event, the <em>tombstone</em>. Otherwise an erased log would look as if it had lost its snapshot descriptor. A member never starts from a log with a tombstone.
  */
 public final class JournalEraser {
   private static final byte[] TOMBSTONE = "pekko-raft: deleted".getBytes(StandardCharsets.UTF_8);
 
-  /** An actor that has erased another id may still have its name. */
+  /** Makes actor names unique, because an earlier eraser may not have terminated yet. */
   private static final AtomicLong STARTED = new AtomicLong();
 
   private JournalEraser() {}
 
-  /** Whether these are the stored bytes of a tombstone. */
   public static boolean isTombstone(byte[] payload) {
     return Arrays.equals(payload, TOMBSTONE);
   }
 
   /**
-   * Begins to erase an id. One whose events the journal has lost to damage is left as it is: the
-   * journal refuses every use of it.
+   * Starts to erase a persistence id. An id that has lost events through damage is left unchanged, because the journal rejects every operation on it.
    *
    * @param journalPlugin configuration path of the journal plug-in
    * @param snapshotPlugin configuration path of the snapshot-store plug-in
@@ -50,8 +47,8 @@ public final class JournalEraser {
   public static CompletionStage<Done> erase(
       ExtendedActorSystem system, String journalPlugin, String snapshotPlugin, String id) {
     CompletableFuture<Done> erased = new CompletableFuture<>();
-    // Pekko asks for the plug-ins in the constructor of the superclass. What a local class captures
-    // is there before that, the fields of a class are not.
+    // The superclass constructor asks for the plug-in ids. At that point, captured variables are
+    // already initialized, but fields are not.
     final class WithPlugins extends Eraser {
       WithPlugins() {
         super(id, erased);

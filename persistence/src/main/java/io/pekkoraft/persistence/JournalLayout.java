@@ -22,8 +22,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of what a journal stores, version 4. Each is a {@link Frame} with the magic {@code 'J'}
- * whose body starts with the type:
+ * The binary format of journal records, version 4. Each record is a {@link Frame} with the magic {@code 'J'} whose body starts with the type:
  *
  * <pre>
  * 1 founded    group, node, node incarnation (8 bytes), configuration
@@ -33,21 +32,15 @@ import org.jspecify.annotations.Nullable;
  *                +4  truncate from (counter)
  *                +8  index before the first entry (counter), term of the first entry (counter),
  *                    chain hash before the first entry (8 bytes), run of entries
- *                +16 nanoseconds of leader stickiness that it may have promised (counter)
+ *                +16 longest leader stickiness promised, in nanoseconds (counter)
  *                +32 this member needs readmission; no field
  *                +64 starts: count; for each member, incarnation (8 bytes), newest start
  * 3 snapshot   founded (as in 1, without the type), snapshot
  * </pre>
  *
- * <p>Version 3 knows no entries of the kind {@link LogEntry.Kind#SESSION}. Version 2 knows no
- * entries of the kind {@link LogEntry.Kind#CONFIGURATION} nor without their payload, and no
- * configurations but of voters alone, of which none is a witness. The oldest of these that says all
- * is written, so that a group whose members have not changed, or that has had no sessions, can go
- * back to an earlier build. Version 1, which is still read, knows no flags above 8, nor entries of
- * the kind {@link LogEntry.Kind#SKIP}.
+ * <p>Version 2 added the flags above 8, and {@link LogEntry.Kind#SKIP} entries. Version 3 added {@link LogEntry.Kind#CONFIGURATION} entries, entries without payload, starts, learners, witnesses and joint configurations. Version 4 added {@link LogEntry.Kind#SESSION} entries. Each record is written in the oldest version that can represent it, so a group that does not use the newer features can be downgraded. Version 1 is read but no longer written.
  *
- * <p>Group, node, configuration and snapshot: {@link LogValues}; run of entries: {@link EntryRun}.
- * A change of the layout is a new version, and the old one stays readable.
+ * <p>{@link LogValues} and {@link EntryRun} encode the fields. Any change to the layout needs a new version, and older versions must stay readable.
  */
 final class JournalLayout {
   static final byte MAGIC = 'J';
@@ -77,8 +70,8 @@ final class JournalLayout {
   /**
    * Writes a frame from the start of {@code output}.
    *
-   * @throws MalformedBytesException if {@code value} holds what could not be read again
-   * @throws IllegalArgumentException if it is of no stored type
+   * @throws MalformedBytesException if {@code value} could not be read back
+   * @throws IllegalArgumentException if {@code value} has an unsupported type
    */
   static void write(Output output, Object value) {
     Frame.begin(output, MAGIC, version(value));
@@ -98,7 +91,7 @@ final class JournalLayout {
     Frame.seal(output);
   }
 
-  /** The oldest version, of those that are still written, that says all of the value. */
+  /** Returns the oldest writable version that can represent the value. */
   private static int version(Object value) {
     if (value instanceof LogBatch batch) {
       List<LogEntry> entries = batch.entries();
@@ -108,11 +101,10 @@ final class JournalLayout {
         }
       }
     }
-    return knowsChanges(value) ? VERSION_WITHOUT_SESSIONS : VERSION_WITHOUT_CHANGES;
+    return needsVersion3(value) ? VERSION_WITHOUT_SESSIONS : VERSION_WITHOUT_CHANGES;
   }
 
-  /** Whether the value has what is there only since members can change, and be witnesses. */
-  private static boolean knowsChanges(Object value) {
+  private static boolean needsVersion3(Object value) {
     if (value instanceof LogBatch batch) {
       if (!batch.hardState().starts().isEmpty()) {
         return true;
@@ -124,22 +116,22 @@ final class JournalLayout {
           return true;
         }
       }
-      return knowsChanges(batch.snapshot());
+      return needsVersion3(batch.snapshot());
     }
     return value instanceof StoredSnapshot stored
-        ? knowsChanges(stored.founded()) || knowsChanges(stored.snapshot())
+        ? needsVersion3(stored.founded()) || needsVersion3(stored.snapshot())
         : value instanceof Founded founded
             && !LogValues.hasFullVotersAlone(founded.configuration());
   }
 
-  private static boolean knowsChanges(@Nullable SnapshotDescriptor snapshot) {
+  private static boolean needsVersion3(@Nullable SnapshotDescriptor snapshot) {
     return snapshot != null && !LogValues.hasFullVotersAlone(snapshot.configuration());
   }
 
   /**
-   * Reads what {@link #write} wrote: all of {@code input} that is left.
+   * Reads a record that fills the rest of {@code input}.
    *
-   * @throws MalformedBytesException if it cannot be that; nothing else is thrown
+   * @throws MalformedBytesException for any invalid input
    */
   static Object read(Input input) {
     try {

@@ -1,22 +1,21 @@
 package io.pekkoraft.persistence;
 
-/** A journal that must not be used as it is. Nothing was written; the message says what to do. */
+/** Thrown if a journal is unsafe to use. Nothing was written, and the message says what to do. */
 public final class JournalRefusedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   /** Why a journal is refused. */
   public enum Reason {
-    /** It is empty, but this member is not new: its log is lost, and with it votes it has cast. */
+    /** The member is not new, but has lost its log and with it the record of its votes. */
     NEEDS_READMISSION,
-    /** It belongs to another node, group or incarnation. */
+    /** The journal belongs to another node, group or incarnation. */
     FOREIGN,
-    /** Something is missing in it, or does not fit together. */
+    /** The journal is incomplete or inconsistent. */
     DAMAGED,
-    /** Its store is damaged, and may have lost acknowledged events of it. */
+    /** The underlying store is damaged, and may have lost acknowledged events. */
     NEEDS_REPAIR
   }
 
-  /** Why. */
   private final Reason reason;
 
   public JournalRefusedException(Reason reason, String message) {

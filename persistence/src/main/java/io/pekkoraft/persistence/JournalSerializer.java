@@ -13,18 +13,16 @@ import org.apache.pekko.serialization.ByteBufferSerializer;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
 /**
- * Pekko's serializer for what a journal stores ({@link JournalEvent}, {@link StoredSnapshot}); the
- * bytes are those of {@link JournalLayout}. Safe to use from any thread.
+ * The Pekko serializer for {@link JournalEvent} and {@link StoredSnapshot}, in the format of {@link JournalLayout}. Thread-safe.
  *
- * <p>The identifier and the manifest are stored by journals beside the bytes, so neither may ever
- * change; what a record is and which version it has stands in the bytes themselves.
+ * <p>Journals store the identifier and the manifest, so neither may ever change. The type and version of a record are part of its bytes.
  */
 public final class JournalSerializer extends SerializerWithStringManifest
     implements ByteBufferSerializer, PiecesSerializer {
   private static final int IDENTIFIER = 1_746_203_915;
   private static final String MANIFEST = "raft";
 
-  /** What most events take beside their entries. */
+  /** The typical size of an event without its entries. */
   private static final int USUAL_BYTES = 64;
 
   @Override
@@ -38,8 +36,7 @@ public final class JournalSerializer extends SerializerWithStringManifest
   }
 
   /**
-   * @throws IllegalArgumentException if {@code value} is of another type, or holds what could not
-   *     be read again
+   * @throws IllegalArgumentException if {@code value} has an unsupported type, or could not be read back
    */
   @Override
   public byte[] toBinary(Object value) {
@@ -60,8 +57,7 @@ public final class JournalSerializer extends SerializerWithStringManifest
   }
 
   /**
-   * @throws MalformedBytesException if the bytes are no record of a journal, damaged, or of a
-   *     version that cannot be read
+   * @throws MalformedBytesException if the bytes are not a valid journal record of a supported version
    */
   @Override
   public Object fromBinary(byte[] bytes, String manifest) {

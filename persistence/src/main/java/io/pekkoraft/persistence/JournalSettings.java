@@ -6,18 +6,16 @@ import io.pekkoraft.log.NodeId;
 import io.pekkoraft.log.UnloadRule;
 
 /**
- * Which journal to open, and what it must hold.
+ * The settings for opening a member's journal.
  *
- * @param founded whose journal it has to be. Group, node, node incarnation and the ids and
- *     incarnations of the voters must be those it was founded with; addresses may have changed
- * @param mayFound whether an empty journal may be founded now: true only when the group is being
+ * @param founded the expected owner. The group, the node, its incarnation, and the ids and incarnations of the voters must match the journal's first event. Addresses may differ
+ * @param mayFound whether an empty journal may be initialized: true only when the group is being
  *     formed, or this member is being admitted
  * @param journalPlugin configuration path of the journal plug-in; empty for the actor system's
  *     default
  * @param snapshotPlugin configuration path of the snapshot-store plug-in; empty for the default
- * @param unloading which commands a start leaves in the journal
- * @param followsDeleted true if a group of this name was deleted from this journal: the id then has
- *     the node's incarnation in it even if the node is a founder
+ * @param unloading decides which commands recovery leaves on disk
+ * @param followsDeleted true if a group of this name was deleted from this journal. The persistence id then includes the node's incarnation, even for a founder
  */
 public record JournalSettings(
     Founded founded,
@@ -29,7 +27,7 @@ public record JournalSettings(
 
   private static final String PREFIX = "pekko-raft|";
 
-  /** Of a group whose name was never deleted. */
+  /** Creates settings for a group that does not reuse the name of a deleted group. */
   public JournalSettings(
       Founded founded,
       boolean mayFound,
@@ -39,20 +37,19 @@ public record JournalSettings(
     this(founded, mayFound, journalPlugin, snapshotPlugin, unloading, false);
   }
 
-  /** A start gives all commands. */
+  /** Creates settings with which recovery loads all commands into the heap. */
   public JournalSettings(
       Founded founded, boolean mayFound, String journalPlugin, String snapshotPlugin) {
     this(founded, mayFound, journalPlugin, snapshotPlugin, UnloadRule.NEVER);
   }
 
-  /** The id of a founder's log; no name can hold a bar. */
+  /** Returns the persistence id of a founder's log. Names cannot contain the separator '|'. */
   public static String persistenceId(GroupIdentity group, NodeId node) {
     return PREFIX + group.cluster() + "|" + group.group() + "|" + node.value();
   }
 
   /**
-   * The id of a log. That of a member that came later, perhaps in the place of one of its name, has
-   * its incarnation in it: so neither finds the other's log.
+   * Returns the persistence id of a member's log. For a member that joined later, the id includes the incarnation, so it differs from the id of an earlier member with the same name.
    */
   public static String persistenceId(Founded founded) {
     return founded.configuration().has(founded.node(), founded.nodeIncarnation())
@@ -64,22 +61,22 @@ public record JournalSettings(
     return persistenceId(founded.group(), founded.node()) + suffix(founded.nodeIncarnation());
   }
 
-  /** What tells the ids of a member that came later; no name can hold a number sign. */
+  /** Returns the id suffix of a member that joined later. Names cannot contain '#'. */
   public static String suffix(long incarnation) {
     return String.format("#%016x", incarnation);
   }
 
-  /** Whether an id is of this library, and not of an application's own persistent actor. */
+  /** Returns whether the id belongs to this library rather than to an application's actor. */
   public static boolean isOfGroup(String id) {
     return id.startsWith(PREFIX);
   }
 
-  /** Whether an id is one that {@link #persistenceId(Founded)} makes. */
+  /** Returns whether the id has the form of {@link #persistenceId(Founded)}. */
   public static boolean isPersistenceId(String id) {
     return id.startsWith(PREFIX) && id.chars().filter(c -> c == '|').count() == 3;
   }
 
-  /** The group's name in an id that {@link #isPersistenceId} accepts. */
+  /** Returns the group name in an id that {@link #isPersistenceId} accepts. */
   public static String groupOf(String id) {
     int cluster = id.indexOf('|', PREFIX.length());
     return id.substring(cluster + 1, id.indexOf('|', cluster + 1));

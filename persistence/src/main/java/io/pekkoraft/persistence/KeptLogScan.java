@@ -13,8 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the batches that were kept for other members before the last start, which has not read
- * them. Tells its parent where they are, and then stops.
+ * Scans the batches before the snapshot, which are kept for lagging members and skipped by recovery. Reports them to the parent actor, and then stops.
  */
 final class KeptLogScan extends AbstractActor {
   private static final Logger LOG = LoggerFactory.getLogger(KeptLogScan.class);
@@ -74,7 +73,7 @@ final class KeptLogScan extends AbstractActor {
     }
   }
 
-  /** Damage ends the parent's journal. */
+  /** Escalates storage damage to the parent, which then fails the journal. */
   private void onFailure(ReplayMessagesFailure failure) {
     if (Readmission.isNeededAfter(failure.cause())) {
       end(failure);

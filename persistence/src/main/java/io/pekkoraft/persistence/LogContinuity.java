@@ -9,29 +9,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the log through the batches of a journal, and says so when an entry is missing, does not
- * continue the chain hash of the one before, or does not fit the snapshot.
+ * Checks the log while a journal's batches are replayed. It reports missing entries, broken hash chains, and a mismatch with the snapshot.
  *
- * <p>The first batches may reach below the snapshot: what those entries stood on is deleted. The
- * log may also end below it, when the snapshot was durable sooner than the entries that it covers;
- * then the next entry is the one after the snapshot.
+ * <p>The first batches may contain entries that the snapshot covers, and whose predecessors are deleted. The log may also end before the snapshot's index, if the snapshot became durable before the entries did. The next entry then follows the snapshot directly.
  */
 final class LogContinuity {
   private @Nullable SnapshotDescriptor snapshot;
   private final BatchFold log = new BatchFold();
 
   /**
-   * @param snapshot from which recovery starts, or null
+   * @param snapshot the snapshot from which recovery starts, or null
    */
   LogContinuity(@Nullable SnapshotDescriptor snapshot) {
     this.snapshot = snapshot;
   }
 
-  /**
-   * Takes the next batch.
-   *
-   * @return what is wrong with it, or null
-   */
+  /** Adds the next batch. Returns a description of the problem, or null if the batch is valid. */
   @Nullable String add(LogBatch batch) {
     SnapshotDescriptor received = batch.snapshot();
     if (received != null) {
@@ -50,16 +43,12 @@ final class LogContinuity {
     return append(batch.entries());
   }
 
-  /** The newest so far, own or received; null if there is none. */
+  /** Returns the newest local or received snapshot so far, or null. */
   @Nullable SnapshotDescriptor snapshot() {
     return snapshot;
   }
 
-  /**
-   * Ends recovery.
-   *
-   * @return what is wrong with the whole, or null
-   */
+  /** Checks the final log against the snapshot. Returns a description of the problem, or null. */
   @Nullable String complete() {
     LogPosition covered = base();
     LogEntry entry = log.entryAt(covered.index());
@@ -78,16 +67,16 @@ final class LogContinuity {
     if (first.index() == covered + 1 && lastIndex() < covered) {
       log.clear();
     }
-    boolean standsOnWhatIsDeleted = log.last() == null && covered > 0 && first.index() <= covered;
-    String wrong = standsOnWhatIsDeleted ? null : wrongNext(first);
+    boolean predecessorDeleted = log.last() == null && covered > 0 && first.index() <= covered;
+    String wrong = predecessorDeleted ? null : checkNext(first);
     if (wrong == null) {
       log.append(entries);
     }
     return wrong;
   }
 
-  /** What is wrong with an entry if it comes next, or null. */
-  private @Nullable String wrongNext(LogEntry entry) {
+  /** Returns the reason why the entry cannot be appended, or null if it can. */
+  private @Nullable String checkNext(LogEntry entry) {
     LogEntry before = log.last();
     long index = before == null ? base().index() : before.index();
     long term = before == null ? base().term() : before.term();

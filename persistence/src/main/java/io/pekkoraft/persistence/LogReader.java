@@ -13,9 +13,7 @@ import org.apache.pekko.persistence.JournalProtocol.ReplayedMessage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Reads one part of the log back from the journal, which may be written meanwhile, and then stops.
- */
+/** Reads a range of the log from the journal, concurrently with writes, and then stops. */
 final class LogReader extends AbstractActor {
   private static final Logger LOG = LoggerFactory.getLogger(LogReader.class);
 
@@ -35,7 +33,7 @@ final class LogReader extends AbstractActor {
   }
 
   /**
-   * @param reader made from {@link #props}
+   * @param reader an actor created from {@link #props}
    */
   static void start(
       ActorRef reader, ActorRef journal, String persistenceId, RetainedBatches.Span span) {
@@ -60,7 +58,7 @@ final class LogReader extends AbstractActor {
     }
   }
 
-  /** Damage ends the parent's journal; a database that is away may answer the next time. */
+  /** Escalates storage damage to the parent. Other failures may be temporary, and give an empty result. */
   private void onFailure(ReplayMessagesFailure failure) {
     if (Readmission.isNeededAfter(failure.cause())) {
       getContext().getParent().tell(failure, getSelf());

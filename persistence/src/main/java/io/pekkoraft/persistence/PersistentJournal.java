@@ -10,23 +10,23 @@ import org.apache.pekko.actor.Props;
 
 /**
  * A {@link Journal} on Pekko Persistence, with whatever journal and snapshot-store plug-in is
- * configured. Its actor is a child of the node's.
+ * configured. Its actor is a child of the member's actor.
  */
 public final class PersistentJournal implements Journal {
-  /** A persistent actor stashes; named here because {@link Props} shows no type that says so. */
+  /** Stashing needs a deque mailbox, which Pekko cannot infer from the class in our {@link Props}. */
   private static final String MAILBOX = "pekko.actor.mailbox.unbounded-deque-based";
 
   private final ActorRef actor;
 
   /**
-   * @param actor made from {@link #props}
+   * @param actor an actor created from {@link #props}
    */
   public PersistentJournal(ActorRef actor) {
     this.actor = actor;
   }
 
   /**
-   * What the journal's actor is made from. It reads the journal at once.
+   * Returns the props of the journal's actor, which starts recovery immediately.
    *
    * @param listener called from the journal's actor
    */
@@ -38,7 +38,7 @@ public final class PersistentJournal implements Journal {
     try {
       return JournalActor.create(settings, listener);
     } catch (RuntimeException e) {
-      // Thrown on, it would make a typed parent create this child again and again.
+      // Rethrowing would make a typed parent restart this child endlessly.
       listener.failed(e);
       return new NotOpened();
     }
@@ -48,9 +48,8 @@ public final class PersistentJournal implements Journal {
    * Opens the journal as a child of {@code parent}.
    *
    * @param parent context of a classic actor, or of a typed one through {@code Adapter.toClassic}
-   * @param name of the child
-   * @param dispatcher where it runs, which never blocks: best its node's own, so that a write costs
-   *     no wait for the application's actors
+   * @param name the name of the child actor
+   * @param dispatcher the dispatcher of the child, which never blocks. Prefer the member's dispatcher, so that writes do not queue behind the application's actors
    * @param listener called from the journal's actor
    */
   public static PersistentJournal open(
@@ -63,7 +62,7 @@ public final class PersistentJournal implements Journal {
         parent.actorOf(props(settings, listener).withDispatcher(dispatcher), name));
   }
 
-  /** Its actor, to be watched: it reports failures itself, but not that it was stopped. */
+  /** Returns the journal's actor. Watch it, because the listener is not told when it is stopped. */
   public ActorRef actor() {
     return actor;
   }
@@ -83,7 +82,7 @@ public final class PersistentJournal implements Journal {
     actor.tell(new JournalActor.Read(firstIndex, maxBytes), ActorRef.noSender());
   }
 
-  /** In place of a journal whose plug-in could not be had; stops at once. */
+  /** Replaces the journal's actor if a plug-in cannot be loaded, and stops immediately. */
   private static final class NotOpened extends AbstractActor {
     @Override
     public void preStart() {

@@ -6,11 +6,10 @@ import io.pekkoraft.persistence.wal.format.WalDamagedException;
 import io.pekkoraft.persistence.wal.store.EventsLostException;
 
 /**
- * Recognises and describes the failures after which a member has lost what it had acknowledged, and
- * must be admitted again as a new member.
+ * Recognizes and describes the failures in which a member has lost acknowledged data. Such a member must be admitted again as a new member.
  */
 public final class Readmission {
-  /** What an operator can do. */
+  /** Advice for the operator. */
   public static final String WHAT_HELPS =
       "It must not vote or acknowledge as if it had it, or what clients were told is done could be"
           + " lost. Put back its newest data directory, if that still exists anywhere, never an"
@@ -22,15 +21,12 @@ public final class Readmission {
 
   private Readmission() {}
 
-  /** Of a member that its leader has reminded of more than its log holds. */
+  /** Returns the failure of a member whose log is shorter than what it had acknowledged to the leader. */
   public static JournalRefusedException ofLostLog() {
     return new JournalRefusedException(Reason.NEEDS_READMISSION, LOST_LOG + WHAT_HELPS);
   }
 
-  /**
-   * Whether a member failed because something is lost or damaged that it had stored, so that it can
-   * only come back as a new one.
-   */
+  /** Returns whether the failure means that stored data is lost or damaged. */
   public static boolean isNeededAfter(Throwable failure) {
     for (Throwable at = failure; at != null; at = at.getCause()) {
       if (at instanceof EventsLostException

@@ -7,22 +7,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a journal holds at start.
+ * The content of a journal after recovery.
  *
- * @param founded whose journal it is
- * @param snapshot newest descriptor that {@link Journal#compact} kept, or null
- * @param batches all batches above it, oldest first; the first ones may reach below the snapshot
- * @param fresh true if the journal was empty and this start founded it
+ * @param founded the first event, which identifies the owner
+ * @param snapshot the newest descriptor that {@link Journal#compact} stored, or null
+ * @param batches all batches after that descriptor, oldest first. The first batches may contain entries that the snapshot covers
+ * @param fresh true if the journal was empty and has just been initialized
  */
 public record RecoveredLog(
     Founded founded, @Nullable SnapshotDescriptor snapshot, List<LogBatch> batches, boolean fresh) {
 
-  /** Whether the member has learnt that it lost what it had acknowledged. */
+  /** Returns whether the member has recorded that it lost acknowledged data. */
   public boolean needsReadmission() {
     return !batches.isEmpty() && batches.get(batches.size() - 1).hardState().needsReadmission();
   }
 
-  /** The snapshot that the state machine starts from: a later one than that kept was received. */
+  /** Returns the snapshot that the state machine starts from, which may be a received snapshot in one of the batches. */
   public @Nullable SnapshotDescriptor newestSnapshot() {
     SnapshotDescriptor newest = snapshot;
     for (LogBatch batch : batches) {

@@ -14,14 +14,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the events that a journal replays, and refuses them unless they are this node's and
- * complete: the first event names the owner, no event is missing, and the resulting log has no
- * hole.
+ * Collects and validates the events that a journal replays. The first event must name the expected owner, no event may be missing, and the resulting log must have no gap.
  */
 public final class RecoveryCheck {
   private final String persistenceId;
 
-  /** Null if it may be anybody's whose persistence id it is. */
+  /** Null to accept any owner that matches the persistence id. */
   private final @Nullable Founded expected;
 
   private @Nullable Founded founded;
@@ -35,15 +33,15 @@ public final class RecoveryCheck {
     this.expected = expected;
   }
 
-  /** A check for somebody who does not know whose journal it is, only what its id says. */
+  /** Creates a check that accepts any owner that matches the persistence id. */
   public static RecoveryCheck ofAnyOwner(String persistenceId) {
     return new RecoveryCheck(persistenceId, null);
   }
 
   /**
-   * Takes the descriptor from which recovery starts.
+   * Sets the descriptor from which recovery starts.
    *
-   * @throws JournalRefusedException if the journal is another's
+   * @throws JournalRefusedException if the journal has another owner
    */
   public void onSnapshot(long sequenceNr, StoredSnapshot stored) {
     checkIdentity(stored.founded());
@@ -54,9 +52,9 @@ public final class RecoveryCheck {
   }
 
   /**
-   * Takes the next event.
+   * Adds the next event.
    *
-   * @throws JournalRefusedException if the journal is another's, or something is missing
+   * @throws JournalRefusedException if the journal has another owner, or is incomplete
    */
   public void onEvent(long sequenceNr, JournalEvent event) {
     if (sequenceNr != lastSequenceNr + 1) {
@@ -75,12 +73,11 @@ public final class RecoveryCheck {
     }
   }
 
-  /** Of the newest event so far, or of the descriptor. */
+  /** Returns the sequence number of the last replayed event or descriptor. */
   long lastSequenceNr() {
     return lastSequenceNr;
   }
 
-  /** {@link LogContinuity#snapshot}. */
   @Nullable SnapshotDescriptor newestSnapshot() {
     return log.snapshot();
   }
@@ -107,8 +104,8 @@ public final class RecoveryCheck {
   /**
    * Ends recovery.
    *
-   * @param highestSequenceNr of all events ever written, as the journal remembers it
-   * @return what was found; null if nothing was ever written
+   * @param highestSequenceNr the highest sequence number ever written, according to the plug-in
+   * @return the recovered log, or null if nothing was ever written
    * @throws JournalRefusedException if something is missing
    */
   public @Nullable RecoveredLog complete(long highestSequenceNr) {
@@ -119,7 +116,7 @@ public final class RecoveryCheck {
     return whole;
   }
 
-  /** The same, also of a member that has learnt that it lost what it had acknowledged. */
+  /** Like {@link #complete}, but also accepts the log of a member that needs readmission. */
   public @Nullable RecoveredLog whole(long highestSequenceNr) {
     if (highestSequenceNr == 0 && founded == null) {
       return null;
@@ -142,7 +139,7 @@ public final class RecoveryCheck {
     return new RecoveredLog(founded, snapshot, List.copyOf(batches), false);
   }
 
-  /** Addresses may change; whose votes count in the group may not. */
+  /** Ignores the founders' addresses, which may change. */
   private void checkIdentity(Founded found) {
     String differs = expected == null ? otherId(found) : difference(found, expected);
     if (differs != null) {

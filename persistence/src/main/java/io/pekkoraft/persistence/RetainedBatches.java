@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class RetainedBatches {
 
-  /** So many batches are read back at a time, at most. */
-  private static final int MOST_READ = 1024;
+  /** The maximum number of batches per read. */
+  private static final int MAX_BATCHES_PER_READ = 1024;
 
   /** At most this many batches stay for absent members, because each takes some heap. */
   static final int MOST_KEPT = 500_000;
@@ -25,9 +25,9 @@ final class RetainedBatches {
   private static final int ENTRY_OVERHEAD = 16;
 
   /**
-   * Up to {@code highestIndex} the log may rest on this batch or one before it.
+   * A stored batch. Entries up to {@code highestIndex} may depend on this batch or an earlier one.
    *
-   * @param bytes of payload
+   * @param bytes the total size of the payloads
    */
   private record Retained(long sequenceNr, long highestIndex, int bytes, int entries) {
     long storedBytes() {
@@ -38,15 +38,11 @@ final class RetainedBatches {
   /**
    * Successive batches that hold a part of the log.
    *
-   * @param highestIndex what they hold beyond is not in the log any more
+   * @param highestIndex the last valid index. Later entries in these batches have been truncated
    */
   record Span(long firstSequenceNr, long lastSequenceNr, long highestIndex) {
 
-    /**
-     * What of the log they hold.
-     *
-     * @return contiguous from {@code firstIndex} on; empty if that is not there
-     */
+    /** Returns the consecutive entries from {@code firstIndex} on, or none if that entry is absent. */
     List<LogEntry> entries(List<LogBatch> batches, long firstIndex) {
       List<LogEntry> entries = new ArrayList<>();
       BatchFold.of(batches).runsFrom(firstIndex).forEach(entries::addAll);
@@ -56,20 +52,20 @@ final class RetainedBatches {
     }
   }
 
-  /** In the order of both numbers. */
+  /** Sorted by sequence number, and thereby also by highest index. */
   private final List<Retained> batches = new ArrayList<>();
 
-  /** A received snapshot took the place of all entries up to here. */
+  /** A received snapshot has replaced all entries up to this index. */
   private long replacedIndex;
 
-  /** The lowest index to which any of the batches has cut the log back. */
+  /** The lowest index to which any batch has truncated the log. */
   private long lowestClamp = Long.MAX_VALUE;
 
-  /** Notes a batch that is now the newest. */
+  /** Records the newest batch. */
   void add(long sequenceNr, LogBatch batch) {
     SnapshotDescriptor snapshot = batch.snapshot();
     if (snapshot != null) {
-      // The snapshot replaces the log: nothing above it in earlier batches counts any more.
+      // A received snapshot replaces the whole log, including the entries above its index.
       clamp(snapshot.index());
       replacedIndex = snapshot.index();
     }
@@ -88,7 +84,7 @@ final class RetainedBatches {
             sequenceNr, highest, (int) Math.min(bytes, Integer.MAX_VALUE), batch.entries().size()));
   }
 
-  /** Entries above {@code index} are gone from the log, so nobody rests on them. */
+  /** Records that the entries above {@code index} were removed from the log. */
   private void clamp(long index) {
     lowestClamp = Math.min(lowestClamp, index);
     for (int at = batches.size() - 1; at >= 0 && batches.get(at).highestIndex() > index; at--) {
@@ -97,7 +93,7 @@ final class RetainedBatches {
     }
   }
 
-  /** The place of the first batch with which the log goes beyond {@code index}. */
+  /** Returns the list position of the first batch whose highest index exceeds {@code index}. */
   private int firstBeyond(long index) {
     int from = 0;
     int to = batches.size();
@@ -113,10 +109,7 @@ final class RetainedBatches {
   }
 
   /**
-   * The last batch that a snapshot up to {@code index} replaces, with all before it. Never the
-   * newest: it alone restates the hard state.
-   *
-   * @return its sequence number, or 0 if there is none
+   * Returns the sequence number of the last batch that a snapshot at {@code index} replaces, or 0. The newest batch is never replaced, because it has the current hard state.
    */
   long lastReplacedBy(long index) {
     int last = Math.min(firstBeyond(index), batches.size() - 1) - 1;
@@ -124,10 +117,9 @@ final class RetainedBatches {
   }
 
   /**
-   * Where the log stands from an entry on: that one, the next, and as many more as there is room
-   * for.
+   * Returns the batches that hold the entry at {@code index}, its successor, and further entries up to {@code maxBytes}.
    *
-   * @return null if the log does not go so far, or a received snapshot has replaced that entry
+   * @return null if the log ends before that entry, or a received snapshot has replaced it
    */
   @Nullable Span holding(long index, long maxBytes) {
     int first = firstBeyond(index - 1);
@@ -138,7 +130,7 @@ final class RetainedBatches {
     long bytes = batches.get(first).bytes();
     while (last + 1 < batches.size()) {
       bytes += batches.get(last + 1).bytes();
-      boolean enough = bytes > maxBytes || last + 1 - first >= MOST_READ;
+      boolean enough = bytes > maxBytes || last + 1 - first >= MAX_BATCHES_PER_READ;
       if (enough && batches.get(last).highestIndex() > index) {
         break;
       }
@@ -150,7 +142,7 @@ final class RetainedBatches {
         batches.get(last).highestIndex());
   }
 
-  /** Adds the batches that were written before all of these. */
+  /** Adds batches that are older than all tracked batches. */
   void prepend(RetainedBatches older) {
     older.clamp(lowestClamp);
     replacedIndex = Math.max(replacedIndex, older.replacedIndex);
@@ -158,7 +150,7 @@ final class RetainedBatches {
     for (int at = 1; at < batches.size(); at++) {
       Retained batch = batches.get(at);
       long before = batches.get(at - 1).highestIndex();
-      if (batch.highestIndex() < before) { // it has no entries
+      if (batch.highestIndex() < before) { // a batch without entries
         batches.set(at, new Retained(batch.sequenceNr(), before, batch.bytes(), batch.entries()));
       }
     }

@@ -1,6 +1,5 @@
 /**
- * The durable side of a node: the {@link io.pekkoraft.persistence.Journal} port and the Pekko
- * Persistence actor behind it.
+ * The storage of a member's log: the {@link io.pekkoraft.persistence.Journal} interface and its implementation on Pekko Persistence.
  */
 @InternalApi
 @NullMarked

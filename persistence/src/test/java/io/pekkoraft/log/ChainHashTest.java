@@ -19,7 +19,7 @@ class ChainHashTest {
   }
 
   @Test
-  void xxh64_agrees_with_a_slow_transcript_of_its_specification() {
+  void xxh64_agrees_with_a_naive_implementation() {
     Random random = new Random(1);
     for (int length = 0; length < 200; length++) {
       byte[] bytes = new byte[length + 7];
@@ -33,7 +33,7 @@ class ChainHashTest {
   }
 
   @Test
-  void the_chain_hash_depends_on_all_that_an_entry_is() {
+  void the_chain_hash_depends_on_every_field_of_an_entry() {
     byte[] payload = {1, 2, 3};
     long hash = ChainHash.of(7, 5, 2, LogEntry.Kind.COMMAND, payload);
 
@@ -51,7 +51,7 @@ class ChainHashTest {
     return ChainHash.xxh64(bytes, 0, bytes.length, seed);
   }
 
-  /** The steps of the specification in its own order, on unbounded integers taken modulo 2^64. */
+  /** A literal implementation of the specification, with BigInteger arithmetic modulo 2^64. */
   private static final class SlowXxh64 {
     private static final BigInteger MODULUS = BigInteger.ONE.shiftLeft(64);
     private static final BigInteger PRIME_1 = new BigInteger("9E3779B185EBCA87", 16);

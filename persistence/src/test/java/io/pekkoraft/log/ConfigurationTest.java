@@ -14,10 +14,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ConfigurationTest {
 
-  /** All ways in which the voters can stand at 0 to 4, against counting. */
+  /** Tries every assignment of the values 0 to 4 to the voters. */
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7})
-  void a_majority_has_reached_what_counting_says(int size) {
+  void the_majority_value_matches_a_naive_count(int size) {
     Configuration group = group(size);
     int ways = (int) Math.pow(5, size);
     for (int way = 0; way < ways; way++) {
@@ -47,7 +47,7 @@ class ConfigurationTest {
     return Integer.parseInt(voter.value().substring(1));
   }
 
-  /** The highest value that more than half have. */
+  /** Returns the highest value that more than half of the voters have reached. */
   private static long naive(long[] values) {
     for (long candidate = 4; ; candidate--) {
       int count = 0;
@@ -70,7 +70,7 @@ class ConfigurationTest {
   }
 
   @Test
-  void half_is_no_majority() {
+  void half_is_not_a_majority() {
     assertThat(group(2).isMajority(voter -> place(voter) < 1)).isFalse();
     assertThat(group(4).isMajority(voter -> place(voter) < 2)).isFalse();
     assertThat(group(4).isMajority(voter -> place(voter) < 3)).isTrue();
@@ -78,13 +78,13 @@ class ConfigurationTest {
   }
 
   @Test
-  void times_before_zero_are_ordered_too() {
+  void the_majority_value_can_be_negative() {
     long[] times = {-300, -100, -200};
     assertThat(group(3).reachedByMajority(voter -> times[place(voter)])).isEqualTo(-200);
   }
 
   @Test
-  void while_joint_a_majority_of_each_half_is_needed() { // Raft 6
+  void a_joint_configuration_needs_both_majorities() { // Raft 6
     Configuration joint =
         new Configuration(
             members(0, 1, 2), members(2, 3, 4), members(3, 5)); // 3 is to be a learner
@@ -97,7 +97,7 @@ class ConfigurationTest {
   }
 
   @Test
-  void what_no_group_can_be_is_refused() {
+  void invalid_configurations_are_rejected() {
     refuses(() -> new Configuration(List.of()));
     refuses(() -> new Configuration(members(1, 1)));
     refuses(() -> new Configuration(members(1, 2), members(2)));
@@ -115,7 +115,7 @@ class ConfigurationTest {
   }
 
   @Test
-  void a_member_votes_or_learns_or_is_none() {
+  void members_can_be_promoted_demoted_and_removed() {
     Member one = new Member(NodeId.of("n1"), 1, "");
     Member newcomer = new Member(NodeId.of("x"), 7, "");
     Configuration group = group(3).withLearner(one).withVoter(newcomer);
@@ -127,7 +127,7 @@ class ConfigurationTest {
   }
 
   @Test
-  void witnesses_are_fewer_than_those_that_can_lead() {
+  void witnesses_must_be_fewer_than_full_voters() {
     Member x = new Member(NodeId.of("x"), 1, "", true);
     Member y = new Member(NodeId.of("y"), 1, "", true);
     assertThat(group(2).withVoter(x).tooManyWitnesses()).isEmpty();
@@ -140,7 +140,7 @@ class ConfigurationTest {
   }
 
   @Test
-  void a_witness_stays_one_whatever_else_changes() {
+  void a_witness_cannot_become_a_full_member() {
     Member witness = new Member(NodeId.of("x"), 1, "", true);
     Configuration group = group(2).withLearner(witness).withVoter(witness);
     assertThat(group.withAddresses(member -> "there").isWitness(witness.id())).isTrue();

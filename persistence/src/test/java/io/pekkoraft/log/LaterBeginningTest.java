@@ -7,7 +7,7 @@ import java.time.Instant;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Of two restores or recoveries of one group, the later one replaces the earlier one. */
+/** If a group is restored or recovered twice, the later incarnation replaces the earlier one. */
 class LaterBeginningTest {
   private static final Instant NOW = Instant.parse("2027-01-01T00:00:00Z");
 
@@ -23,7 +23,7 @@ class LaterBeginningTest {
   }
 
   @Test
-  void the_later_beginning_wins_whichever_backup_it_starts_from() {
+  void the_later_successor_wins_regardless_of_its_backup() {
     for (int i = 0; i < 10_000; i++) {
       GroupIdentity formed = formed();
       Duration step = Duration.ofSeconds(1 + random.nextInt(1 << random.nextInt(26)));
@@ -40,7 +40,7 @@ class LaterBeginningTest {
   }
 
   @Test
-  void the_later_beginning_wins_across_the_end_of_a_period_in_2038() {
+  void the_later_successor_wins_across_the_time_wraparound_in_2038() {
     for (int i = 0; i < 1_000; i++) {
       GroupIdentity formed = formed();
       GroupIdentity before = formed.successor(Instant.parse("2038-01-01T00:00:00Z"), true);
@@ -53,7 +53,7 @@ class LaterBeginningTest {
   }
 
   @Test
-  void a_group_replaces_the_one_that_it_starts_from_whatever_the_clock_says() {
+  void a_successor_replaces_its_predecessor_even_if_the_clock_is_wrong() {
     for (int i = 0; i < 10_000; i++) {
       GroupIdentity formed = formed();
       GroupIdentity first = formed.successor(NOW, true);
@@ -66,7 +66,7 @@ class LaterBeginningTest {
 
   /** Earlier builds added a random number of at most 2^20 to the upper half. */
   @Test
-  void a_beginning_replaces_those_that_earlier_builds_made_of_the_same_group() {
+  void a_successor_replaces_successors_created_by_older_builds() {
     for (int i = 0; i < 10_000; i++) {
       GroupIdentity formed = formed();
       long growth = (1L + random.nextInt(1 << 20)) << 32;

@@ -3,7 +3,7 @@ package io.pekkoraft.persistence;
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 
-/** How many bytes the present thread has allocated since this was made. */
+/** Measures the bytes that the current thread has allocated since this object was created. */
 public final class Allocation {
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 

@@ -19,13 +19,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A journal of which the disk has damaged an event is refused. */
+/** A journal with a corrupt event is refused. */
 @Tag("slow")
 class DamagedJournalTest {
   @TempDir Path directory;
 
   @Test
-  void a_journal_that_has_lost_an_event_is_refused_by_name() throws Exception {
+  void a_corrupt_event_fails_recovery_and_the_error_names_the_id() throws Exception {
     RandomJournal journal = new RandomJournal(3);
     List<LogBatch> batches =
         List.of(journal.next(), journal.next(), journal.next(), journal.next());
@@ -56,9 +56,9 @@ class DamagedJournalTest {
     }
   }
 
-  /** An idle leader writes nothing by which it would learn of it, and its follower would wait. */
+  /** An idle leader would not notice the damage through a write, so its follower would keep waiting. */
   @Test
-  void damage_in_the_log_that_is_read_back_ends_the_journal() throws Exception {
+  void damage_found_during_a_read_fails_the_journal() throws Exception {
     ActorSystem system = OurStores.system(directory);
     try {
       HearingNode node = new HearingNode();
@@ -81,7 +81,7 @@ class DamagedJournalTest {
     }
   }
 
-  /** Flips a bit in the last byte of the payload of an event. */
+  /** Flips a bit in the record of an event. */
   private void damageEvent(int number) throws IOException {
     Path segment = directory.resolve("log").resolve("0000000000000001.wal");
     byte[] bytes = Files.readAllBytes(segment);
@@ -90,7 +90,7 @@ class DamagedJournalTest {
     for (int i = 0; i < number; i++) {
       at = text.indexOf("pekko-raft|shop|orders|a", at + 1);
     }
-    at += 24 + 4; // the writer's UUID, behind id and manifest
+    at += 24 + 4; // the writer's UUID, after the id and the manifest
     try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
       file.seek(at);
       file.write(bytes[at] ^ 1);

@@ -12,7 +12,7 @@ import org.apache.pekko.persistence.SnapshotOffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** An application's own persistent actor, whose snapshot cannot be saved. */
+/** A failed snapshot save must not destroy the valid snapshots of an application's persistent actor. */
 @Tag("pekko-internals")
 @Tag("slow")
 class FailedSaveTest extends PluginContract {
@@ -23,10 +23,9 @@ class FailedSaveTest extends PluginContract {
     return Map.of("pekko-raft.persistence.snapshot-store.max-object-size", "1 MiB");
   }
 
-  /** Asks to save a snapshot. */
   private record Save(String snapshot) {}
 
-  /** Keeps the last text that it was told, and tells a probe what becomes of it. */
+  /** Persists strings, saves snapshots on request, and reports each result to a probe. */
   private static final class Keeper extends AbstractPersistentActor {
     private final ActorRef probe;
 
@@ -87,14 +86,14 @@ class FailedSaveTest extends PluginContract {
   }
 
   @Test
-  void the_snapshot_before_stays_also_if_the_events_below_it_are_deleted() {
+  void a_failed_save_keeps_the_previous_snapshot_with_the_same_sequence_number() {
     ActorRef keeper = keeperWithSnapshot();
     tell(keeper, new Save(TOO_LARGE), "not saved");
     restartAndExpect("good");
   }
 
   @Test
-  void a_snapshot_that_is_saved_at_the_same_number_at_once_stays() {
+  void a_failed_save_does_not_delete_an_immediate_retry() {
     ActorRef keeper = keeperWithSnapshot();
     for (int i = 0; i < 20; i++) {
       keeper.tell(new Save(TOO_LARGE), ActorRef.noSender());

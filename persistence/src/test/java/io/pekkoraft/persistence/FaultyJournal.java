@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 import scala.concurrent.Future;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** A journal whose bytes outlive an actor system, and that fails when it is told to. */
+/** An in-memory journal with fault injection. Its data survives a restart of the actor system. */
 final class FaultyJournal extends AsyncWriteJournal {
   private static final Map<String, Disk> DISKS = new ConcurrentHashMap<>();
 
-  /** What is stored, and what is to go wrong; shared with the test. */
+  /** The stored events and the injected faults, shared with the test. */
   static final class Disk {
     volatile boolean replayHangs;
     private final TreeMap<Long, byte[]> events = new TreeMap<>();
@@ -60,7 +60,6 @@ final class FaultyJournal extends AsyncWriteJournal {
     }
   }
 
-  /** The disk of this name. */
   static Disk disk(String name) {
     return DISKS.computeIfAbsent(name, unused -> new Disk());
   }

@@ -8,13 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Prints what a test has measured and leaves it for {@code bin/quality-report}. */
+/** Prints a test's measurements, and saves them for {@code bin/quality-report}. */
 public final class Figures {
   private Figures() {}
 
   /**
-   * @param part what is measured, as a heading; a part belongs to one test
-   * @param lines of the shape {@code measure = value}
+   * @param part the heading in the report, which must be unique to the test
+   * @param lines lines of the form {@code measure = value}
    */
   public static void write(String part, String... lines) {
     System.out.println(part + ": " + String.join("; ", lines));
@@ -31,7 +31,6 @@ public final class Figures {
     }
   }
 
-  /** A line with a number. */
   public static String line(String measure, long value) {
     return String.format(Locale.ROOT, "%s = %,d", measure, value);
   }

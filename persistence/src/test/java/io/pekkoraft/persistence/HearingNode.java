@@ -7,49 +7,46 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** A node that notes what its journal tells it, in order. */
+/** A journal listener that records all callbacks in order. */
 final class HearingNode implements Journal.Listener {
-  private final BlockingQueue<Object> heard = new LinkedBlockingQueue<>();
+  private final BlockingQueue<Object> callbacks = new LinkedBlockingQueue<>();
 
-  /**
-   * What was told next: what was recovered, a ticket, a snapshot's descriptor, entries, or a
-   * failure.
-   */
+  /** Waits for the next callback, and returns its recovered log, ticket, descriptor, entries or failure. */
   Object next() throws InterruptedException {
-    Object next = heard.poll(20, TimeUnit.SECONDS);
+    Object next = callbacks.poll(20, TimeUnit.SECONDS);
     if (next == null) {
       throw new AssertionError("the journal said nothing");
     }
     return next;
   }
 
-  /** False if more was told than was looked at. */
+  /** Returns whether the test has consumed all callbacks. */
   boolean hasHeardAll() {
-    return heard.isEmpty();
+    return callbacks.isEmpty();
   }
 
   @Override
   public void recovered(RecoveredLog log) {
-    heard.add(log);
+    callbacks.add(log);
   }
 
   @Override
   public void persisted(long ticket) {
-    heard.add(ticket);
+    callbacks.add(ticket);
   }
 
   @Override
   public void compacted(SnapshotDescriptor snapshot) {
-    heard.add(snapshot);
+    callbacks.add(snapshot);
   }
 
   @Override
   public void read(long firstIndex, List<LogEntry> entries) {
-    heard.add(entries);
+    callbacks.add(entries);
   }
 
   @Override
   public void failed(Throwable cause) {
-    heard.add(cause);
+    callbacks.add(cause);
   }
 }

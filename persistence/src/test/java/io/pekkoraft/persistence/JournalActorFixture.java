@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A journal over a journal and a snapshot store of Pekko's, and the verbs of its stories. */
+/** Runs a {@link JournalActor} on a {@link FaultyJournal} and Pekko's local snapshot store. */
 abstract class JournalActorFixture {
   static final Founded FOUNDED = RandomJournal.FOUNDED;
 
@@ -155,7 +155,7 @@ abstract class JournalActorFixture {
     Waiting.await("the journal's files").until(condition);
   }
 
-  /** A journal as its node sees it. */
+  /** An open journal with its recorded callbacks. */
   static final class Opened {
     private final HearingNode node = new HearingNode();
     private final TestKit probe;
@@ -173,7 +173,6 @@ abstract class JournalActorFixture {
       return node.next();
     }
 
-    /** False if more was told than was looked at. */
     boolean hasHeardAll() {
       return node.hasHeardAll();
     }

@@ -12,12 +12,12 @@ import org.apache.pekko.persistence.RecoveryTimedOut;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Founding, and writing, over a journal and a snapshot store of Pekko's. */
+/** Tests the initialization of a journal, its writes, and their failures. */
 @Tag("pekko-internals")
 @Tag("slow")
 class JournalActorTest extends JournalActorFixture {
   @Test
-  void an_empty_journal_is_founded_once_when_it_may_be() throws InterruptedException {
+  void an_empty_journal_is_initialized_only_once() throws InterruptedException {
     Opened first = open(true);
     assertThat(first.next()).isEqualTo(new RecoveredLog(FOUNDED, null, List.of(), true));
 
@@ -27,7 +27,7 @@ class JournalActorTest extends JournalActorFixture {
   }
 
   @Test
-  void an_empty_journal_is_never_founded_by_a_plain_start() throws InterruptedException {
+  void an_ordinary_start_refuses_an_empty_journal() throws InterruptedException {
     Opened opened = open(false);
 
     assertThat(opened.refusal(Reason.NEEDS_READMISSION))
@@ -37,7 +37,7 @@ class JournalActorTest extends JournalActorFixture {
   }
 
   @Test
-  void batches_come_back_as_they_were_written_truncations_too() throws InterruptedException {
+  void batches_and_truncations_are_recovered_as_written() throws InterruptedException {
     Opened first = founded();
     LogBatch one = new LogBatch(new HardState(1, NodeId.of("a")), null, 0, append(3, 1));
     LogBatch two = new LogBatch(new HardState(2, null), null, 0, List.of());
@@ -51,7 +51,7 @@ class JournalActorTest extends JournalActorFixture {
   }
 
   @Test
-  void a_failed_write_is_told_once_and_ends_the_journal() throws InterruptedException {
+  void a_failed_write_is_reported_once_and_stops_the_journal() throws InterruptedException {
     Opened opened = founded();
     IOException cause = new IOException("disk gone");
     disk.failWrites(cause);
@@ -64,7 +64,7 @@ class JournalActorTest extends JournalActorFixture {
   }
 
   @Test
-  void a_rejected_write_is_told_once_and_ends_the_journal() throws InterruptedException {
+  void a_rejected_write_is_reported_once_and_stops_the_journal() throws InterruptedException {
     Opened opened = founded();
     IOException cause = new IOException("not this one");
     disk.rejectWrites(cause);
@@ -75,7 +75,7 @@ class JournalActorTest extends JournalActorFixture {
   }
 
   @Test
-  void a_replay_that_hangs_fails_by_the_time_limit_of_its_journal() throws InterruptedException {
+  void a_hanging_replay_fails_after_the_recovery_timeout() throws InterruptedException {
     founded();
     disk.replayHangs = true;
     assertThat(reopen(false).next()).isInstanceOf(RecoveryTimedOut.class);

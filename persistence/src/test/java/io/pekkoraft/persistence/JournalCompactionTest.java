@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Snapshots, and what of the log they let go of. */
+/** Tests which batches a snapshot deletes, and what recovery finds afterwards. */
 @Tag("pekko-internals")
 @Tag("slow")
 class JournalCompactionTest extends JournalActorFixture {
@@ -30,7 +30,7 @@ class JournalCompactionTest extends JournalActorFixture {
     // Sequence numbers 2 to 11 hold the entries 1 to 10.
     SnapshotDescriptor snapshot = snapshotAt(4);
     first.compact(snapshot);
-    // Told once the descriptor is kept; a stop before the deletion would leave the events.
+    // The callback comes before the deletion, so wait for the deletion before stopping.
     awaitEvents(6, 7, 8, 9, 10, 11);
 
     RecoveredLog recovered = (RecoveredLog) reopen(false).next();
@@ -60,7 +60,7 @@ class JournalCompactionTest extends JournalActorFixture {
   }
 
   @Test
-  void the_log_for_an_absent_member_is_read_and_limited_after_restarts()
+  void the_log_kept_for_an_absent_member_stays_readable_and_bounded_across_restarts()
       throws InterruptedException {
     Opened first = founded();
     var unused = writeTen(first);
@@ -82,16 +82,16 @@ class JournalCompactionTest extends JournalActorFixture {
   }
 
   @Test
-  void what_a_member_owes_survives_a_snapshot_of_all_its_entries() throws InterruptedException {
+  void the_hard_state_survives_a_snapshot_of_all_entries() throws InterruptedException {
     Opened first = founded();
-    HardState owes = new HardState(1, NodeId.of("b")).holdingOffFor(3_000_000_000L);
-    first.write(1, new LogBatch(owes, null, 0, append(5, 1)));
-    first.write(2, new LogBatch(owes, null, 0, List.of()));
+    HardState promised = new HardState(1, NodeId.of("b")).holdingOffFor(3_000_000_000L);
+    first.write(1, new LogBatch(promised, null, 0, append(5, 1)));
+    first.write(2, new LogBatch(promised, null, 0, List.of()));
     first.compact(snapshotAt(5));
     awaitEvents(3);
 
     RecoveredLog recovered = (RecoveredLog) reopen(false).next();
-    assertThat(recovered.batches()).extracting(LogBatch::hardState).containsExactly(owes);
+    assertThat(recovered.batches()).extracting(LogBatch::hardState).containsExactly(promised);
   }
 
   @Test
@@ -111,7 +111,7 @@ class JournalCompactionTest extends JournalActorFixture {
   }
 
   @Test
-  void a_batch_across_the_snapshot_stays_whole() throws InterruptedException {
+  void a_batch_that_straddles_the_snapshot_index_is_kept() throws InterruptedException {
     Opened first = founded();
     LogBatch one = new LogBatch(new HardState(1, null), null, 0, append(2, 1));
     LogBatch two = new LogBatch(new HardState(1, null), null, 0, append(5, 1));
@@ -154,7 +154,7 @@ class JournalCompactionTest extends JournalActorFixture {
   }
 
   @Test
-  void an_older_received_snapshot_in_the_log_does_not_take_the_place_of_the_newer_one_kept()
+  void recovery_prefers_a_newer_local_snapshot_to_an_older_received_one()
       throws InterruptedException {
     Opened first = founded();
     SnapshotDescriptor received = descriptor(new LogPosition(4, 80), 4711, "in");
@@ -179,7 +179,7 @@ class JournalCompactionTest extends JournalActorFixture {
   }
 
   @Test
-  void what_could_not_be_deleted_is_deleted_with_the_next_snapshot() throws InterruptedException {
+  void a_failed_deletion_is_retried_with_the_next_snapshot() throws InterruptedException {
     Opened first = founded();
     List<LogBatch> batches = writeTen(first);
     disk.failDeletes(new IOException("no"));
@@ -195,7 +195,7 @@ class JournalCompactionTest extends JournalActorFixture {
   }
 
   @Test
-  void a_descriptor_that_cannot_be_saved_costs_no_event_and_no_node()
+  void a_failed_descriptor_save_neither_deletes_events_nor_stops_the_journal()
       throws InterruptedException, IOException {
     Opened first = founded();
     List<LogBatch> batches = writeTen(first);
@@ -207,7 +207,7 @@ class JournalCompactionTest extends JournalActorFixture {
     assertThat(disk.sequenceNrs()).hasSize(12);
 
     Files.delete(snapshots);
-    // The first may be tried only now, when nothing is in the way: then it is the one that is told.
+    // The first save may run only now that the file is gone, so any of the three can be reported.
     first.journal.compact(snapshotAt(6));
     first.journal.compact(snapshotAt(7));
     Object told = first.next();
@@ -217,7 +217,7 @@ class JournalCompactionTest extends JournalActorFixture {
   }
 
   @Test
-  void a_start_leaves_the_commands_in_the_journal_that_do_not_fit_into_the_heap() throws Exception {
+  void recovery_unloads_commands_that_do_not_fit_into_the_heap() throws Exception {
     Opened opened = founded();
     for (int tens = 0; tens < 7; tens++) {
       writeTen(opened);
@@ -234,7 +234,7 @@ class JournalCompactionTest extends JournalActorFixture {
   }
 
   @Test
-  void above_a_large_snapshot_a_start_leaves_the_commands_in_the_journal() throws Exception {
+  void recovery_unloads_the_commands_after_a_large_snapshot() throws Exception {
     Opened opened = founded();
     for (int tens = 0; tens < 7; tens++) { // several pages
       writeTen(opened);

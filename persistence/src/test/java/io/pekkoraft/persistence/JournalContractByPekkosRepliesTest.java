@@ -4,7 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 
-/** The same contract when Pekko answers the requests to write, as it does for other journals. */
+/** Runs the journal contract with direct replies off, so that Pekko answers the write requests. */
 @Tag("slow")
 class JournalContractByPekkosRepliesTest extends JournalContractTest {
   @Override

@@ -33,9 +33,7 @@ import scala.jdk.javaapi.CollectionConverters;
 import scala.jdk.javaapi.OptionConverters;
 
 /**
- * What Pekko Persistence asks of a journal, message by message: the ground of Pekko's own
- * compatibility tests, which cannot run here as they bring another test engine, and what a Raft log
- * needs besides.
+ * Tests the journal plug-in against Pekko's journal protocol, and against the additional needs of a Raft log. It replaces Pekko's TCK, which requires another test engine.
  */
 @Tag("slow")
 class JournalContractTest extends PluginContract {
@@ -44,7 +42,6 @@ class JournalContractTest extends PluginContract {
         payload, number, id, "manifest", false, Actor.noSender(), "writer-1");
   }
 
-  /** Events of one atomic write. */
   private static AtomicWrite atomic(PersistentRepr... events) {
     return new AtomicWrite(CollectionConverters.asScala(Arrays.asList(events)).toList());
   }
@@ -69,7 +66,7 @@ class JournalContractTest extends PluginContract {
     probe.expectMsgClass(TIMEOUT, DeleteMessagesSuccess.class);
   }
 
-  /** What a replay has shown, and the highest number that it told. */
+  /** The replayed events and the reported highest sequence number. */
   private record Replay(List<PersistentRepr> events, long highest) {
     List<Long> numbers() {
       return events.stream().map(PersistentRepr::sequenceNr).toList();
@@ -100,7 +97,7 @@ class JournalContractTest extends PluginContract {
   }
 
   @Test
-  void all_events_are_replayed_as_they_were_also_after_a_restart() {
+  void events_are_replayed_unchanged_before_and_after_a_restart() {
     write(ID, 1, 5);
     for (int start = 0; start < 2; start++) {
       Replay replay = replay(ID);
@@ -126,7 +123,7 @@ class JournalContractTest extends PluginContract {
     "6, 9223372036854775807, 10, 6, 5",
     "4, 2, 10, 4, 3"
   })
-  void a_replay_keeps_to_its_limits(long from, long to, long max, long first, long last) {
+  void a_replay_respects_its_bounds(long from, long to, long max, long first, long last) {
     write(ID, 1, 5);
     Replay replay = replay(ID, from, to, max);
     assertThat(replay.numbers()).isEqualTo(numbers(first, last));
@@ -134,7 +131,7 @@ class JournalContractTest extends PluginContract {
   }
 
   @Test
-  void metadata_comes_back_and_tags_are_taken_off_also_after_a_restart() {
+  void a_replay_keeps_metadata_and_strips_tags() {
     PersistentRepr tagged = event(ID, 1, new Tagged("content", Set.of("red", "blue")));
     send(atomic(tagged.withMetadata("beside it").withTimestamp(123)), atomic(event(ID, 2, "two")));
     probe.expectMsgClass(TIMEOUT, JournalProtocol.WriteMessagesSuccessful$.class);
@@ -150,13 +147,13 @@ class JournalContractTest extends PluginContract {
     }
   }
 
-  /** An event as an actor knows it. */
+  /** A domain event. */
   record Ordered(String what) {}
 
-  /** The same as it is stored. */
+  /** The stored form of {@link Ordered}. */
   record Stored(String what) implements Serializable {}
 
-  /** Turns one into the other, and tags it. */
+  /** Converts between the two forms, and tags the stored event. */
   static final class Tagger implements EventAdapter {
     @Override
     public String manifest(Object event) {
@@ -203,14 +200,14 @@ class JournalContractTest extends PluginContract {
   }
 
   @Test
-  void an_actor_reference_in_an_event_comes_back_as_one_of_this_system() {
+  void an_actor_reference_in_an_event_is_resolved_on_replay() {
     send(atomic(event(ID, 1, new Asked(probe.getRef(), "what"))));
     probe.expectMsgClass(TIMEOUT, JournalProtocol.WriteMessagesSuccessful$.class);
     probe.expectMsgClass(TIMEOUT, JournalProtocol.WriteMessageSuccess.class);
     assertThat(replay(ID).events().get(0).payload()).isEqualTo(new Asked(probe.getRef(), "what"));
   }
 
-  /** An event that can only be serialized with the actor system at hand. */
+  /** An event whose serialization needs the actor system. */
   record Asked(ActorRef by, String what) implements Serializable {}
 
   @Test
@@ -247,7 +244,7 @@ class JournalContractTest extends PluginContract {
   }
 
   @Test
-  void an_event_that_cannot_be_serialized_is_rejected_with_its_atomic_write_and_no_other() {
+  void an_unserializable_event_rejects_only_its_own_atomic_write() {
     Object notSerializable = new Object();
     send(
         atomic(event(ID, 1, "a")),
@@ -262,7 +259,7 @@ class JournalContractTest extends PluginContract {
   }
 
   @Test
-  void a_used_number_is_refused_and_nothing_of_the_request_is_written() {
+  void a_duplicate_sequence_number_fails_the_whole_request() {
     write(ID, 1, 3);
     send(atomic(event(ID, 4, "new")), atomic(event(ID, 3, "again")));
     probe.expectMsgClass(TIMEOUT, JournalProtocol.WriteMessagesFailed.class);
@@ -273,7 +270,7 @@ class JournalContractTest extends PluginContract {
   }
 
   @Test
-  void a_number_whose_event_was_deleted_is_refused_too() {
+  void the_sequence_number_of_a_deleted_event_cannot_be_reused() {
     write(ID, 1, 3);
     delete(ID, 3);
     restart();
@@ -284,7 +281,7 @@ class JournalContractTest extends PluginContract {
 
   @ParameterizedTest
   @CsvSource({"0", "1", "511", "512", "65536", "1048576"})
-  void events_of_any_size_come_back(int size) {
+  void events_of_any_size_are_replayed(int size) {
     String text = "x".repeat(size);
     send(atomic(event("a name with ü and \u4e16", 1, text)));
     probe.expectMsgClass(TIMEOUT, JournalProtocol.WriteMessagesSuccessful$.class);

@@ -44,7 +44,7 @@ class JournalLayoutTest {
   private final JournalSerializer serializer = new JournalSerializer();
 
   @Test
-  void the_bytes_are_those_of_version_2_for_good() throws IOException {
+  void version_2_matches_its_golden_file() throws IOException {
     List<String> written = new ArrayList<>();
     examples()
         .forEach(
@@ -55,7 +55,7 @@ class JournalLayoutTest {
   }
 
   @Test
-  void only_what_changes_of_members_brought_is_of_version_3() throws IOException {
+  void membership_changes_use_version_3_and_match_its_golden_file() throws IOException {
     List<String> written = new ArrayList<>();
     examplesOfVersion3()
         .forEach(
@@ -67,7 +67,7 @@ class JournalLayoutTest {
   }
 
   @Test
-  void only_entries_of_sessions_are_of_version_4() throws IOException {
+  void session_entries_require_version_4_and_match_its_golden_file() throws IOException {
     List<String> written = new ArrayList<>();
     examplesOfVersion4()
         .forEach(
@@ -84,7 +84,7 @@ class JournalLayoutTest {
   }
 
   @Test
-  void what_version_3_brought_is_refused_in_version_2() {
+  void version_3_content_is_rejected_in_a_version_2_record() {
     for (Object value : examplesOfVersion3().values()) {
       byte[] record = serializer.toBinary(value);
       assertThat(record[1]).isEqualTo((byte) 3);
@@ -94,7 +94,7 @@ class JournalLayoutTest {
   }
 
   @Test
-  void the_bytes_of_both_versions_stay_readable() throws IOException {
+  void versions_1_and_2_stay_readable() throws IOException {
     assertThat(readGolden(1)).isEqualTo(List.copyOf(examplesOfVersion1().values()));
     assertThat(readGolden(2)).isEqualTo(List.copyOf(examples().values()));
   }
@@ -108,7 +108,7 @@ class JournalLayoutTest {
   }
 
   @Test
-  void what_version_2_brought_is_refused_in_version_1() {
+  void version_2_flags_are_rejected_in_a_version_1_record() {
     HardState promised = new HardState(5, null).holdingOffFor(500_000_000);
     byte[] record = serializer.toBinary(new LogBatch(promised, null, 0, List.of()));
     record[1] = 1;
@@ -119,7 +119,7 @@ class JournalLayoutTest {
   }
 
   @Test
-  void what_is_written_is_read_again() {
+  void random_batches_survive_a_round_trip() {
     for (long seed = 0; seed < 50; seed++) {
       RandomJournal journal = new RandomJournal(seed);
       for (int i = 0; i < 40; i++) {
@@ -134,7 +134,7 @@ class JournalLayoutTest {
   }
 
   @Test
-  void a_long_payload_is_not_copied_before_it_is_where_it_goes() {
+  void long_payloads_are_referenced_instead_of_copied() {
     for (int length = 1000; length < 1050; length++) {
       List<LogEntry> entries = entries(1, 3, 7, length);
       LogBatch batch = new LogBatch(new HardState(3, null), null, 0, entries);
@@ -150,7 +150,7 @@ class JournalLayoutTest {
   }
 
   @Test
-  void an_entry_costs_three_bytes_beside_its_payload() {
+  void an_entry_has_at_most_three_bytes_of_overhead() {
     List<LogEntry> entries = entries(4711, 30, 100, 20);
     int batch = serializer.toBinary(new LogBatch(new HardState(30, null), null, 0, entries)).length;
 
@@ -158,7 +158,7 @@ class JournalLayoutTest {
   }
 
   @Test
-  void mutated_bytes_are_refused_by_the_named_exception_and_cost_little() {
+  void mutated_records_are_rejected_as_malformed_with_bounded_allocation() {
     List<byte[]> records = new ArrayList<>();
     RandomJournal journal = new RandomJournal(3);
     for (int i = 0; i < 60; i++) {
@@ -166,12 +166,12 @@ class JournalLayoutTest {
     }
     examples().values().forEach(value -> records.add(serializer.toBinary(value)));
 
-    // Twice the same, so that the second time no class is loaded any more.
+    // The first run loads the classes, so that the second run measures only decoding.
     readMutations(records, Long.MAX_VALUE);
     readMutations(records, 8192);
   }
 
-  private void readMutations(List<byte[]> records, long allowedBesideTwiceTheSize) {
+  private void readMutations(List<byte[]> records, long maxExtraBytes) {
     Random random = new Random(42);
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     int accepted = 0;
@@ -186,10 +186,10 @@ class JournalLayoutTest {
       long allocated = threads.getCurrentThreadAllocatedBytes() - before;
       assertThat(allocated - 2L * record.length)
           .as("mutation %d", i)
-          .isLessThan(allowedBesideTwiceTheSize);
+          .isLessThan(maxExtraBytes);
       if (value != null) {
         accepted++;
-        // Without a fitting checksum only an unchanged record passes; with one, a valid other one.
+        // A changed record may pass only if its checksum was recomputed, and must then be valid.
         assertThat(resealed || records.stream().anyMatch(known -> Arrays.equals(known, record)))
             .isTrue();
         assertThat(read(serializer.toBinary(value))).isEqualTo(value);
@@ -207,7 +207,7 @@ class JournalLayoutTest {
   }
 
   @Test
-  void a_command_costs_a_witness_nine_bytes_whatever_its_size() {
+  void a_witness_stores_nine_bytes_per_command_of_any_size() {
     List<LogEntry> entries =
         entries(4711, 30, 100, 50_000).stream().map(LogEntry::forWitness).toList();
     byte[] batch = serializer.toBinary(new LogBatch(new HardState(30, null), null, 0, entries));
@@ -217,7 +217,7 @@ class JournalLayoutTest {
   }
 
   @Test
-  void a_payload_changed_under_a_fitting_checksum_is_found_by_the_chain_hash() {
+  void the_chain_hash_detects_a_changed_payload_despite_a_valid_checksum() {
     LogBatch batch = new LogBatch(new HardState(3, null), null, 0, entries(9, 3, 4, 50));
     byte[] record = serializer.toBinary(batch);
     record[record.length - 30] ^= 1;
@@ -229,7 +229,7 @@ class JournalLayoutTest {
   }
 
   @Test
-  void another_version_is_refused_with_the_supported_range() {
+  void an_unknown_version_is_rejected_and_the_error_names_the_supported_range() {
     byte[] record = serializer.toBinary(RandomJournal.FOUNDED);
     record[1] = 5;
 
@@ -241,7 +241,7 @@ class JournalLayoutTest {
   }
 
   @Test
-  void what_could_not_be_read_again_is_not_written() {
+  void values_that_could_not_be_read_back_are_not_written() {
     List<LogEntry> gap = new ArrayList<>(entries(1, 1, 3, 5));
     gap.remove(1);
     refusesToWrite(new LogBatch(new HardState(1, null), null, 0, gap));
@@ -289,7 +289,7 @@ class JournalLayoutTest {
     }
   }
 
-  /** Makes the checksum fit, so that the checks behind it are reached. */
+  /** Recomputes the checksum, so that the decoder reaches its later checks. */
   private static void seal(byte[] record) {
     CRC32C crc = new CRC32C();
     crc.update(record, Frame.PROLOGUE_BYTES, record.length - Frame.PROLOGUE_BYTES);
@@ -415,7 +415,7 @@ class JournalLayoutTest {
     return text.getBytes(StandardCharsets.US_ASCII);
   }
 
-  /** Lines of a name and the bytes in hexadecimal. */
+  /** Returns the lines of a golden file, each with a name and a record in hexadecimal. */
   private static List<String> golden(int version) throws IOException {
     try (InputStream in =
         JournalLayoutTest.class.getResourceAsStream("journal-v" + version + ".golden")) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The journal on the write-ahead log and the snapshot store of this module, over restarts. */
+/** Tests the journal across restarts, on this module's write-ahead log and snapshot store. */
 @Tag("slow")
 class JournalOnOurStoresTest {
   private int compactions;
@@ -41,7 +41,7 @@ class JournalOnOurStoresTest {
         RecoveredLog recovered = (RecoveredLog) node.next();
         assertThat(recovered.fresh()).isEqualTo(run == 0);
         SnapshotDescriptor found = recovered.snapshot();
-        // What was confirmed is there; what was asked for after that may be.
+        // Acknowledged compactions must have survived. Later ones may have survived too.
         assertThat(found == null ? 0 : found.index()).isGreaterThanOrEqualTo(keptIndex);
         assertThat(found == null || asked.contains(found)).isTrue();
         int from = written.size() - recovered.batches().size();
@@ -64,7 +64,7 @@ class JournalOnOurStoresTest {
     assertThat(compactions).isGreaterThan(5);
   }
 
-  /** Waits for a batch; returns up to where snapshots were confirmed until then. */
+  /** Waits until a batch is durable, and returns the index of the last acknowledged compaction. */
   private long awaitPersisted(HearingNode node, long ticket, long keptBefore)
       throws InterruptedException {
     long kept = keptBefore;

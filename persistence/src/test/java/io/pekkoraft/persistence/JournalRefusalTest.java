@@ -12,11 +12,11 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a node must not start with: a journal of somebody else, or one that lost something. */
+/** A member must not start with a journal that is incomplete or belongs to another member. */
 @Tag("slow")
 class JournalRefusalTest extends JournalActorFixture {
   @Test
-  void another_nodes_journal_is_refused_saying_what_differs() throws InterruptedException {
+  void a_foreign_journal_is_refused_and_the_error_names_the_difference() throws InterruptedException {
     founded();
     GroupIdentity group = FOUNDED.group();
     Map<String, Founded> others =
@@ -56,7 +56,7 @@ class JournalRefusalTest extends JournalActorFixture {
   }
 
   @Test
-  void a_lost_event_is_refused() throws InterruptedException {
+  void a_journal_with_a_missing_event_is_refused() throws InterruptedException {
     writeTen(founded());
     disk.lose(7);
 
@@ -65,7 +65,7 @@ class JournalRefusalTest extends JournalActorFixture {
   }
 
   @Test
-  void a_lost_newest_event_is_refused_though_the_log_has_no_hole() throws InterruptedException {
+  void a_journal_without_its_newest_event_is_refused() throws InterruptedException {
     writeTen(founded());
     disk.lose(11);
 
@@ -73,7 +73,7 @@ class JournalRefusalTest extends JournalActorFixture {
   }
 
   @Test
-  void a_lost_beginning_is_refused_and_never_founded_again() throws InterruptedException {
+  void a_journal_that_lost_all_events_is_refused_instead_of_reinitialized() throws InterruptedException {
     writeTen(founded());
     for (long sequenceNr = 1; sequenceNr <= 11; sequenceNr++) {
       disk.lose(sequenceNr);
@@ -83,7 +83,7 @@ class JournalRefusalTest extends JournalActorFixture {
   }
 
   @Test
-  void a_damaged_event_ends_recovery_with_its_cause() throws InterruptedException {
+  void a_corrupt_event_fails_recovery_with_the_decoding_error() throws InterruptedException {
     writeTen(founded());
     disk.damage(5);
 
@@ -91,7 +91,7 @@ class JournalRefusalTest extends JournalActorFixture {
   }
 
   @Test
-  void a_plugin_that_is_not_there_is_told() throws InterruptedException {
+  void a_missing_plugin_is_reported() throws InterruptedException {
     Opened opened = open(new JournalSettings(FOUNDED, true, "no-such-journal", ""));
 
     assertThat(String.valueOf(opened.next())).contains("no-such-journal");

@@ -9,7 +9,7 @@ import io.pekkoraft.log.LogEntry;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Which batches stay for absent members, and how they are found after a restart. */
+/** Tests which batches are kept for absent members, and how they are found after a restart. */
 class KeptBatchesTest {
   private static final long ANY = Long.MAX_VALUE;
 
@@ -27,7 +27,7 @@ class KeptBatchesTest {
   }
 
   @Test
-  void the_kept_log_is_limited_by_the_need_the_setting_the_state_and_the_free_space() {
+  void the_kept_log_is_limited_by_first_index_setting_state_size_and_free_space() {
     RetainedBatches batches = batches(100, PAYLOAD);
     assertThat(batches.lastUnneeded(91, KeptLog.NONE, ANY)).isEqualTo(90);
     assertThat(batches.lastUnneeded(91, new KeptLog(11, ANY, 100_000), ANY)).isEqualTo(10);
@@ -46,7 +46,7 @@ class KeptBatchesTest {
   }
 
   @Test
-  void batches_that_are_found_later_are_read_as_if_they_had_always_been_known() {
+  void prepending_older_batches_is_equivalent_to_adding_all_in_order() {
     for (long seed = 0; seed < 200; seed++) {
       RandomJournal journal = new RandomJournal(seed);
       RetainedBatches all = new RetainedBatches();

@@ -5,9 +5,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.apache.pekko.actor.ActorSystem;
 
-/**
- * Actor systems whose journals stand on the write-ahead log and the snapshot store of this module.
- */
+/** Creates actor systems that use this module's write-ahead log and snapshot store. */
 final class OurStores {
   private OurStores() {}
 

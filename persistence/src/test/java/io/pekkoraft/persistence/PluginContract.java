@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An actor system on both plug-ins, and a probe that speaks to them in their own messages. */
+/** Starts an actor system with both plug-ins, and a probe that sends them protocol messages. */
 abstract class PluginContract {
   static final Duration TIMEOUT = Duration.ofSeconds(20);
   static final String ID = "some-id";
@@ -55,7 +55,7 @@ abstract class PluginContract {
     TestKit.shutdownActorSystem(system);
   }
 
-  /** What a test configures besides. */
+  /** Returns additional settings for a test class. */
   Map<String, Object> more() {
     return Map.of();
   }

@@ -18,8 +18,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's history as its journal sees it: appends, truncations above the commit index, received
- * snapshots, votes; drawn from a seed.
+ * Generates a seeded random history of log batches: appends, truncations above the commit index, received snapshots and votes.
  */
 final class RandomJournal {
   static final Configuration CONFIGURATION =
@@ -93,7 +92,7 @@ final class RandomJournal {
     return entries;
   }
 
-  /** A snapshot of some committed entry, or null if there is none in the log. */
+  /** Returns a snapshot at a random index, or null if that entry is absent or uncommitted. */
   @Nullable SnapshotDescriptor takeSnapshot() {
     LogEntry entry = log.get(base.index() + 1 + random.nextInt(10));
     if (entry == null || entry.index() > commit) {
@@ -107,7 +106,6 @@ final class RandomJournal {
     return hardState;
   }
 
-  /** The entries above an index. */
   List<LogEntry> above(long index) {
     return List.copyOf(log.tailMap(index, false).values());
   }

@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What compaction deletes is never needed; what recovery accepts is whole. */
+/** Compaction never deletes a needed batch, and recovery accepts only complete logs. */
 @Tag("slow")
 class RetainedBatchesTest {
   private static final String ID = "pekko-raft|shop|orders|a";
 
   @Test
-  void after_any_history_and_any_compactions_recovery_finds_the_same_log_and_hard_state() {
+  void recovery_finds_the_same_log_and_hard_state_after_random_compactions() {
     int compactions = 0;
     for (long seed = 0; seed < 400; seed++) {
       Store store = new Store();
@@ -85,7 +85,7 @@ class RetainedBatchesTest {
   }
 
   @Test
-  void a_batch_that_reaches_above_the_snapshot_stays_with_all_after_it() {
+  void a_batch_with_entries_above_the_snapshot_is_kept_with_all_later_batches() {
     RetainedBatches batches = new RetainedBatches();
     batches.add(2, batch(0, entries(1, 4)));
     batches.add(3, batch(0, entries(5, 9)));
@@ -98,7 +98,7 @@ class RetainedBatchesTest {
   }
 
   @Test
-  void entries_that_were_truncated_keep_no_batch() {
+  void truncated_entries_do_not_keep_their_batch_from_being_deleted() {
     RetainedBatches batches = new RetainedBatches();
     batches.add(2, batch(0, entries(1, 10)));
     batches.add(3, batch(8, entries(8, 9)));
@@ -120,7 +120,7 @@ class RetainedBatchesTest {
     return entries;
   }
 
-  /** What a reader of {@link RecoveredLog} is told to do, in the plainest way. */
+  /** A naive reference implementation that rebuilds the log from the recovered batches. */
   private static List<LogEntry> fold(RecoveredLog recovered, long snapshotIndex) {
     TreeMap<Long, LogEntry> log = new TreeMap<>();
     for (LogBatch batch : recovered.batches()) {
@@ -135,7 +135,7 @@ class RetainedBatchesTest {
     return List.copyOf(log.tailMap(snapshotIndex, false).values());
   }
 
-  /** A journal and a snapshot store, as far as compaction sees them. */
+  /** A minimal model of a journal and a snapshot store. */
   private static final class Store {
     private final TreeMap<Long, JournalEvent> events = new TreeMap<>();
     private final RetainedBatches retained = new RetainedBatches();
@@ -164,7 +164,7 @@ class RetainedBatchesTest {
       return true;
     }
 
-    /** Some of what the log has above the snapshot is found in the batches that hold it. */
+    /** Reads the log from a random index above the snapshot, and checks the result. */
     void readBack(RandomJournal journal, Random random) {
       List<LogEntry> log = journal.above(snapshot == null ? 0 : snapshot.index());
       if (log.isEmpty()) {

@@ -25,14 +25,12 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.testkit.javadsl.TestKit;
 
 /**
- * A data directory with one member, written by the journal, the snapshot store and the snapshot
- * files as in production: ten entries, of which a snapshot covers the first seven, and an older
- * snapshot's file that was not deleted yet.
+ * Writes a data directory for one member with the production stores. It has ten entries, a snapshot of the first seven, and the file of an older snapshot.
  */
 public final class SampleMember {
   public static final String GROUP = "orders";
 
-  /** Of the content of each snapshot: more than two chunks. */
+  /** The content size of each snapshot, which exceeds two chunks. */
   public static final int SNAPSHOT_BYTES = 600_000;
 
   private static final int ENTRIES = 10;
@@ -87,8 +85,7 @@ public final class SampleMember {
       List<SnapshotDescriptor> taken = new ArrayList<>();
       for (long i = 1; i <= ENTRIES; i++) {
         if (i == ENTRIES) {
-          // Before the last entry: once that is written, the deletion that was asked before is
-          // done.
+          // Compact before the last write, whose completion then implies that the deletion is done.
           journal.compact(taken.get(taken.size() - 1));
           told(node, SnapshotDescriptor.class);
         }

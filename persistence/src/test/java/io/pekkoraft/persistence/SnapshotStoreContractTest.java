@@ -20,9 +20,7 @@ import org.junit.jupiter.api.Test;
 import scala.jdk.javaapi.OptionConverters;
 
 /**
- * What Pekko Persistence asks of a snapshot store, message by message: the ground of Pekko's own
- * compatibility tests, which cannot run here as they bring another test engine, and what a Raft log
- * needs besides.
+ * Tests the snapshot store against Pekko's snapshot protocol, and against the additional needs of a Raft log. It replaces Pekko's TCK, which requires another test engine.
  */
 @Tag("slow")
 class SnapshotStoreContractTest extends PluginContract {
@@ -48,12 +46,12 @@ class SnapshotStoreContractTest extends PluginContract {
   }
 
   @Test
-  void no_snapshot_is_none() {
+  void an_unknown_id_has_no_snapshot() {
     assertThat(load("nobody", SnapshotSelectionCriteria.latest(), Long.MAX_VALUE)).isEmpty();
   }
 
   @Test
-  void the_newest_snapshot_that_the_criteria_allow_is_loaded_also_after_a_restart() {
+  void the_newest_matching_snapshot_is_loaded_before_and_after_a_restart() {
     for (long number = 1; number <= 5; number++) {
       save(ID, number * 10, "s-" + number);
     }
@@ -70,7 +68,7 @@ class SnapshotStoreContractTest extends PluginContract {
   }
 
   @Test
-  void a_snapshot_of_a_number_takes_the_place_of_the_one_before() {
+  void a_snapshot_replaces_one_with_the_same_sequence_number() {
     save(ID, 7, "first");
     save(ID, 7, "second");
     restart();
@@ -96,7 +94,7 @@ class SnapshotStoreContractTest extends PluginContract {
   }
 
   @Test
-  void a_large_snapshot_comes_back() {
+  void a_large_snapshot_survives_a_restart() {
     String large = "state ".repeat(200_000);
     save(ID, 1, large);
     restart();
@@ -104,7 +102,7 @@ class SnapshotStoreContractTest extends PluginContract {
   }
 
   @Test
-  void a_snapshot_that_cannot_be_serialized_is_refused_and_the_one_before_stays() {
+  void an_unserializable_snapshot_is_rejected_and_the_previous_one_stays() {
     save(ID, 1, "good");
     snapshots.tell(
         new SnapshotProtocol.SaveSnapshot(new SnapshotMetadata(ID, 2, 0), new Object()),
@@ -114,7 +112,7 @@ class SnapshotStoreContractTest extends PluginContract {
   }
 
   @Test
-  void a_snapshots_metadata_comes_back_also_after_a_restart() {
+  void snapshot_metadata_survives_a_restart() {
     SnapshotMetadata metadata = new SnapshotMetadata(ID, 7, 0).withMetadata("beside it");
     snapshots.tell(new SnapshotProtocol.SaveSnapshot(metadata, "state"), probe.getRef());
     probe.expectMsgClass(TIMEOUT, SaveSnapshotSuccess.class);
@@ -130,16 +128,16 @@ class SnapshotStoreContractTest extends PluginContract {
     }
   }
 
-  /** A snapshot that can only be serialized with the actor system at hand. */
+  /** A snapshot whose serialization needs the actor system. */
   record Asked(ActorRef by, String what) implements Serializable {}
 
   @Test
-  void an_actor_reference_in_a_snapshot_comes_back_as_one_of_this_system() {
+  void an_actor_reference_in_a_snapshot_is_resolved_on_load() {
     save(ID, 1, new Asked(probe.getRef(), "what"));
     assertThat(load(0, 1)).containsExactly(new Asked(probe.getRef(), "what"));
   }
 
-  /** Saves snapshots of the numbers 1 to 5 at times that differ. */
+  /** Saves snapshots with the sequence numbers 1 to 5 and distinct timestamps. */
   private List<SnapshotMetadata> saveFive() {
     List<SnapshotMetadata> saved = new ArrayList<>();
     for (long number = 1; number <= 5; number++) {
@@ -153,7 +151,7 @@ class SnapshotStoreContractTest extends PluginContract {
   }
 
   @Test
-  void a_snapshot_is_found_by_bounds_of_its_time() {
+  void snapshots_are_selected_by_timestamp_bounds() {
     List<SnapshotMetadata> saved = saveFive();
     long second = saved.get(1).timestamp();
     long third = saved.get(2).timestamp();
@@ -175,7 +173,7 @@ class SnapshotStoreContractTest extends PluginContract {
   }
 
   @Test
-  void snapshots_are_deleted_up_to_a_number_and_a_time() {
+  void snapshots_are_deleted_by_sequence_number_and_timestamp() {
     List<SnapshotMetadata> saved = saveFive();
     delete(SnapshotSelectionCriteria.create(4, saved.get(1).timestamp()));
     assertThat(load(0, 2)).isEmpty();
@@ -186,7 +184,7 @@ class SnapshotStoreContractTest extends PluginContract {
   }
 
   @Test
-  void a_deletion_that_no_snapshot_is_old_enough_for_deletes_none() {
+  void a_deletion_with_an_earlier_timestamp_deletes_nothing() {
     List<SnapshotMetadata> saved = saveFive();
     SnapshotMetadata third = saved.get(2);
     delete(SnapshotSelectionCriteria.create(5, saved.get(0).timestamp() - 1));
@@ -207,7 +205,7 @@ class SnapshotStoreContractTest extends PluginContract {
   }
 
   @Test
-  void a_snapshot_larger_than_the_limit_is_refused_by_name_and_the_one_before_stays() {
+  void an_oversized_snapshot_is_rejected_and_the_previous_one_stays() {
     save(ID, 1, "small");
     String large = "x".repeat(3 << 20);
     assertThat(refusal(2, large)).contains("[some-id]", "max-object-size", "2097152");
@@ -215,7 +213,7 @@ class SnapshotStoreContractTest extends PluginContract {
   }
 
   @Test
-  void a_snapshot_that_cannot_be_loaded_within_the_limit_stays_and_no_older_one_is_taken() {
+  void loading_an_oversized_snapshot_fails_without_falling_back_to_an_older_one() {
     maxObjectSize = "4 MiB";
     restart();
     String large = "x".repeat(3 << 20);
@@ -235,7 +233,7 @@ class SnapshotStoreContractTest extends PluginContract {
   }
 
   @Test
-  void a_snapshot_that_does_not_fit_into_the_heap_is_refused_and_the_one_before_stays() {
+  void a_snapshot_that_exceeds_the_heap_is_rejected_and_the_previous_one_stays() {
     save(ID, 1, "small");
     assertThat(refusal(2, new Endless())).contains("exceeds the heap");
     assertThat(load(0, 9)).containsExactly("small");
@@ -249,7 +247,7 @@ class SnapshotStoreContractTest extends PluginContract {
         probe.expectMsgClass(TIMEOUT, SaveSnapshotFailure.class).cause().getMessage());
   }
 
-  /** An object whose serialized form no heap can hold. */
+  /** An object whose serialization runs out of memory. */
   static final class Endless implements Serializable {
     private static final long serialVersionUID = 1;
 

@@ -14,11 +14,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a directory to one owner: a file lock against other processes, and a set of names against
- * this one, since file locks belong to the process and do not tell two owners inside it apart.
+ * Ensures that a directory has one owner. A file lock excludes other processes. File locks are held per process, so a static set of paths excludes other owners in this process.
  *
- * <p>No call ever blocks on the lock's channel after it was taken, so that an interrupt cannot
- * close the channel and give the lock away.
+ * <p>No blocking call is made on the locked channel, because an interrupt would close the channel and release the lock.
  */
 final class DirectoryLock {
   static final String FILE_NAME = "lock";
@@ -34,21 +32,20 @@ final class DirectoryLock {
     this.channel = channel;
   }
 
-  /** Keeps all others out. */
+  /** Acquires an exclusive lock. */
   static DirectoryLock acquire(Path directory) throws IOException {
     return acquire(directory, false);
   }
 
   /**
-   * A lock for a reader, which keeps writers out: takes no more than permission to read the lock
-   * file, which has to be there.
+   * Acquires a shared lock, which excludes writers. The lock file must exist, and only needs to be readable.
    */
   static DirectoryLock acquireShared(Path directory) throws IOException {
     return acquire(directory, true);
   }
 
   private static DirectoryLock acquire(Path directory, boolean shared) throws IOException {
-    // Asked first: opening and closing the lock file once more would drop the process's lock on it.
+    // Check this first: opening and closing the lock file again would release the process's lock.
     if (!HELD_HERE.add(directory)) {
       throw new DirectoryInUseException(directory.toString(), "another store of this process");
     }
@@ -79,7 +76,7 @@ final class DirectoryLock {
     try {
       lock = channel.tryLock(0, Long.MAX_VALUE, shared);
     } catch (OverlappingFileLockException heldByAnotherClassLoader) {
-      // Closing this channel would release the other's lock as well: the descriptor is left open.
+      // Leak the channel, because closing it would also release the other owner's lock.
       throw new DirectoryInUseException(directory.toString(), "another store of this process");
     }
     if (lock == null) {

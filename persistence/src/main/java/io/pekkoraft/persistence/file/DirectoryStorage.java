@@ -26,13 +26,13 @@ import org.jspecify.annotations.Nullable;
  */
 @InternalApi
 public final class DirectoryStorage implements Storage {
-  /** A file system frees, and may discard, a gibibyte in one go, and flushes wait meanwhile. */
+  /** Large files are freed in steps of this size, because other flushes stall while the file system frees blocks. */
   static final long FREED_AT_ONCE = 2 << 20;
 
   private final Path directory;
   private final @Nullable DirectoryLock lock;
 
-  /** How often each file is open for reading. */
+  /** The number of open readers per file. */
   private final Map<String, Integer> readers = new ConcurrentHashMap<>();
 
   private DirectoryStorage(Path directory, @Nullable DirectoryLock lock) {
@@ -44,33 +44,31 @@ public final class DirectoryStorage implements Storage {
   public static DirectoryStorage open(Path directory) throws IOException {
     Path absolute = directory.toAbsolutePath().normalize();
     createDirectory(absolute);
-    // The name under which the lock is kept must be the same whichever way the path is spelled.
+    // Lock the real path, so that different spellings of one directory share the lock.
     Path real = absolute.toRealPath();
     return new DirectoryStorage(real, DirectoryLock.acquire(real));
   }
 
   /**
-   * Opens a directory that exists, to look at it: nothing is created in it, so there is a lock only
-   * if somebody has locked it before. A copy on a read-only medium will do.
+   * Opens an existing directory for inspection. Nothing is created, so the medium may be read-only. The directory is locked only if it already has a lock file.
    *
-   * @throws DirectoryInUseException if somebody has it open who may write
-   * @throws LinkRefusedException if it is a symbolic link
+   * @throws DirectoryInUseException if a writer has the directory open
+   * @throws LinkRefusedException if the directory is a symbolic link
    */
   public static DirectoryStorage openExisting(Path directory) throws IOException {
     Path real = realPath(directory);
-    return new DirectoryStorage(real, isLocked(real) ? DirectoryLock.acquireShared(real) : null);
+    return new DirectoryStorage(real, hasLockFile(real) ? DirectoryLock.acquireShared(real) : null);
   }
 
   /**
-   * Opens a directory that exists, to change files in it. Is locked if somebody has locked it
-   * before.
+   * Opens an existing directory for writing. It is locked only if it already has a lock file.
    *
-   * @throws DirectoryInUseException if somebody has it open, be it only to look
-   * @throws LinkRefusedException if it is a symbolic link
+   * @throws DirectoryInUseException if a reader or writer has the directory open
+   * @throws LinkRefusedException if the directory is a symbolic link
    */
   public static DirectoryStorage openExistingForRepair(Path directory) throws IOException {
     Path real = realPath(directory);
-    return new DirectoryStorage(real, isLocked(real) ? DirectoryLock.acquire(real) : null);
+    return new DirectoryStorage(real, hasLockFile(real) ? DirectoryLock.acquire(real) : null);
   }
 
   private static Path realPath(Path directory) throws IOException {
@@ -79,15 +77,14 @@ public final class DirectoryStorage implements Storage {
     return absolute.toRealPath();
   }
 
-  private static boolean isLocked(Path directory) {
+  private static boolean hasLockFile(Path directory) {
     return Files.exists(directory.resolve(DirectoryLock.FILE_NAME), LinkOption.NOFOLLOW_LINKS);
   }
 
   /**
-   * Creates a directory for its owner alone, and those of its parents that are missing. When this
-   * returns, all of them are durable.
+   * Durably creates a directory and its missing parents, with owner-only permissions.
    *
-   * @throws LinkRefusedException if it is a symbolic link; its parents may be
+   * @throws LinkRefusedException if the directory is a symbolic link. Its parents may be links
    */
   public static void createDirectory(Path directory) throws IOException {
     PosixSupport.require(directory);
@@ -109,8 +106,8 @@ public final class DirectoryStorage implements Storage {
       return;
     }
     Path parent = directory.getParent();
-    boolean given = parent != null && Files.isSymbolicLink(parent) && Files.isDirectory(parent);
-    if (parent != null && !given) {
+    boolean parentIsLink = parent != null && Files.isSymbolicLink(parent) && Files.isDirectory(parent);
+    if (parent != null && !parentIsLink) {
       createDirectory(parent, flush);
     }
     try {
@@ -132,7 +129,7 @@ public final class DirectoryStorage implements Storage {
         flush.flush(parent);
       }
     } catch (AccessDeniedException notOurs) {
-      // Who may not read it has hardly created anything in it.
+      // A process that cannot read the parent is unlikely to have created the directory.
     }
   }
 
@@ -144,8 +141,7 @@ public final class DirectoryStorage implements Storage {
   /**
    * {@inheritDoc}
    *
-   * @throws LinkRefusedException if a symbolic link stands there: the file behind it would be taken
-   *     for missing
+   * @throws LinkRefusedException if the directory contains a symbolic link. Skipping the link would make its target look like a missing file
    */
   @Override
   public List<String> list() throws IOException {
@@ -177,7 +173,7 @@ public final class DirectoryStorage implements Storage {
 
   @Override
   public StorageFile openForReading(String name) throws IOException {
-    readers.merge(name, 1, Integer::sum); // first: the file may be deleted at any moment
+    readers.merge(name, 1, Integer::sum); // before opening, because a deletion may be running
     Runnable closed = () -> readers.computeIfPresent(name, (any, n) -> n == 1 ? null : n - 1);
     try {
       return new LocalFile(existing(name), false, closed);
@@ -197,7 +193,7 @@ public final class DirectoryStorage implements Storage {
     Files.deleteIfExists(resolve(name));
   }
 
-  /** A file stays whole for the readers that opened it here, and under its other names. */
+  /** Unlinks the file and truncates it in steps. A file with open readers or other hard links is only unlinked. */
   @Override
   public void deleteGradually(String name) throws IOException {
     Path file = resolve(name);
@@ -209,13 +205,13 @@ public final class DirectoryStorage implements Storage {
       delete(name);
       return;
     }
-    try (RandomAccessFile nameless = new RandomAccessFile(file.toFile(), "rw")) {
+    try (RandomAccessFile unlinked = new RandomAccessFile(file.toFile(), "rw")) {
       delete(name);
       if (!readers.containsKey(name)) {
-        syncDirectory(); // or a crash could leave a part of it under its name
-        for (long left = nameless.length() - FREED_AT_ONCE; left > 0; left -= FREED_AT_ONCE) {
-          nameless.setLength(left);
-          nameless.getFD().sync();
+        syncDirectory(); // otherwise a crash could bring back a truncated file
+        for (long left = unlinked.length() - FREED_AT_ONCE; left > 0; left -= FREED_AT_ONCE) {
+          unlinked.setLength(left);
+          unlinked.getFD().sync();
         }
       }
     }
@@ -227,9 +223,7 @@ public final class DirectoryStorage implements Storage {
   }
 
   /**
-   * Flushes a directory, so that its entries are durable. An interrupt closes the channel that it
-   * hits and hides whether the flush had failed; a descriptor opened before then still reports that
-   * failure, so there is a second.
+   * Flushes a directory, so that its entries are durable. An interrupt closes the channel and hides the result of the flush. The flush is then repeated on a second channel, which was opened in advance so that it still reports any I/O error.
    */
   public static void sync(Path directory) throws IOException {
     if (!PosixSupport.isPresent(directory)) {

@@ -6,12 +6,11 @@ import java.util.zip.CRC32C;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Small text files that an operator can read, each with its checksum as the last line, which are
- * replaced as a whole: after a crash there is the old one or the new one.
+ * Reads and writes small human-readable files whose last line is a checksum. A file is replaced atomically, so a crash leaves either the old or the new content.
  */
 @InternalApi
 public final class DurableText {
-  /** The last line begins so. */
+  /** The prefix of the last line. */
   public static final String CHECKSUM = "crc32c = ";
 
   private static final int MAX_BYTES = 1 << 20;
@@ -37,10 +36,10 @@ public final class DurableText {
   }
 
   /**
-   * What {@link #replace} was given.
+   * Returns the content that was passed to {@link #replace}.
    *
-   * @throws IllegalArgumentException if it is damaged
-   * @throws IOException if it is not there, or cannot be read
+   * @throws IllegalArgumentException if the file is damaged
+   * @throws IOException if the file is missing or unreadable
    */
   public static String read(Storage directory, String name) throws IOException {
     try (StorageFile file = directory.openForReading(name)) {
@@ -54,7 +53,7 @@ public final class DurableText {
   }
 
   /**
-   * The content with its checksum behind it.
+   * Returns the content followed by its checksum line.
    *
    * @param content complete lines
    */
@@ -63,9 +62,9 @@ public final class DurableText {
   }
 
   /**
-   * The content without its checksum.
+   * Verifies the checksum line, and returns the content without it.
    *
-   * @throws IllegalArgumentException if it is not what {@link #withChecksum} returned
+   * @throws IllegalArgumentException if the checksum is missing or wrong
    */
   public static String checked(String whole) {
     int end = whole.lastIndexOf(CHECKSUM);

@@ -14,7 +14,7 @@ import org.apache.pekko.annotation.InternalApi;
  * b = pekko://shop@10.0.0.2:2551
  * </pre>
  *
- * @param kind what the heading calls the file, such as {@code addresses}
+ * @param kind the name of the file type in the heading, such as {@code addresses}
  */
 @InternalApi
 public record KeyValueText(String kind) {
@@ -37,7 +37,7 @@ public record KeyValueText(String kind) {
     }
 
     /**
-     * Returns this line, for a file whose keys stand in a fixed order.
+     * Checks the key and returns this line. For files whose keys have a fixed order.
      *
      * @throws IllegalArgumentException if it has another key
      */

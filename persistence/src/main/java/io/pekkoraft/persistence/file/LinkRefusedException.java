@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.pekko.annotation.InternalApi;
 
-/** A symbolic link stands where a store has a directory or a file of its own. */
+/** Thrown if a store finds a symbolic link in place of one of its directories or files. */
 @InternalApi
 public final class LinkRefusedException extends IOException {
   private static final long serialVersionUID = 1L;
@@ -19,11 +19,7 @@ public final class LinkRefusedException extends IOException {
             + "]; put the real one there, so that nobody can point the store elsewhere");
   }
 
-  /**
-   * Lets pass what is no symbolic link.
-   *
-   * @throws LinkRefusedException if it is one; names where it leads
-   */
+  /** Throws this exception if the path is a symbolic link. */
   static void require(Path path) throws IOException {
     if (Files.isSymbolicLink(path)) {
       throw new LinkRefusedException(path, Files.readSymbolicLink(path));

@@ -11,24 +11,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * A file of the local file system that no interrupt can close.
  *
- * <p>An interrupt closes a {@link FileChannel} in the middle of a call. So data is read and written
- * through a {@link RandomAccessFile}, whose calls cannot be interrupted, and only the flush, which
- * {@code RandomAccessFile} cannot do without flushing the metadata too, goes through a channel,
- * with a descriptor of its own. Should an interrupt close that one, the flush is asked for again on
- * the data's descriptor: that one was open before, so it reports every failed write, also one that
- * the closed channel may have swallowed.
+ * <p>An interrupt closes a {@link FileChannel}, so reads and writes use a {@link RandomAccessFile}. Only flushes use a separate channel, because {@code RandomAccessFile} cannot flush without the metadata. If an interrupt closes that channel, the flush is repeated on the {@code RandomAccessFile}. Its descriptor was open all along, so it still reports any write error that the interrupt has hidden.
  */
 final class LocalFile implements StorageFile {
   private final Path path;
   private final RandomAccessFile data;
   private @Nullable FileChannel flushing;
 
-  /** Null once it has run. */
+  /** The close callback; null after it has run. */
   private @Nullable Runnable closed;
 
-  /**
-   * @param closed run when it is closed for the first time
-   */
   LocalFile(Path path, boolean writable, Runnable closed) throws IOException {
     this.path = path;
     this.closed = closed;

@@ -9,17 +9,17 @@ import org.jspecify.annotations.Nullable;
 public abstract class NoSpaceException extends IOException {
   private static final long serialVersionUID = 1;
 
-  /** An exception can be among its own causes. */
-  private static final int MOST_CAUSES = 20;
+  /** Bounds the search, because a chain of causes can be cyclic. */
+  private static final int MAX_CAUSES = 20;
 
   protected NoSpaceException(String message, Throwable cause) {
     super(message, cause);
   }
 
-  /** Also recognizes the exception of the JDK, which has no type of its own. */
+  /** Returns whether a full disk caused the failure. The JDK's exception is recognized by its message. */
   public static boolean isCauseOf(@Nullable Throwable failure) {
     Throwable at = failure;
-    for (int depth = 0; at != null && depth < MOST_CAUSES; depth++, at = at.getCause()) {
+    for (int depth = 0; at != null && depth < MAX_CAUSES; depth++, at = at.getCause()) {
       if (at instanceof NoSpaceException
           || (at instanceof IOException
               && String.valueOf(at.getMessage()).contains("No space left on device"))) {

@@ -23,7 +23,7 @@ public final class PosixSupport {
     return path.getFileSystem().supportedFileAttributeViews().contains("posix");
   }
 
-  /** From now on, this JVM uses the file system without permissions and durable directories. */
+  /** Allows this JVM to use the file system without POSIX permissions and directory flushes. */
   public static void waive(FileSystem files) {
     WAIVED.add(files);
   }

@@ -11,8 +11,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Opens directories. Named by class in the configuration ({@code storage-provider}), so it has a
- * public constructor without parameters; a test names its own to inject faults.
+ * Opens directories. The setting {@code storage-provider} names the implementation, which needs a public no-argument constructor. Tests use their own implementations to inject faults.
  */
 @InternalApi
 public interface StorageProvider {
@@ -25,17 +24,14 @@ public interface StorageProvider {
    */
   Storage open(Path directory) throws IOException;
 
-  /**
-   * Gives a directory that nobody has open, and all in it, another name beside its present one;
-   * durable when this returns.
-   */
+  /** Durably renames a directory within its parent. The directory must not be open. */
   default void rename(Path directory, String name) throws IOException {
     Path to = directory.resolveSibling(name);
     Files.move(directory, to, StandardCopyOption.ATOMIC_MOVE);
     DirectoryStorage.sync(Objects.requireNonNull(to.toAbsolutePath().getParent()));
   }
 
-  /** The names of the directories in a directory. */
+  /** Returns the sorted names of the subdirectories. */
   default List<String> directories(Path directory) throws IOException {
     try (Stream<Path> all = Files.list(directory)) {
       return all.filter(path -> Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS))
@@ -45,7 +41,7 @@ public interface StorageProvider {
     }
   }
 
-  /** The provider with the given class name. */
+  /** Instantiates the provider with the given class name. */
   static StorageProvider named(String className, ClassLoader loader) {
     try {
       return Class.forName(className, true, loader)

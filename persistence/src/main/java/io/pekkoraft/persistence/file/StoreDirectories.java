@@ -5,8 +5,7 @@ import java.nio.file.Path;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Where our stores keep their files: as configured, or in the process's data directory, which is
- * configured for the whole of pekko-raft.
+ * Resolves the directory of a store: its own setting, or by default a subdirectory of the node's data directory.
  */
 @InternalApi
 public final class StoreDirectories {
@@ -22,13 +21,13 @@ public final class StoreDirectories {
   private StoreDirectories() {}
 
   /**
-   * The directory of a store.
+   * Returns the directory of a store.
    *
    * @param plugin the store's section of the configuration
    * @param all the actor system's configuration
    * @param section path of the store's section, for the error
    * @param inDataDirectory the store's directory in a data directory
-   * @throws IllegalArgumentException if neither is configured; names both keys
+   * @throws IllegalArgumentException if neither the store's directory nor the data directory is set
    */
   public static Path of(Config plugin, Config all, String section, String inDataDirectory) {
     String directory = plugin.getString("directory");

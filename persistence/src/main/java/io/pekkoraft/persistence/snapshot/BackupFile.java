@@ -26,22 +26,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Backups of a group's state, as files ({@code docs/format.md}, "Backups"). One has its name only
- * when it is whole and durable, and is used only if all of it is as it was written.
+ * Reads and writes backup files of a group's state ({@code docs/format.md}, "Backups"). A backup gets its final name only when it is complete and durable, and is used only if it is intact.
  */
 public final class BackupFile {
-  /** Ends the name of a backup while it is written. */
+  /** The suffix of a backup that is being written. */
   private static final String UNFINISHED = ".part";
 
   private static final int BUFFER = 256 << 10;
 
   private BackupFile() {}
 
-  /**
-   * The bytes of a backup.
-   *
-   * @param state of which {@code header} tells; closed with what is returned
-   */
+  /** Returns a stream of the header followed by the state. Closing it also closes {@code state}. */
   public static InputStream of(BackupHeader header, InputStream state) {
     ByteArrayInputStream text = new ByteArrayInputStream(header.toBytes());
     return new SequenceInputStream(text, state) {
@@ -54,11 +49,10 @@ public final class BackupFile {
   }
 
   /**
-   * Writes a backup to a file that does not exist yet, and reads it again. Blocks. Of two that are
-   * written to one name at once the earlier one fails.
+   * Writes a backup to a new file, and verifies it. Blocks. If two calls write to the same name concurrently, the earlier call fails.
    *
-   * @param backup the bytes; not closed
-   * @throws IOException if they are no whole backup, or cannot be written; there is no file then
+   * @param backup the content, which the caller closes
+   * @throws IOException if the backup is incomplete or cannot be written. No file is left behind
    */
   public static BackupHeader save(InputStream backup, Path file) throws IOException {
     return publish(
@@ -103,7 +97,7 @@ public final class BackupFile {
     if (Files.exists(IncrementalBackup.directoryOf(target))) {
       throw new IOException(IncrementalBackup.directoryOf(file) + " exists already");
     }
-    // For its owner alone, and under a name that no other writer has.
+    // A temporary file has owner-only permissions and a unique name.
     Path unfinished = Files.createTempFile(directory, name + ".", UNFINISHED);
     BackupHeader header;
     try {
@@ -137,9 +131,9 @@ public final class BackupFile {
   }
 
   /**
-   * Deletes the unfinished files of some backups, as the end of a process leaves them.
+   * Deletes the unfinished backup files that a terminated process has left behind.
    *
-   * @param names of the backups, as a regular expression
+   * @param names a regular expression for the names of the backups
    */
   public static void deleteUnfinished(Path directory, String names) throws IOException {
     Pattern unfinished = Pattern.compile("(" + names + ")(\\.\\d+)?" + Pattern.quote(UNFINISHED));
@@ -154,8 +148,8 @@ public final class BackupFile {
           }
         }
       }
-    } catch (AccessDeniedException onlyToWrite) {
-      // They stay, and are in nobody's way.
+    } catch (AccessDeniedException writeOnlyDirectory) {
+      // The leftover files cannot be listed, but do no harm.
     }
   }
 
@@ -185,9 +179,9 @@ public final class BackupFile {
   }
 
   /**
-   * Reads all of a file. Blocks.
+   * Verifies the whole file, and returns its header. Blocks.
    *
-   * @throws SnapshotDamagedException if it is no backup, or not all of it is as it was written
+   * @throws SnapshotDamagedException if the file is not an intact backup
    */
   public static BackupHeader verify(Path file) throws IOException {
     return verify(file, file.toString());
@@ -237,14 +231,14 @@ public final class BackupFile {
     }
   }
 
-  /** What a file says of itself; its state is not read. */
+  /** Reads only the header of a backup. */
   public static BackupHeader header(Path file) throws IOException {
     try (InputStream in = open(file)) {
       return BackupHeader.read(in, file.toString());
     }
   }
 
-  /** Opens the state that a file holds, which is not verified by that. */
+  /** Opens the state in a backup, without verifying it. */
   public static InputStream openState(Path file) throws IOException {
     try (InputStream in = open(file)) {
       BackupHeader header = BackupHeader.read(in, file.toString());
@@ -258,7 +252,7 @@ public final class BackupFile {
     return openAfterHeader(file);
   }
 
-  /** Opens a stream that begins with what the protocol keeps beside the state, if there is any. */
+  /** Opens a stream that begins with the protocol's state (sessions, timers and effects), if the backup has any. */
   public static InputStream openProtocolState(Path file) throws IOException {
     try (InputStream in = open(file)) {
       BackupHeader header = BackupHeader.read(in, file.toString());

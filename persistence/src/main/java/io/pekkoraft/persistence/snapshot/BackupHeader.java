@@ -14,7 +14,7 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * What a backup says of the state that stands behind it, as text:
+ * The text header of a backup, which describes the state that follows it:
  *
  * <pre>
  * pekko-raft backup, format 1
@@ -30,12 +30,12 @@ import java.util.List;
  * crc32c = 01234567
  * </pre>
  *
- * @param group whose state it is
- * @param last the last entry that it includes
- * @param chainHash chain hash of that entry
- * @param time when it was asked for, or {@link #STALE}
- * @param length its bytes
- * @param contentHash SHA-256 of them, hexadecimal
+ * @param group the group that was backed up
+ * @param last the last entry that the state includes
+ * @param chainHash the chain hash of that entry
+ * @param time when the backup was requested, or {@link #STALE}
+ * @param length the size of the state in bytes
+ * @param contentHash the SHA-256 of the state, in hexadecimal
  */
 public record BackupHeader(
     GroupIdentity group,
@@ -64,7 +64,6 @@ public record BackupHeader(
           "sha-256");
   private static final int HEX = 16;
 
-  /** Of a snapshot. */
   public static BackupHeader of(GroupIdentity group, SnapshotDescriptor snapshot, Instant time) {
     return new BackupHeader(
         group,
@@ -109,10 +108,10 @@ public record BackupHeader(
   }
 
   /**
-   * Reads what {@link #toBytes} wrote, and no byte more.
+   * Reads a header, and leaves the stream at the first byte of the state.
    *
-   * @param name of the file, for messages
-   * @throws SnapshotDamagedException if it is something else
+   * @param name the file name, for error messages
+   * @throws SnapshotDamagedException if the header is invalid
    */
   static BackupHeader read(InputStream in, String name) throws IOException {
     ByteArrayOutputStream text = new ByteArrayOutputStream();
@@ -150,11 +149,11 @@ public record BackupHeader(
         name + " is damaged: the text at its beginning is not as it was written");
   }
 
-  /** With its end, unless there is none. */
-  private static String readLine(InputStream in, int most) throws IOException {
+  /** Returns the next line, including its newline if it has one. */
+  private static String readLine(InputStream in, int maxBytes) throws IOException {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     int next = 0;
-    while (next != '\n' && line.size() < most) {
+    while (next != '\n' && line.size() < maxBytes) {
       next = in.read();
       if (next < 0) {
         break;

@@ -6,8 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Reads what a {@link ChunkedOutput} wrote. No byte is given out before its chunk is verified, and
- * nothing larger than what is left of the file is allocated.
+ * Reads what a {@link ChunkedOutput} wrote. Each chunk is verified before its bytes are returned, and no allocation exceeds the remaining size of the file.
  */
 final class ChunkedInput {
   private final StorageFile file;
@@ -29,9 +28,9 @@ final class ChunkedInput {
   }
 
   /**
-   * @param at where in the file the content starts
-   * @param length of the content, as a header says
-   * @param size of the file
+   * @param at the file offset of the content
+   * @param length the length of the content, according to the header
+   * @param size the size of the file
    */
   static ChunkedInput of(StorageFile file, long at, long length, int chunkBytes, long size)
       throws IOException, Defect {
@@ -85,7 +84,7 @@ final class ChunkedInput {
     next = 0;
   }
 
-  /** To be called when all is taken. */
+  /** Checks that all content has been read. */
   void end() throws Defect {
     if (left > 0 || next < filled) {
       throw new Defect("the lengths in it do not add up", false);

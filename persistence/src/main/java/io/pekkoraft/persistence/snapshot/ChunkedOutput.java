@@ -4,7 +4,7 @@ import io.pekkoraft.persistence.file.StorageFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Writes content of a known length to a file, and behind it the checksums of its chunks. */
+/** Writes content of a known length to a file, followed by the checksums of its chunks. */
 final class ChunkedOutput {
   private final StorageFile file;
   private final ByteBuffer chunk;
@@ -13,8 +13,8 @@ final class ChunkedOutput {
   private long at;
 
   /**
-   * @param at where in the file the content starts
-   * @param length of the content in bytes
+   * @param at the file offset of the content
+   * @param length the length of the content in bytes
    */
   ChunkedOutput(StorageFile file, long at, long length, int chunkBytes) {
     this.file = file;
@@ -52,7 +52,7 @@ final class ChunkedOutput {
     chunk.clear();
   }
 
-  /** Writes what is left and the checksums. */
+  /** Writes the last chunk and the checksums. */
   void end() throws IOException {
     if (chunk.position() > 0) {
       flush();

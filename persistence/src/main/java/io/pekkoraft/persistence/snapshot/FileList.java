@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FileList {
 
-  /** Ends both the content hash of such a snapshot and the name of the file with its list. */
+  /** The suffix of such a snapshot's content hash, and of the name of its list file. */
   static final String SUFFIX = ".list";
 
   private static final int VERSION = 1;
@@ -124,7 +124,7 @@ public final class FileList {
     return size;
   }
 
-  /** Reads a list from the beginning of a snapshot's range, and no byte more. */
+  /** Reads the list at the beginning of a snapshot, and leaves the stream at the first file. */
   static FileList read(InputStream in, long length, String contentHash, String source)
       throws IOException {
     ByteArrayOutputStream all = new ByteArrayOutputStream();
@@ -137,7 +137,7 @@ public final class FileList {
     return list;
   }
 
-  /** Reads a stored list, and verifies it by the part of its hash that is in its name. */
+  /** Reads a stored list, and verifies it against the hash prefix in its file name. */
   static FileList read(Storage storage, String name) throws IOException {
     String path = storage.describe() + "/" + name;
     try (StorageFile file = storage.openForReading(name)) {
@@ -170,7 +170,7 @@ public final class FileList {
     return hashOf(bytes);
   }
 
-  /** Returns what follows the index in the name of the list's file. */
+  /** Returns the part of the list's file name that follows the index. */
   String nameEnding() {
     return contentHash().substring(0, 16) + SUFFIX;
   }
@@ -192,7 +192,7 @@ public final class FileList {
     return length;
   }
 
-  /** Returns the file at an offset of the range, with its start; null within the list itself. */
+  /** Returns the file that contains the offset, keyed by its start, or null if the offset is within the list. */
   Map.@Nullable Entry<Long, ListedFile> fileAt(long offset) {
     return byOffset.floorEntry(offset);
   }

@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Reads the range of a {@link FileList} from its files. Each chunk is verified before any of its
+ * Reads a {@link FileList} and its files as one stream. Each chunk is verified before any of its
  * bytes is returned, and skipping reads nothing. No file stays open between two calls.
  */
 final class FileListInput extends InputStream {
 
-  /** Is told of a file that is damaged or missing, before the read fails. */
+  /** Notified of a damaged or missing file before the read fails. */
   interface DamageListener {
     void damaged(ListedFile file) throws IOException;
   }

@@ -19,8 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the range of a {@link FileList} as it arrives, and skips the files that this member
- * already has. Each complete file stays when the receiver is closed, for the next transfer.
+ * Stores an incoming {@link FileList} and its files, and skips the files that this member already has. Complete files are kept when the receiver is closed, so the next transfer can reuse them.
  */
 public final class FileListReceiver implements Closeable {
 
@@ -28,8 +27,8 @@ public final class FileListReceiver implements Closeable {
   private static final String ARRIVING = SnapshotFiles.TEMPORARY + "file";
   private static final String SOURCE = "a received snapshot";
 
-  /** Skipping a file means hashing it, and the sender keeps its snapshot only while it is asked. */
-  private static final long MOST_SKIPPED_AT_ONCE = 256 << 20;
+  /** Limits the pause between two requests. A skipped file has to be hashed, and the sender releases its snapshot if no request arrives. */
+  private static final long MAX_SKIPPED_BYTES_PER_PART = 256 << 20;
 
   private final FilePool pool;
   private final Storage storage;
@@ -73,7 +72,7 @@ public final class FileListReceiver implements Closeable {
    * @throws SnapshotDamagedException if the list or a file does not have its announced hash
    */
   public @Nullable SnapshotFile accept(long offset, byte[] part) throws IOException {
-    long skipLimit = Math.max(position, offset + part.length) + MOST_SKIPPED_AT_ONCE;
+    long skipLimit = Math.max(position, offset + part.length) + MAX_SKIPPED_BYTES_PER_PART;
     while (list == null || completeFiles < list.files().size()) {
       if (list != null && arriving == null) {
         if (position > skipLimit && position < length) {
@@ -119,7 +118,7 @@ public final class FileListReceiver implements Closeable {
     return SnapshotFiles.received(index) + of.nameEnding();
   }
 
-  /** The stored list keeps its files in the pool, across restarts too. */
+  /** Stores the list, which protects its files in the pool from deletion, even across restarts. */
   private void replaceEarlierTransfer(FileList wanted) throws IOException {
     String name = nameWhileArriving(wanted);
     pool.linkOrCopy(StateFile.of(name, wanted.bytes()), ARRIVING);

@@ -23,15 +23,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files that the {@link FileList}s of a snapshot directory share. A file stays while a stored
- * list names it or a {@link Hold} has it. Any thread may use the pool.
+ * The files that the {@link FileList}s of a snapshot directory share. A file is kept while a stored list or a {@link Hold} refers to it. Thread-safe.
  */
 final class FilePool {
 
   private final Storage storage;
 
   /**
-   * Weak, because nobody closes a backup's stream if its HTTP client has left before the answer.
+   * Weak references, because a backup's stream is never closed if the HTTP client disconnects before the response.
    */
   private final Set<Hold> holds = Collections.newSetFromMap(new WeakHashMap<>());
 
@@ -42,7 +41,7 @@ final class FilePool {
     this.storage = storage;
   }
 
-  /** Keeps files from being deleted until it is closed. */
+  /** Protects files from deletion until the hold is closed. */
   final class Hold implements Closeable {
     private final Set<String> names = new HashSet<>();
 
@@ -65,7 +64,7 @@ final class FilePool {
     return storage;
   }
 
-  /** Returns null if the directory is not one of the local file system. */
+  /** Returns null if the directory is not on the local file system. */
   @Nullable Path pathOf(String name) {
     return storage instanceof DirectoryStorage local ? local.pathOf(name) : null;
   }
@@ -110,7 +109,7 @@ final class FilePool {
   }
 
   /**
-   * A small file has none, because it can be replaced within one tick of the file system's clock.
+   * Returns the key under which a file's hash is cached, or null. Small files are not cached, because they can be replaced without a visible change of their modification time.
    */
   private static @Nullable String identityOf(StateFile file) throws IOException {
     Path path = file.path();
@@ -134,7 +133,7 @@ final class FilePool {
     }
   }
 
-  /** Gives a file's content a name in this directory, and flushes it. */
+  /** Links or copies a file into this directory, and flushes it. */
   void linkOrCopy(StateFile file, String name) throws IOException {
     storage.delete(name);
     Path source = file.path();
@@ -157,7 +156,7 @@ final class FilePool {
     return new SnapshotFile(name, list.length(), list.contentHash());
   }
 
-  /** Opens the range of a snapshot. Its files stay until the stream is closed. */
+  /** Opens a snapshot as one stream. Its files are kept until the stream is closed. */
   synchronized FileListInput open(SnapshotFile snapshot) throws IOException {
     FileList list = FileList.read(storage, snapshot.name());
     if (!list.contentHash().equals(snapshot.contentHash())) {
@@ -172,7 +171,7 @@ final class FilePool {
     return new FileListInput(list, storage, this::putAside, hold);
   }
 
-  /** The next snapshot that has this file verifies, hashes and links it again. */
+  /** Renames a damaged file, so that the next snapshot verifies, hashes and links it again. */
   synchronized void putAside(ListedFile damaged) throws IOException {
     if (storage.list().contains(damaged.storedName())) {
       hashed.values().removeIf(file -> file.hash().equals(damaged.hash()));
@@ -192,7 +191,7 @@ final class FilePool {
     }
   }
 
-  /** Whether the pool has a file that none of the selected lists names. */
+  /** Returns whether the pool has a file that none of the selected lists refers to. */
   synchronized boolean hasFilesOutside(Predicate<String> lists) throws IOException {
     List<String> names = storage.list();
     Set<String> named = namedBy(names.stream().filter(lists).toList());

@@ -29,11 +29,9 @@ import scala.runtime.BoxedUnit;
 /**
  * The snapshot store plug-in {@code pekko-raft.persistence.snapshot-store}.
  *
- * <p>A saved snapshot is confirmed when it is durable; one that cannot be saved leaves those before
- * it as they are. A damaged one is put aside, with a warning, and an older one is used; if there is
- * none, loading fails, for starting without it could mean starting empty. A snapshot is one object
- * and is held in memory as a whole, so its size is limited; one that is too large is refused with
- * the name of the limit, and nothing is lost.
+ * <p>A save is acknowledged when the snapshot is durable, and a failed save leaves earlier snapshots intact. A damaged snapshot is renamed with a warning, and an older snapshot is loaded instead. If there is no older snapshot, loading fails, because the actor might otherwise start with an empty state.
+ *
+ * <p>A snapshot is held in memory as one object, so snapshots above {@code max-object-size} are rejected.
  */
 public final class FileSnapshotStore extends SnapshotStore {
   private static final Logger LOG = LoggerFactory.getLogger(FileSnapshotStore.class);
@@ -70,7 +68,7 @@ public final class FileSnapshotStore extends SnapshotStore {
                       config, system.settings().config(), SECTION, StoreDirectories.DESCRIPTORS)),
               maxObjectBytes);
     } catch (IOException | RuntimeException cannotOpen) {
-      // Kept and told with every request: an actor that fails to start would leave them unanswered.
+      // Fail each request with this cause. If the actor failed to start, requests would get no reply.
       LOG.error("The snapshot store cannot be opened", cannotOpen);
       failure = cannotOpen;
     }
@@ -79,9 +77,7 @@ public final class FileSnapshotStore extends SnapshotStore {
   }
 
   /**
-   * Pekko deletes by the number of a save that failed, as soon as it has heard of the failure, to
-   * remove what is half written. Here nothing half written is left, and the snapshot that has this
-   * number is the good one before, or the next one.
+   * Detects a failed save, after which Pekko deletes that sequence number to remove a partial snapshot. This store leaves no partial snapshots, so the deletion could only hit a valid one, and is skipped.
    */
   @Override
   public void aroundReceive(PartialFunction<Object, BoxedUnit> receive, Object message) {
@@ -118,9 +114,9 @@ public final class FileSnapshotStore extends SnapshotStore {
       }
       try {
         return Optional.of(deserialize(store.load(persistenceId, name)));
-      } catch (SnapshotTooLargeException | UnsupportedSnapshotVersionException whole) {
-        // Not damaged: an older one in its place would be a step back that nobody asked for.
-        throw whole;
+      } catch (SnapshotTooLargeException | UnsupportedSnapshotVersionException intact) {
+        // The snapshot is intact, so do not silently fall back to an older state.
+        throw intact;
       } catch (Exception unusable) {
         LOG.warn("Snapshot [{}] of [{}] is passed over", name.file(), persistenceId, unusable);
         failure = unusable;
@@ -157,7 +153,7 @@ public final class FileSnapshotStore extends SnapshotStore {
     } catch (Exception notSerializable) {
       return Futures.failed(notSerializable);
     } catch (OutOfMemoryError noArrayOfThatSize) {
-      // It failed to get one large array; the heap is as it was before, so nothing else suffers.
+      // Only one large allocation has failed, so the JVM can safely continue.
       return Futures.failed(
           new SnapshotTooLargeException(
               "the snapshot of [" + metadata.persistenceId() + "], serialized, exceeds the heap",
@@ -197,7 +193,6 @@ public final class FileSnapshotStore extends SnapshotStore {
         });
   }
 
-  /** Something to do with the open files. */
   private interface Task<T> {
     @Nullable T run(StoredSnapshots store) throws Exception;
   }

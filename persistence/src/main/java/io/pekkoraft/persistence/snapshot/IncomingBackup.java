@@ -20,13 +20,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes a backup whose bytes are fetched part by part. It asks only for the files that no earlier
- * backup has, and links the others. The backup has its name before it is complete, so it belongs
- * into a directory that counts only when all in it is complete. All methods block.
+ * backup has, and links the others. The file gets its final name before it is complete, so the caller must mark the enclosing directory as valid only afterwards. All methods block.
  */
 public final class IncomingBackup implements Closeable {
   public static final int PART_BYTES = 512 << 10;
 
-  /** The bytes that are needed next. They never begin before those that were wanted last. */
+  /** The byte range that is needed next. Offsets never decrease. */
   public record Wanted(long offset, int length) {}
 
   private final Path file;
@@ -88,7 +87,7 @@ public final class IncomingBackup implements Closeable {
     return offset;
   }
 
-  /** Takes the bytes that {@link #next} has asked for. They are fewer only at the end. */
+  /** Adds the range that {@link #next} returned. Only the last part of the backup may be shorter. */
   public void add(byte[] part) throws IOException {
     if (part.length == 0) {
       throw new SnapshotDamagedException(name + " is cut off after " + offset + " bytes");
@@ -143,7 +142,7 @@ public final class IncomingBackup implements Closeable {
     }
   }
 
-  /** Goes on to the next file that has to be fetched. */
+  /** Advances to the next file that has to be fetched. */
   private void nextFile() throws IOException {
     DirectoryStorage into = listed;
     while (into != null && !files.isEmpty()) {

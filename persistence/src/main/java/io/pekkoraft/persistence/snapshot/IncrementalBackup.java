@@ -17,9 +17,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * A backup of a {@link FileList} whose file ends after the list. The listed files are in a
- * directory beside it, as hard links to those of earlier backups where possible. No backup refers
- * to another one, so each can be deleted at any time.
+ * A backup whose main file contains only the header and a {@link FileList}. The listed files are in a sibling directory, as hard links to the files of earlier backups where possible. No backup refers to another, so each can be deleted at any time, and no garbage collection is needed.
  */
 final class IncrementalBackup {
 
@@ -32,7 +30,7 @@ final class IncrementalBackup {
   }
 
   /**
-   * Creates the directory of a backup from a stream that stands after the list, and verifies it.
+   * Writes and verifies the listed files. The stream must be positioned just after the list.
    */
   static void writeFiles(FileList list, InputStream in, Path backup) throws IOException {
     Path parent = Objects.requireNonNull(backup.getParent());
@@ -82,7 +80,7 @@ final class IncrementalBackup {
     }
   }
 
-  /** Opens the whole range of the snapshot. */
+  /** Opens the list and its files as one stream. */
   static InputStream open(FileList list, Path backup) throws IOException {
     Path directory = directoryOf(backup.toRealPath());
     if (!Files.isDirectory(directory)) {

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
  *
  * @param name the name that the state machine uses
  * @param hash SHA-256 of the content, hexadecimal
- * @param chunks the length, and checksums by which a part is verified without the rest
+ * @param chunks the length, and the checksum of each chunk
  */
 record ListedFile(String name, String hash, SnapshotTrailer chunks) {
 

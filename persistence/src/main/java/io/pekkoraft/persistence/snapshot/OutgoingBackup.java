@@ -7,8 +7,7 @@ import java.io.InputStream;
 import java.util.Arrays;
 
 /**
- * Gives an {@link IncomingBackup} the parts that it wants. It keeps the last part, which can be
- * read again if it was lost on its way. All methods block.
+ * Serves the parts that an {@link IncomingBackup} requests. The last part is cached, so that it can be sent again if it was lost. All methods block.
  */
 public final class OutgoingBackup implements Closeable {
   private final InputStream backup;
@@ -16,7 +15,7 @@ public final class OutgoingBackup implements Closeable {
   private long lastOffset;
 
   /**
-   * @param backup closed with this
+   * @param backup the source, which {@link #close} closes
    */
   public OutgoingBackup(InputStream backup) {
     this.backup = backup;

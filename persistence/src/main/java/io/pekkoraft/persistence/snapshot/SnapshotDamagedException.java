@@ -2,7 +2,7 @@ package io.pekkoraft.persistence.snapshot;
 
 import java.io.IOException;
 
-/** A snapshot file is not what it was when it was written. */
+/** Thrown if a snapshot or backup file is corrupt or missing. */
 public final class SnapshotDamagedException extends IOException {
   private static final long serialVersionUID = 1L;
 

@@ -3,8 +3,8 @@ package io.pekkoraft.persistence.snapshot;
 /**
  * A durable snapshot file.
  *
- * @param name in the snapshot directory; generated there
- * @param length its bytes
- * @param contentHash SHA-256 of its bytes, hexadecimal
+ * @param name the locally generated file name in the snapshot directory
+ * @param length the size of the content in bytes
+ * @param contentHash the SHA-256 of the content, in hexadecimal
  */
 public record SnapshotFile(String name, long length, String contentHash) {}

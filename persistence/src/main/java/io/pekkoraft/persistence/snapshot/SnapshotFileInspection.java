@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Looks at the files of {@link SnapshotFiles} that nobody has open, changing nothing. */
+/** Read-only inspection of a {@link SnapshotFiles} directory that is not in use. */
 public final class SnapshotFileInspection {
   private static final Pattern NAME =
       Pattern.compile(
@@ -22,30 +22,29 @@ public final class SnapshotFileInspection {
 
   private SnapshotFileInspection() {}
 
-  /** What a file is, by its name. */
+  /** The kind of a file, derived from its name. */
   public enum Kind {
-    /** A snapshot. */
     SNAPSHOT,
     /** One of the files of a {@link FileList}, which is verified with its list. */
     LISTED,
-    /** One that a start has found damaged. */
+    /** A file that was found to be damaged, and was renamed. */
     PUT_ASIDE,
-    /** One that was not written to its end; the next start deletes it. */
+    /** A partially written temporary file. */
     UNFINISHED,
-    /** Not of this library. */
+    /** A file that this library did not create. */
     FOREIGN
   }
 
   /**
-   * One file.
+   * The result of inspecting one file.
    *
-   * @param index of the last entry that the snapshot includes, by its name
+   * @param index the snapshot's last included index, taken from the file name
    * @param bytes the size of the file
-   * @param length the bytes of the content; this and the hash only if nothing is wrong
-   * @param contentHash SHA-256 of the content, hexadecimal
-   * @param defect what is wrong with it, or null; only of {@link Kind#SNAPSHOT}
-   * @param offset where that is
-   * @param newer whether what is wrong is that a later version of the library wrote it
+   * @param length the size of the content; valid only if there is no defect
+   * @param contentHash the SHA-256 of the content in hexadecimal; valid only if there is no defect
+   * @param defect a description of the problem, or null. Only a {@link Kind#SNAPSHOT} is verified
+   * @param offset the file offset of the defect
+   * @param newer whether the defect is an unsupported, newer format version
    */
   public record File(
       String name,
@@ -66,12 +65,12 @@ public final class SnapshotFileInspection {
     }
   }
 
-  /** Whether the directory holds anything of snapshot files. */
+  /** Returns whether the directory contains any snapshot-related file. */
   public static boolean isApplicable(Storage storage) throws IOException {
     return storage.list().stream().anyMatch(name -> kind(name) != Kind.FOREIGN);
   }
 
-  /** All files of a directory, sorted by name; reads all of their bytes. */
+  /** Inspects all files of a directory, in name order. */
   public static List<File> inspect(Storage storage) throws IOException {
     List<File> files = new ArrayList<>();
     for (String name : storage.list()) {
@@ -94,7 +93,7 @@ public final class SnapshotFileInspection {
     return matcher.group(3) == null ? Kind.SNAPSHOT : Kind.PUT_ASIDE;
   }
 
-  /** One file of a directory; reads all of its bytes. */
+  /** Inspects one file. A snapshot is read completely. */
   public static File inspect(Storage storage, String name) throws IOException {
     Kind kind = kind(name);
     try (StorageFile data = storage.openForReading(name)) {
@@ -169,7 +168,7 @@ public final class SnapshotFileInspection {
     }
   }
 
-  /** Returns the names of all files that a snapshot needs, its own last. */
+  /** Returns the names of all files that a snapshot needs, ending with the snapshot file itself. */
   public static List<String> filesOf(Path directory, String snapshot) throws IOException {
     if (!FileList.isList(snapshot)) {
       return List.of(snapshot);

@@ -18,22 +18,17 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The snapshot files of one member of one group, in a directory of their own. A file has its final
- * name only when it is whole and flushed, and names are made here, never taken from the network.
- * Not safe for use by several threads, but a writer, a reader and a receiver may work beside each
- * other.
+ * The snapshot directory of one member. A file gets its final name only when it is complete and flushed. Names are generated locally, and never taken from the network. The class is not thread-safe, except that one writer, one reader and one receiver may run concurrently.
  */
 public final class SnapshotFiles implements AutoCloseable {
   /**
-   * "PRSESSNS", big-endian: a content that begins so holds, before the state machine's own bytes,
-   * what the protocol keeps beside it. Builds that would give all of it to the state machine are
-   * kept from reading such a file by its version.
+   * "PRSESSNS", big-endian. Marks content in which the protocol's state (sessions, timers and effects) precedes the state machine's bytes. Such files have a higher format version, so that older builds do not pass the prefix to the state machine.
    */
   public static final long PROTOCOLS_OWN = 0x5052534553534E53L;
 
   static final String TEMPORARY = "temporary-";
 
-  /** What is there of another member's snapshot: a start may go on with it. */
+  /** The prefix of a partially received snapshot, whose transfer can resume after a restart. */
   static final String RECEIVED = TEMPORARY + "received-";
 
   static final String SNAPSHOT = "snapshot-";
@@ -51,16 +46,15 @@ public final class SnapshotFiles implements AutoCloseable {
   }
 
   /**
-   * Opens the files of a directory, and removes what an earlier crash left half written. What was
-   * half received stays.
+   * Opens the directory, and deletes partially written files. Partially received files are kept.
    *
-   * @param storage the directory, from now on in the hands of what is returned
+   * @param storage the directory, which the returned object then owns
    */
   public static SnapshotFiles open(Storage storage) throws IOException {
     for (String name : storage.list()) {
-      boolean canGoOn =
+      boolean isResumable =
           name.startsWith(RECEIVED) && name.length() == received(0).length() + 2 * Long.BYTES;
-      if (name.startsWith(TEMPORARY) && !canGoOn && !FileList.isList(name)) {
+      if (name.startsWith(TEMPORARY) && !isResumable && !FileList.isList(name)) {
         storage.delete(name);
       }
     }
@@ -79,24 +73,24 @@ public final class SnapshotFiles implements AutoCloseable {
   }
 
   /**
-   * Starts a file for a snapshot that another member sends, or goes on with what is there of it.
+   * Starts or resumes the file for a snapshot that another member sends.
    *
-   * @param contentHash as it was announced; the file shows whether it is true when it is whole
-   * @throws IOException also if the disk has no room for the rest; what is there stays
+   * @param contentHash the announced hash, which is verified when the file is complete
+   * @throws IOException on an I/O error, or if the rest does not fit on the disk. The partial file is kept
    */
   public SnapshotWriter receive(long index, long length, String contentHash) throws IOException {
     String announced = length + " " + contentHash;
     byte[] digest = sha256().digest(announced.getBytes(StandardCharsets.UTF_8));
     String temporary = received(index) + HexFormat.of().formatHex(digest, 0, Long.BYTES);
-    long there = 0;
+    long resumeLimit = 0;
     for (String name : storage.list()) {
       if (name.equals(temporary)) {
-        there = length;
+        resumeLimit = length;
       } else if (name.startsWith(RECEIVED)) {
         storage.delete(name);
       }
     }
-    SnapshotWriter writer = new SnapshotWriter(this, index, temporary, there);
+    SnapshotWriter writer = new SnapshotWriter(this, index, temporary, resumeLimit);
     long toCome = length - writer.length();
     long usable = storage.usableBytes();
     if (usable < toCome) {
@@ -107,7 +101,7 @@ public final class SnapshotFiles implements AutoCloseable {
     return writer;
   }
 
-  /** Whether the disk is known to have less room than a snapshot of this length may need. */
+  /** Returns whether the disk is known to have too little space for a snapshot of this length. */
   public boolean lacksRoomFor(long length) {
     try {
       return storage.usableBytes() - SnapshotTrailer.CHUNK < length;
@@ -123,7 +117,7 @@ public final class SnapshotFiles implements AutoCloseable {
   /**
    * Makes a durable snapshot of immutable files, by hard links where that is possible.
    *
-   * @param meter is given the bytes that have to be hashed, and may delay or end the work
+   * @param meter receives the bytes that are hashed, and may throttle or abort the work
    */
   public SnapshotFile createList(
       long index, byte[] protocolState, List<StateFile> files, OutputStream meter)
@@ -172,7 +166,7 @@ public final class SnapshotFiles implements AutoCloseable {
     return ListedState.open(pool, file);
   }
 
-  /** Returns whether this is a list of which a file is missing, or was found to be damaged. */
+  /** Returns whether the snapshot is a file list with a missing or damaged file. */
   public boolean lacksFiles(SnapshotFile file) {
     try {
       if (FileList.isList(file.name())) {
@@ -184,7 +178,7 @@ public final class SnapshotFiles implements AutoCloseable {
     }
   }
 
-  /** What to call the directory in messages. */
+  /** Returns the directory's name for messages. */
   public String describe() {
     return storage.describe();
   }
@@ -194,7 +188,7 @@ public final class SnapshotFiles implements AutoCloseable {
   }
 
   /**
-   * Reads a part, so that it can be sent; {@link #partReader} is for reading several.
+   * Reads one part for sending. Use {@link #partReader} to read several parts.
    *
    * @return the bytes from {@code offset} on, at most {@code maxBytes}; none at or beyond the end,
    *     or if the file is gone
@@ -204,18 +198,16 @@ public final class SnapshotFiles implements AutoCloseable {
     return partReader().read(name, offset, maxBytes);
   }
 
-  /** For parts that are read one after the other. */
+  /** Returns a reader for consecutive parts. */
   public SnapshotPartReader partReader() {
     return new SnapshotPartReader(this);
   }
 
   /**
-   * Opens a file after it has been checked against its length and hash. A damaged one is put aside,
-   * under a name that ends in {@code .damaged}. The file is read in pieces, never as a whole. The
-   * files of a {@link FileList} are verified only as they are read.
+   * Verifies a file's length and hash, and opens it. A damaged file is renamed with the suffix {@code .damaged}. The file is streamed, not loaded into memory. The files of a {@link FileList} are verified only as they are read.
    *
-   * @throws SnapshotDamagedException if it is missing or other than it was written
-   * @throws UnsupportedSnapshotVersionException if a later version wrote it; it stays
+   * @throws SnapshotDamagedException if the file is missing or corrupt
+   * @throws UnsupportedSnapshotVersionException if the format is newer. The file is left unchanged
    */
   public InputStream openVerified(SnapshotFile file) throws IOException {
     check(file.name());
@@ -243,7 +235,7 @@ public final class SnapshotFiles implements AutoCloseable {
       if (length != file.length() || !hash.equals(file.contentHash())) {
         throw damaged(path, length, hash, file);
       }
-      SnapshotTrailer checksums = trailer == null ? whole(data, length, path) : trailer;
+      SnapshotTrailer checksums = trailer == null ? computeChecksums(data, length, path) : trailer;
       opened = true;
       return new SnapshotInput(data, checksums, path);
     } catch (SnapshotDamagedException damage) {
@@ -271,8 +263,8 @@ public final class SnapshotFiles implements AutoCloseable {
     storage.syncDirectory();
   }
 
-  /** Checksums for a file that has none with it. */
-  private static SnapshotTrailer whole(StorageFile file, long length, String path)
+  /** Computes the chunk checksums of a file that has no trailer. */
+  private static SnapshotTrailer computeChecksums(StorageFile file, long length, String path)
       throws IOException {
     int[] checksums = new int[(int) ((length + SnapshotTrailer.CHUNK - 1) / SnapshotTrailer.CHUNK)];
     for (int i = 0; i < checksums.length; i++) {
@@ -312,19 +304,16 @@ public final class SnapshotFiles implements AutoCloseable {
             + expected.contentHash());
   }
 
-  /**
-   * Removes the snapshots that end before {@code index}. Later ones stay, also such that nobody
-   * knows of yet.
-   */
+  /** Deletes the snapshots before {@code index}. All later snapshots stay, even if no descriptor refers to them yet. */
   public void deleteBefore(long index) throws IOException {
     deleteBefore(index, 0, Set.of());
   }
 
   /**
-   * The same, but so many of the newest of them stay, and those of some indexes.
+   * Deletes the snapshots before {@code index}, with exceptions.
    *
-   * @param kept 0 or more
-   * @param needed the indexes
+   * @param kept how many of the newest such snapshots to keep
+   * @param needed the indexes of further snapshots to keep
    */
   public void deleteBefore(long index, int kept, Set<Long> needed) throws IOException {
     String first = name(index, "");
@@ -347,8 +336,7 @@ public final class SnapshotFiles implements AutoCloseable {
   }
 
   /**
-   * Returns whether a file of a {@link FileList} is still there that no complete list from {@code
-   * index} on has. Any thread may ask.
+   * Returns whether the pool still has a file that no complete {@link FileList} at or after {@code index} refers to. Thread-safe.
    */
   public boolean hasFilesOfListsBefore(long index) throws IOException {
     String first = name(index, "");
@@ -383,7 +371,6 @@ public final class SnapshotFiles implements AutoCloseable {
     }
   }
 
-  /** Gives the directory up. */
   @Override
   public void close() throws IOException {
     storage.close();

@@ -5,9 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Objects;
 
-/**
- * The content of a snapshot file, chunk by chunk, each verified before a byte of it is given out.
- */
+/** Streams the content of a snapshot file, and verifies each chunk before returning its bytes. */
 final class SnapshotInput extends InputStream {
   private final StorageFile file;
   private final SnapshotTrailer trailer;

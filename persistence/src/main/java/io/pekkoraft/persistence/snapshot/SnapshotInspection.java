@@ -7,15 +7,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Looks at the files of a {@link FileSnapshotStore} that nobody has open, changing nothing. */
+/** Read-only inspection of a {@link FileSnapshotStore} directory that is not in use. */
 public final class SnapshotInspection {
   private SnapshotInspection() {}
 
   /**
-   * One file.
+   * The result of inspecting one file. If there is a defect, the snapshot's fields are not valid.
    *
-   * @param defect what is wrong with it, or null; if something is, the fields after it say nothing
-   * @param newer whether what is wrong is that a later version of the library wrote it
+   * @param defect a description of the problem, or null
+   * @param newer whether the defect is an unsupported, newer format version
    */
   @SuppressWarnings("ArrayRecordComponent") // carried, never compared
   public record Snapshot(
@@ -28,14 +28,14 @@ public final class SnapshotInspection {
       int serializerId,
       String manifest,
       byte[] bytes) {
-    /** Whether a start takes it: it is whole, and no earlier start has put it aside. */
+    /** Returns whether recovery would load this snapshot: it is intact and not marked as damaged. */
     public boolean isUsable() {
       StoredName name = StoredName.parse(file);
       return defect == null && name != null && !name.damaged();
     }
   }
 
-  /** All stored snapshots of a directory, those put aside as damaged included. */
+  /** Inspects all snapshots in a directory, including those that are marked as damaged. */
   public static List<Snapshot> inspect(Storage storage) throws IOException {
     List<Snapshot> snapshots = new ArrayList<>();
     for (String file : storage.list()) {
@@ -55,12 +55,12 @@ public final class SnapshotInspection {
       return new Snapshot(
           name.file(), defect.what(), defect.isNewer(), "", 0, 0, 0, "", new byte[0]);
     }
-    boolean right =
+    boolean matchesName =
         StoredName.hash(stored.persistenceId()).equals(name.idHash())
             && stored.sequenceNr() == name.sequenceNr();
     return new Snapshot(
         name.file(),
-        right ? null : "it is that of [" + stored.persistenceId() + "], " + stored.sequenceNr(),
+        matchesName ? null : "it is that of [" + stored.persistenceId() + "], " + stored.sequenceNr(),
         false,
         stored.persistenceId(),
         stored.sequenceNr(),

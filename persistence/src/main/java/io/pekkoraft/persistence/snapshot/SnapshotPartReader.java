@@ -6,9 +6,7 @@ import java.nio.file.NoSuchFileException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads snapshot files part by part, for sending. A chunk is verified as a whole, and then kept
- * until a part of another one is requested, so reading a file in order reads each byte once. To be
- * used by one reader at a time.
+ * Reads snapshot files part by part, for sending. The last verified chunk is cached, so a sequential transfer reads each byte only once. Not thread-safe.
  */
 public final class SnapshotPartReader {
   private final SnapshotFiles files;
@@ -79,7 +77,7 @@ public final class SnapshotPartReader {
     chunk = new byte[0];
   }
 
-  /** Whether all of a part is in the chunk that is kept. */
+  /** Returns whether the cached chunk contains the whole part. */
   private boolean holds(SnapshotTrailer known, long offset, int maxBytes) {
     long first = (long) chunkNumber * known.chunkSize();
     return chunkNumber >= 0
@@ -96,7 +94,7 @@ public final class SnapshotPartReader {
   }
 
   /**
-   * @param data null if all of it is in the chunk that is kept
+   * @param data null if the cached chunk contains the whole part
    */
   private byte[] copy(@Nullable StorageFile data, SnapshotTrailer known, long offset, int maxBytes)
       throws IOException {
@@ -106,7 +104,7 @@ public final class SnapshotPartReader {
       long position = offset + copied;
       int number = (int) (position / known.chunkSize());
       if (number != chunkNumber && data != null) {
-        chunkNumber = -1; // a damaged one takes its place too
+        chunkNumber = -1; // the buffer is overwritten even if verification fails
         chunk = known.readChunk(data, number, name, chunk);
         chunkNumber = number;
       }

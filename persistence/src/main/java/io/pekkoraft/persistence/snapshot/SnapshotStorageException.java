@@ -2,7 +2,7 @@ package io.pekkoraft.persistence.snapshot;
 
 import java.io.IOException;
 
-/** A snapshot could not be saved. Those that were complete before still are. */
+/** Thrown if a snapshot could not be saved. Earlier snapshots are unaffected. */
 public final class SnapshotStorageException extends IOException {
   private static final long serialVersionUID = 1L;
 

@@ -3,8 +3,7 @@ package io.pekkoraft.persistence.snapshot;
 import java.io.IOException;
 
 /**
- * An object is larger than the snapshot store is configured to take into memory. Nothing was
- * changed: an earlier snapshot stays, and so does a file that is too large to be loaded.
+ * Thrown if a snapshot to be saved or loaded exceeds {@code max-object-size}. No stored file is changed.
  */
 public final class SnapshotTooLargeException extends IOException {
   private static final long serialVersionUID = 1L;

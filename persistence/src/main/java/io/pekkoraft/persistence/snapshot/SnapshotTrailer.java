@@ -7,9 +7,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What stands behind the content of a snapshot file ({@code docs/format.md}, "Snapshot files"): a
- * checksum for each chunk, so that a part can be verified without the rest. Files of earlier
- * versions have none.
+ * The trailer of a snapshot file ({@code docs/format.md}, "Snapshot files"). It has a checksum for each chunk, so that parts can be verified separately. Files in the oldest format have no trailer.
  */
 @SuppressWarnings("ArrayRecordComponent") // carried, never compared
 record SnapshotTrailer(long contentLength, int chunkSize, int[] checksums) {
@@ -18,13 +16,13 @@ record SnapshotTrailer(long contentLength, int chunkSize, int[] checksums) {
   private static final long MAGIC = 0x5052534E41505452L; // "PRSNAPTR"
   private static final int VERSION = 1;
 
-  /** The same, of a content that begins with what {@link SnapshotFiles#PROTOCOLS_OWN} announces. */
-  private static final int VERSION_WITH_OWN = 2;
+  /** The same layout, for content that begins with {@link SnapshotFiles#PROTOCOLS_OWN}. */
+  private static final int VERSION_WITH_PROTOCOL_STATE = 2;
 
   private static final int END_BYTES = 28;
 
   /**
-   * @param first what the content begins with
+   * @param first the first eight bytes of the content
    */
   byte[] encode(long first) {
     ByteBuffer bytes = ByteBuffer.allocate(4 * checksums.length + END_BYTES);
@@ -37,14 +35,14 @@ record SnapshotTrailer(long contentLength, int chunkSize, int[] checksums) {
   }
 
   private static int version(long first) {
-    return first == SnapshotFiles.PROTOCOLS_OWN ? VERSION_WITH_OWN : VERSION;
+    return first == SnapshotFiles.PROTOCOLS_OWN ? VERSION_WITH_PROTOCOL_STATE : VERSION;
   }
 
   /**
    * Reads the trailer of a file.
    *
    * @return null if there is none
-   * @throws SnapshotDamagedException if there is one, but not as it was written
+   * @throws SnapshotDamagedException if the trailer is corrupt
    * @throws UnsupportedSnapshotVersionException if a later version wrote it
    */
   static @Nullable SnapshotTrailer read(StorageFile file, String name) throws IOException {
@@ -64,12 +62,12 @@ record SnapshotTrailer(long contentLength, int chunkSize, int[] checksums) {
     if (chunkSize <= 0 || length < 0 || length > size - END_BYTES) {
       throw damaged(name);
     }
-    if (version > VERSION_WITH_OWN && fields.getInt(24) == crc(file, length, size - 4, name)) {
+    if (version > VERSION_WITH_PROTOCOL_STATE && fields.getInt(24) == crc(file, length, size - 4, name)) {
       throw new UnsupportedSnapshotVersionException(
           name,
-          "format version " + version + ", this library reads up to version " + VERSION_WITH_OWN);
+          "format version " + version + ", this library reads up to version " + VERSION_WITH_PROTOCOL_STATE);
     }
-    if (version != VERSION && version != VERSION_WITH_OWN) {
+    if (version != VERSION && version != VERSION_WITH_PROTOCOL_STATE) {
       throw damaged(name);
     }
     long count = (length + chunkSize - 1) / chunkSize;
@@ -95,12 +93,12 @@ record SnapshotTrailer(long contentLength, int chunkSize, int[] checksums) {
   /**
    * Reads a chunk, and verifies it.
    *
-   * @param used is overwritten and returned if it has the chunk's length
+   * @param reusable a buffer that is reused if it has the chunk's length
    */
-  byte[] readChunk(StorageFile file, int chunk, String name, byte[] used) throws IOException {
+  byte[] readChunk(StorageFile file, int chunk, String name, byte[] reusable) throws IOException {
     long from = (long) chunk * chunkSize;
     int length = (int) Math.min(chunkSize, contentLength - from);
-    byte[] bytes = used.length == length ? used : new byte[length];
+    byte[] bytes = reusable.length == length ? reusable : new byte[length];
     readFully(file, from, bytes, bytes.length, name);
     if (crc(bytes, 0, bytes.length) != checksums[chunk]) {
       throw new SnapshotDamagedException(
@@ -114,7 +112,7 @@ record SnapshotTrailer(long contentLength, int chunkSize, int[] checksums) {
     return bytes;
   }
 
-  /** Reads so many bytes, all or none. */
+  /** Reads exactly {@code count} bytes, or throws. */
   static void readFully(StorageFile file, long position, byte[] target, int count, String name)
       throws IOException {
     if (file.read(position, target, 0, count) < count) {
@@ -122,7 +120,6 @@ record SnapshotTrailer(long contentLength, int chunkSize, int[] checksums) {
     }
   }
 
-  /** Of a part of a file, read in pieces. */
   private static int crc(StorageFile file, long from, long to, String name) throws IOException {
     CRC32C crc = new CRC32C();
     byte[] piece = new byte[(int) Math.min(CHUNK, to - from)];

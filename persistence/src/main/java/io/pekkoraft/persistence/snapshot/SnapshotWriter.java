@@ -12,15 +12,13 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * A snapshot file that is being written. It counts only after {@link #commit}; closed before that,
- * it is removed, unless it is {@linkplain #leave left} for later.
+ * Writes a snapshot file, which becomes valid with {@link #commit}. Closing the writer earlier deletes the file; use {@link #leave} to keep it.
  */
 public final class SnapshotWriter implements Closeable {
   private static final int BUFFER = 256 * 1024;
 
   /**
-   * The file is flushed whenever it has grown by so much. The log's flushes wait behind those of
-   * this file: behind a single one of a gibibyte, for seconds.
+   * The file is flushed each time it has grown by this many bytes. A single large flush would stall the log's flushes for seconds.
    */
   static final int MOST_UNFLUSHED = 1 << 20;
 
@@ -43,20 +41,19 @@ public final class SnapshotWriter implements Closeable {
   private boolean committed;
 
   /**
-   * @param there of a file that is there, so many bytes at most belong to the snapshot; 0: a new
-   *     one
+   * @param resumeLimit the maximum number of bytes to keep from an existing file, or 0 to create a new file
    */
-  SnapshotWriter(SnapshotFiles files, long index, String temporary, long there) throws IOException {
+  SnapshotWriter(SnapshotFiles files, long index, String temporary, long resumeLimit) throws IOException {
     this.files = files;
     this.index = index;
     this.temporary = temporary;
-    this.file = there > 0 ? files.storage().open(temporary) : files.storage().create(temporary);
+    this.file = resumeLimit > 0 ? files.storage().open(temporary) : files.storage().create(temporary);
     this.end = new AppendingStream(file);
     this.buffered = new BufferedOutputStream(end, BUFFER);
-    readAgain(Math.min(there, file.size()));
+    hashExisting(Math.min(resumeLimit, file.size()));
   }
 
-  private void readAgain(long size) throws IOException {
+  private void hashExisting(long size) throws IOException {
     byte[] bytes = new byte[BUFFER];
     while (length < size) {
       int count = (int) Math.min(size - length, bytes.length);
@@ -66,12 +63,12 @@ public final class SnapshotWriter implements Closeable {
     end.position = size;
   }
 
-  /** Where the bytes go; need not be closed. */
+  /** Returns the stream for the content. It does not need to be closed. */
   public OutputStream stream() {
     return stream;
   }
 
-  /** How many bytes are there. */
+  /** Returns the number of content bytes so far. */
   public long length() {
     return length;
   }
@@ -79,7 +76,7 @@ public final class SnapshotWriter implements Closeable {
   /**
    * Makes the file durable under its final name.
    *
-   * @throws IOException if any of it failed; nothing is there then
+   * @throws IOException if the snapshot could not be stored
    */
   public SnapshotFile commit() throws IOException {
     endChunk();
@@ -95,9 +92,9 @@ public final class SnapshotWriter implements Closeable {
   }
 
   /**
-   * As {@link #commit}, but only if what was written is what was announced.
+   * Like {@link #commit}, but first verifies the length and hash.
    *
-   * @throws SnapshotDamagedException if it is not; nothing is there then
+   * @throws SnapshotDamagedException on a mismatch, in which case nothing is committed
    */
   public SnapshotFile commit(long expectedLength, String expectedHash) throws IOException {
     buffered.flush();
@@ -122,7 +119,7 @@ public final class SnapshotWriter implements Closeable {
     return commit();
   }
 
-  /** Closes the file, and keeps it: a later writer may go on with it. */
+  /** Closes the unfinished file and keeps it, so that a later writer can resume. */
   public void leave() throws IOException {
     buffered.flush();
     file.close();
@@ -167,7 +164,7 @@ public final class SnapshotWriter implements Closeable {
     }
   }
 
-  /** Writes to the end of a file that nobody else writes to. */
+  /** Appends to a file as its only writer, and flushes periodically. */
   static final class AppendingStream extends OutputStream {
     private final StorageFile file;
     private long position;

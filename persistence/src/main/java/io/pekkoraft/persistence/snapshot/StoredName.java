@@ -9,10 +9,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file name of a stored snapshot. The persistence id goes into it only as a hash, so that no id
- * can name a file elsewhere or one too long; the file itself holds the id in full.
+ * The file name of a stored snapshot. It contains only a hash of the persistence id, which prevents path traversal and overlong names. The full id is inside the file.
  *
- * @param damaged whether the file was found damaged and put aside
+ * @param damaged whether the file was renamed because it is damaged
  */
 record StoredName(String idHash, long sequenceNr, long timestamp, boolean damaged) {
   private static final String DAMAGED_SUFFIX = ".damaged";

@@ -8,8 +8,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot that Pekko Persistence saves, serialized. {@link StoredObjectFile} has the layout of
- * its file; that of the version before is here.
+ * A serialized snapshot of Pekko Persistence. {@link StoredObjectFile} implements the current file format, and this record reads version 1.
  */
 record StoredObject(
     String persistenceId,
@@ -28,7 +27,7 @@ record StoredObject(
   /**
    * Reads a file of version 1, which has one checksum for all of its body.
    *
-   * @throws StoredObjectFile.Defect if it is not as it was written
+   * @throws StoredObjectFile.Defect if the file is corrupt
    */
   static StoredObject readVersion1(StorageFile file) throws IOException, StoredObjectFile.Defect {
     byte[] bytes = new byte[(int) Math.min(file.size(), MAX_VERSION_1_BYTES)];
@@ -40,7 +39,7 @@ record StoredObject(
     return decode(bytes);
   }
 
-  /** What is wrong with a file whose header is valid, or null. */
+  /** Checks the body of a file with a valid header. Returns a description of the problem, or null. */
   private static @Nullable String defect(byte[] file) {
     ByteBuffer buffer = ByteBuffer.wrap(file);
     int size = buffer.getInt(12);
@@ -65,7 +64,7 @@ record StoredObject(
     return (hasMetadata ? afterObject(buffer, at) : at) == buffer.limit();
   }
 
-  /** The end of an object that starts at {@code at}, or -1 if it does not fit. */
+  /** Returns the end of the object that starts at {@code at}, or -1 if it exceeds the buffer. */
   private static long afterObject(ByteBuffer buffer, long at) {
     long manifest = length(buffer, at + 4);
     long bytes = length(buffer, at + 8);
@@ -73,7 +72,7 @@ record StoredObject(
     return manifest < 0 || bytes < 0 || end > buffer.limit() ? -1 : end;
   }
 
-  /** The length that stands at {@code at}, or -1 if there is none or it is negative. */
+  /** Returns the length field at {@code at}, or -1 if it is missing or negative. */
   private static long length(ByteBuffer buffer, long at) {
     return at + 4 > buffer.limit() ? -1 : Math.max(-1, buffer.getInt((int) at));
   }

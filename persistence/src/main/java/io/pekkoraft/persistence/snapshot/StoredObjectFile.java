@@ -8,8 +8,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes the file of a stored snapshot ({@code docs/format.md}, "Stored snapshots"),
- * chunk by chunk: in memory are the object that Pekko's serialization has made, and one chunk.
+ * Reads and writes the file of a stored snapshot ({@code docs/format.md}, "Stored snapshots"). Only the serialized object and one chunk are held in memory.
  */
 final class StoredObjectFile {
   static final long MAGIC = 0x50525354534E4150L; // "PRSTSNAP"
@@ -19,12 +18,12 @@ final class StoredObjectFile {
   static final int VERSION_AT = 8;
   static final int HEADER_CRC_AT = 40;
 
-  /** Id, manifests and metadata of a file of version 1 take less. */
-  private static final long MORE_THAN_THE_OBJECT = 1 << 20;
+  /** An upper bound for the id, manifests and metadata in a file of version 1. */
+  private static final long MAX_OVERHEAD_BYTES = 1 << 20;
 
   private StoredObjectFile() {}
 
-  /** A file is not as it was written. */
+  /** Thrown if a file is corrupt or has an unsupported version. */
   static final class Defect extends Exception {
     private static final long serialVersionUID = 1;
     private final boolean newer;
@@ -34,7 +33,7 @@ final class StoredObjectFile {
       this.newer = newer;
     }
 
-    /** Whether a later version of this library wrote it. */
+    /** Returns whether the file has a newer format version. */
     boolean isNewer() {
       return newer;
     }
@@ -81,11 +80,10 @@ final class StoredObjectFile {
   }
 
   /**
-   * Reads a whole file of this version or the one before.
+   * Reads a file of version 1 or 2.
    *
-   * @param maxObjectBytes of the object in it
-   * @throws Defect if it is not as it was written
-   * @throws SnapshotTooLargeException if the object is larger
+   * @throws Defect if the file is corrupt or has another version
+   * @throws SnapshotTooLargeException if the object exceeds {@code maxObjectBytes}
    */
   static StoredObject read(StorageFile file, int maxObjectBytes) throws IOException, Defect {
     long size = file.size();
@@ -101,7 +99,7 @@ final class StoredObjectFile {
     }
     int version = header.getInt(VERSION_AT);
     if (version == 1) {
-      if (size > maxObjectBytes + MORE_THAN_THE_OBJECT) {
+      if (size > maxObjectBytes + MAX_OVERHEAD_BYTES) {
         throw new SnapshotTooLargeException(
             "a snapshot's file has " + size + " bytes", maxObjectBytes);
       }

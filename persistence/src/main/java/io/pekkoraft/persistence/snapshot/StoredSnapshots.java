@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The files of {@link FileSnapshotStore}, without Pekko. Methods block on the disk. */
+/** The file operations of {@link FileSnapshotStore}. All methods block. */
 final class StoredSnapshots implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StoredSnapshots.class);
   private static final String TEMPORARY_SUFFIX = ".tmp";
@@ -30,11 +30,10 @@ final class StoredSnapshots implements AutoCloseable {
   }
 
   /**
-   * Opens the files of a directory, and removes what an earlier crash left half written.
+   * Opens the directory, and deletes partially written files.
    *
-   * @param storage the directory, from now on in the hands of what is returned; given up if this
-   *     fails
-   * @param maxObjectBytes of a serialized object that is saved or loaded
+   * @param storage the directory, which the returned object then owns. It is closed on failure
+   * @param maxObjectBytes the size limit for serialized objects that are saved or loaded
    */
   static StoredSnapshots open(Storage storage, int maxObjectBytes) throws IOException {
     boolean opened = false;
@@ -53,7 +52,7 @@ final class StoredSnapshots implements AutoCloseable {
     }
   }
 
-  /** When this returns the snapshot is durable, in the place of one with its sequence number. */
+  /** Saves a snapshot durably, and replaces any snapshot with the same sequence number. */
   void save(StoredObject snapshot) throws IOException {
     requireSize(snapshot);
     String hash = StoredName.hash(snapshot.persistenceId());
@@ -73,7 +72,7 @@ final class StoredSnapshots implements AutoCloseable {
     }
   }
 
-  /** Otherwise each retry on a full disk would leave one more until the next start. */
+  /** Deletes the temporary file, so that retries on a full disk do not accumulate files. */
   private void deleteUnfinished(String temporary, IOException failure) {
     try {
       storage.delete(temporary);
@@ -95,7 +94,7 @@ final class StoredSnapshots implements AutoCloseable {
     }
   }
 
-  /** The names of an id's snapshots, newest first, those put aside as damaged included. */
+  /** Returns the names of an id's snapshots, newest first, including those marked as damaged. */
   List<StoredName> find(String persistenceId) throws IOException {
     String hash = StoredName.hash(persistenceId);
     return storage.list().stream()
@@ -112,9 +111,9 @@ final class StoredSnapshots implements AutoCloseable {
   /**
    * Reads one snapshot.
    *
-   * @throws SnapshotDamagedException if it is damaged; then it was put aside
-   * @throws SnapshotTooLargeException if its object is larger than configured; it stays
-   * @throws UnsupportedSnapshotVersionException if a later version wrote it; it stays
+   * @throws SnapshotDamagedException if the file is corrupt. Only in this case is the file renamed
+   * @throws SnapshotTooLargeException if the object exceeds the configured limit
+   * @throws UnsupportedSnapshotVersionException if the file has a newer format
    */
   StoredObject load(String persistenceId, StoredName name) throws IOException {
     String defect;
@@ -154,7 +153,7 @@ final class StoredSnapshots implements AutoCloseable {
             + ". If no older one is left, this member has to be restored from the others");
   }
 
-  /** Deletes an id's snapshots that match, also those put aside: they are out of date as well. */
+  /** Deletes an id's matching snapshots, including those marked as damaged. */
   void delete(String idHash, Predicate<StoredName> matching) throws IOException {
     boolean deleted = false;
     for (String file : storage.list()) {

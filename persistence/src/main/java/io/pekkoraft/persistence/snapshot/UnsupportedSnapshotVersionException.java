@@ -2,12 +2,12 @@ package io.pekkoraft.persistence.snapshot;
 
 import java.io.IOException;
 
-/** A later version of this library wrote a snapshot's file. It is no damage: the file stays. */
+/** Thrown if a snapshot file has a newer format. The file is not treated as damaged. */
 public final class UnsupportedSnapshotVersionException extends IOException {
   private static final long serialVersionUID = 1L;
 
   /**
-   * @param found which version the file has, and which can be read
+   * @param found a description of the file's version and the supported versions
    */
   UnsupportedSnapshotVersionException(String file, String found) {
     super(

@@ -1,6 +1,5 @@
 /**
- * Where snapshots are kept: the bytes of the state machine's in {@link
- * io.pekkoraft.persistence.snapshot.SnapshotFiles}, their descriptors through Pekko Persistence.
+ * Storage for snapshots and backups. The state machine's bytes are in {@link io.pekkoraft.persistence.snapshot.SnapshotFiles}, and their descriptors are stored through Pekko Persistence.
  */
 @InternalApi
 @NullMarked

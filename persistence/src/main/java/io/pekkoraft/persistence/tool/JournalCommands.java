@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 
-/** The commands on a write-ahead log. */
+/** The {@link LogTool} commands for a write-ahead log. */
 final class JournalCommands {
   private static final String STORE_FILE = "store";
 
@@ -19,10 +19,6 @@ final class JournalCommands {
   private final PrintStream out;
   private final PrintStream err;
 
-  /**
-   * @param out for what was asked for
-   * @param err for what is wrong
-   */
   JournalCommands(Path directory, Storage storage, PrintStream out, PrintStream err) {
     this.directory = directory;
     this.log = LogInspection.of(storage);
@@ -35,7 +31,7 @@ final class JournalCommands {
   }
 
   /**
-   * @throws WalException if the log is of a later version, or is none
+   * @throws WalException if the log has a newer format, or the directory is not a log
    */
   int run(String command) throws IOException {
     try {
@@ -51,10 +47,10 @@ final class JournalCommands {
     }
   }
 
-  /** Says all that is damaged, what a start would make of it, and what helps. */
-  private int report(WalDamagedException met, boolean dumped) throws IOException {
+  /** Prints all damage, its effect on the next start, and advice for the operator. */
+  private int report(WalDamagedException firstDamage, boolean dumped) throws IOException {
     try {
-      LogInspection.Salvage salvage = log.salvage(met);
+      LogInspection.Salvage salvage = log.salvage(firstDamage);
       salvage.damage().forEach(this::print);
       if (salvage.lost().isEmpty()) {
         err.println(
@@ -64,12 +60,12 @@ final class JournalCommands {
         explain(salvage, dumped);
       }
     } catch (WalException refused) {
-      print(met);
+      print(firstDamage);
       err.println(
           "  Such a log is not opened. The next start sets all of its files aside, and the members"
               + " in it come back as new ones, or, with pekko-raft.node.readmission = by-operator,"
               + " take no part. Before that, "
-              + (met.file().equals(STORE_FILE)
+              + (firstDamage.file().equals(STORE_FILE)
                   ? "that file can be put back from a copy of this directory: it says whose the"
                       + " segments are, and never changes."
                   : "the files can be put back from where they were moved to."));
@@ -109,23 +105,23 @@ final class JournalCommands {
     for (String name : contents.leftOvers()) {
       out.printf("  [%s] is a left-over, which the next start deletes%n", name);
     }
-    return judge(contents, out);
+    return reportProblems(contents, out);
   }
 
-  /** Says to {@code told} what is not as it should be, and returns the exit code. */
-  private int judge(LogInspection.Contents contents, PrintStream told) {
+  /** Prints any lost events and torn tail, and returns the exit code. */
+  private int reportProblems(LogInspection.Contents contents, PrintStream target) {
     out.flush();
     contents
         .lost()
         .forEach(
             id ->
-                told.printf(
+                target.printf(
                     "  events may be lost to damage that was met before: of %s. Such a member is"
                         + " refused (NEEDS_REPAIR), and comes back as a new one%n",
                     owner(id)));
     TornTail tail = contents.tornTail();
     if (tail != null) {
-      told.printf(
+      target.printf(
           "  file [%s], offset %d: the last batch, up to %d bytes, was not completely written; it"
               + " was never acknowledged. The next start cuts it off, and so does: log-tool repair"
               + " --torn-tail %s%n",
@@ -155,13 +151,13 @@ final class JournalCommands {
               .with("events", id.events())
               .with("bytes", id.bytes()));
     }
-    return judge(contents, err);
+    return reportProblems(contents, err);
   }
 
-  /** Shows what can be read, then says with the exit code whether all is well. */
+  /** Prints all readable records, then verifies the log and returns the exit code. */
   private int dump() throws IOException {
     log.visit(new Lines());
-    return judge(log.verify(), err);
+    return reportProblems(log.verify(), err);
   }
 
   private final class Lines implements LogInspection.Visitor {

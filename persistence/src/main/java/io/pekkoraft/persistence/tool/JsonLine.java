@@ -3,7 +3,7 @@ package io.pekkoraft.persistence.tool;
 import java.util.List;
 import java.util.Locale;
 
-/** One JSON object on one line, its fields in the order in which they are added. */
+/** Builds a single-line JSON object, with the fields in insertion order. */
 final class JsonLine {
   private final StringBuilder text = new StringBuilder("{");
 

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The node whose log of a group it is, as the persistence id says. */
+/** The cluster and node that own a member's log, parsed from its persistence id. */
 public record LogOwner(String cluster, String node) {
 
   /**
-   * @param persistenceId one that {@link JournalSettings#isPersistenceId} accepts
+   * @param persistenceId an id that {@link JournalSettings#isPersistenceId} accepts
    */
   public static LogOwner of(String persistenceId) {
     String[] names = persistenceId.split("[|#]", -1);
@@ -22,9 +22,9 @@ public record LogOwner(String cluster, String node) {
   }
 
   /**
-   * All that a write-ahead log names, also a damaged one. Reads all of it, and changes nothing.
+   * Returns all owners that occur in a write-ahead log, even if it is damaged. Reads the whole log without changing it.
    *
-   * @throws UnsupportedWalVersionException if a newer version wrote it
+   * @throws UnsupportedWalVersionException if the log has a newer format
    */
   public static List<LogOwner> allIn(Storage journal) throws IOException {
     Set<String> ids = new TreeSet<>();

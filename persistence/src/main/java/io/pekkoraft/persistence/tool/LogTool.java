@@ -14,25 +14,25 @@ import java.util.List;
  * dump}, {@code stats} and {@code repair --torn-tail}. See {@code docs/storage.md}.
  */
 public final class LogTool {
-  /** All is well. */
+  /** No problem was found. */
   static final int OK = 0;
 
-  /** A last write was torn; nothing that was acknowledged is missing. */
+  /** The last write is torn, but no acknowledged data is missing. */
   static final int TORN = 1;
 
   /** The command line is wrong, or the directory holds nothing that this tool knows. */
   static final int USAGE = 2;
 
-  /** What was acknowledged is damaged. */
+  /** Acknowledged data is damaged. */
   static final int DAMAGED = 3;
 
   /** Another process has the directory open. */
   static final int IN_USE = 4;
 
-  /** It was written by a later version. */
+  /** The data has a newer format version. */
   static final int NEWER_FORMAT = 5;
 
-  /** It cannot be read or written. */
+  /** The directory cannot be read or written. */
   static final int IO_ERROR = 6;
 
   private static final String HELP =
@@ -64,7 +64,7 @@ public final class LogTool {
   /** Runs a command and exits with its code. */
   public static void main(String[] args) {
     PrintStream out = new PrintStream(System.out, false, UTF_8);
-    // Whatever is logged must not stand between the lines that are asked for.
+    // Keep log messages out of the command's output.
     System.setOut(System.err);
     int code = run(args, out, new PrintStream(System.err, true, UTF_8));
     out.flush();
@@ -76,7 +76,7 @@ public final class LogTool {
     try {
       return new LogTool(out, err).run(new ArrayList<>(Arrays.asList(args)));
     } catch (RuntimeException | OutOfMemoryError unexpected) {
-      // By itself Java would end with code 1, which says that a last write was torn.
+      // An uncaught exception would exit with code 1, which means TORN.
       out.flush();
       err.println("log-tool: it could not be looked at to the end: " + unexpected);
       return IO_ERROR;

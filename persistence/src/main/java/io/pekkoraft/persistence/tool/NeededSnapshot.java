@@ -12,7 +12,7 @@ record NeededSnapshot(String persistenceId, String group, SnapshotDescriptor des
       "Put it back from a copy, or let the member come back as a new one: the others have what it"
           + " acknowledged";
 
-  /** What follows from its file being lost or damaged. */
+  /** Describes the consequence of losing the snapshot file. */
   String consequence() {
     return "The log of ["
         + persistenceId

@@ -5,7 +5,7 @@ import io.pekkoraft.persistence.file.StorageFile;
 import java.io.IOException;
 import java.util.List;
 
-/** The files of a write-ahead log that a start has set aside, under their old names. Only reads. */
+/** A read-only view of a write-ahead log that was set aside, with its original file names. */
 record SetAsideLog(Storage journal, String suffix) implements Storage {
   private static final String SET_ASIDE = ".set-aside-";
 

@@ -8,7 +8,7 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The commands on stored snapshots. */
+/** The {@link LogTool} commands for the directory of the Pekko snapshot store. */
 final class SnapshotCommands {
   private final Path directory;
   private final Storage storage;

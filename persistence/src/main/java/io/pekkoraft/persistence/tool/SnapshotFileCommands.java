@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The commands on the files of a state machine's snapshots. */
+/** The {@link LogTool} commands for a state machine's snapshot files. */
 final class SnapshotFileCommands {
   private final Path directory;
   private final Storage storage;
@@ -20,7 +20,7 @@ final class SnapshotFileCommands {
   private final PrintStream err;
 
   /**
-   * @param needed what the logs go on from, as far as is known
+   * @param needed the snapshots that the members' logs are known to depend on
    */
   SnapshotFileCommands(
       Path directory,
@@ -57,7 +57,7 @@ final class SnapshotFileCommands {
         remark(file);
       }
       out.flush();
-      worst = Math.max(worst, judge(file));
+      worst = Math.max(worst, reportDefect(file));
     }
     for (NeededSnapshot snapshot : needed) {
       worst = Math.max(worst, lookFor(snapshot, files));
@@ -82,7 +82,7 @@ final class SnapshotFileCommands {
     };
   }
 
-  /** Says what needs no action. */
+  /** Prints an informational note about the file, if there is one. */
   private void remark(File file) {
     String remark =
         switch (file.kind()) {
@@ -108,8 +108,8 @@ final class SnapshotFileCommands {
         .orElse(null);
   }
 
-  /** Says what is wrong, and returns the exit code for it. */
-  private int judge(File file) {
+  /** Prints the file's defect, if any, and returns the exit code. */
+  private int reportDefect(File file) {
     NeededSnapshot snapshot = neededAs(file);
     if (file.newer()) {
       return problem(LogTool.NEWER_FORMAT, "[" + directory + "]: " + file.defect());

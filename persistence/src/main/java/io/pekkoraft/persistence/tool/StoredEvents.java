@@ -10,13 +10,13 @@ import io.pekkoraft.persistence.StoredSnapshot;
 import java.util.List;
 import java.util.Locale;
 
-/** Says what a member's events hold: positions and sizes, never an application's commands. */
+/** Describes a member's events by positions and sizes. It never prints the application's commands. */
 final class StoredEvents {
   private static final JournalSerializer SERIALIZER = new JournalSerializer();
 
   private StoredEvents() {}
 
-  /** Adds the meaning of a payload, if it is one of a member. */
+  /** Adds the payload's size and, for a member's event, its decoded fields. */
   static void describe(int serializerId, String manifest, byte[] payload, JsonLine line) {
     line.with("serializer", serializerId).with("manifest", manifest).with("bytes", payload.length);
     if (serializerId != SERIALIZER.identifier()) {

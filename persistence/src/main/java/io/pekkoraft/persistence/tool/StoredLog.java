@@ -11,13 +11,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The log of one member, as the data directory of a stopped process holds it.
+ * The log of one member, read from the data directory of a stopped node.
  *
- * @param persistenceId whose it is
- * @param log as a start would find it; of a damaged one whatever can be read, with gaps
- * @param whole false if it is damaged
- * @param neighbours the persistence ids of the shared log that holds it; empty if it is damaged
- * @param lostNeighbours those that may have lost events; the empty id stands for all unknown ones
+ * @param log the recovered log. If it is damaged, this has the readable parts and may have gaps
+ * @param whole false if the log is damaged
+ * @param neighbours all persistence ids in the same write-ahead log; empty if the member's log is damaged
+ * @param lostNeighbours the ids that may have lost events. The empty id stands for all unknown ids
  */
 public record StoredLog(
     String persistenceId,
@@ -26,7 +25,7 @@ public record StoredLog(
     Set<String> neighbours,
     Set<String> lostNeighbours) {
 
-  /** Whether the first of these ids that the shared log knows may have lost events. */
+  /** Finds the first of these ids that occurs in the write-ahead log, and returns whether it may have lost events. */
   public boolean hasLostFirstOf(List<String> ids) {
     String known =
         ids.stream()
@@ -36,18 +35,18 @@ public record StoredLog(
     return lostNeighbours.contains(known);
   }
 
-  /** Says whose a log is that has lost both its first event and its descriptor. */
+  /** Determines the owner of a log that has lost both its first event and its descriptor. */
   public interface Founder {
     /**
-     * @param log where it stands, ready to replay
+     * @param log the write-ahead log that contains the id, ready for replay
      */
     Founded of(String persistenceId, LogInspection log) throws IOException;
   }
 
   /**
-   * Those of all groups, also such as were set aside; changes nothing.
+   * Reads the logs of all groups, including logs that were set aside. Changes nothing.
    *
-   * @param err is told what is wrong with the damaged ones
+   * @param err receives a description of any damage
    * @throws IOException if the directory is in use, or cannot be read
    */
   public static List<StoredLog> in(Path dataDirectory, Founder founder, PrintStream err)

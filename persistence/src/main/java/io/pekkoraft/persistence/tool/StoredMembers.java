@@ -39,8 +39,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the stored members of a process by the rules of a start: whether each log joins its
- * snapshot descriptor, and which snapshot file it needs.
+ * Runs the recovery checks on all members in a data directory. It checks that each log continues from its snapshot descriptor, and collects the snapshot files that the logs need.
  */
 final class StoredMembers {
   private static final JournalSerializer SERIALIZER = new JournalSerializer();
@@ -53,12 +52,12 @@ final class StoredMembers {
   private final Set<String> groups = new HashSet<>();
   private boolean knowsGroups;
 
-  /** Whether a start would open the log. */
+  /** Whether a starting node would open the write-ahead log. */
   private boolean opens = true;
 
   private int code = LogTool.OK;
 
-  /** A newest stored snapshot, and the event at which it was saved. */
+  /** The newest stored snapshot of an id, with its sequence number. */
   private record Descriptor(long sequenceNr, StoredSnapshot stored) {}
 
   StoredMembers(PrintStream err) {
@@ -66,7 +65,7 @@ final class StoredMembers {
   }
 
   /**
-   * @param found is given each log, of a damaged one what is left; null if nobody wants them
+   * @param found collects the logs, including the readable parts of damaged logs; null to check only
    */
   StoredMembers(
       PrintStream err, @Nullable List<StoredLog> found, StoredLog.@Nullable Founder founder) {
@@ -75,12 +74,12 @@ final class StoredMembers {
     this.founder = founder;
   }
 
-  /** Takes all that the stores of a data directory hold. */
+  /** Reads the snapshot descriptors and the write-ahead log of a data directory. */
   void read(Path directory) throws IOException {
     Path descriptors = directory.resolve(StoreDirectories.DESCRIPTORS);
     if (Files.exists(descriptors, NOFOLLOW_LINKS)) {
       try (DirectoryStorage storage = DirectoryStorage.openExisting(descriptors)) {
-        take(SnapshotInspection.inspect(storage));
+        recordDescriptor(SnapshotInspection.inspect(storage));
       }
     }
     Path journal = directory.resolve(StoreDirectories.JOURNAL);
@@ -97,7 +96,7 @@ final class StoredMembers {
     }
   }
 
-  /** What no start reads: logs that were set aside, and descriptors whose log is gone. */
+  /** Reads data that normal recovery ignores: logs that were set aside, and descriptors without a log. */
   private void readRemains(Storage journal, List<StoredLog> logs) throws IOException {
     opens = false;
     for (SetAsideLog files : SetAsideLog.allIn(journal)) {
@@ -110,38 +109,38 @@ final class StoredMembers {
         (id, descriptor) -> {
           if (logs.stream().noneMatch(log -> log.persistenceId().equals(id))) {
             StoredSnapshot stored = descriptor.stored();
-            logs.add(pieces(id, stored.founded(), stored.snapshot(), List.of()));
+            logs.add(damagedLog(id, stored.founded(), stored.snapshot(), List.of()));
           }
         });
   }
 
-  /** The exit code for what was found so far; all of it was said. */
+  /** Returns the exit code for the problems that have been printed so far. */
   int code() {
     return code;
   }
 
-  /** Whether a log was read, and holds nothing of a group, not even that something was lost. */
+  /** Returns true if the write-ahead log was read and certainly has no events of the group. */
   boolean isWithout(String group) {
     return knowsGroups && !groups.contains(group);
   }
 
-  /** What the logs go on from; to be asked when all is read. */
+  /** Returns the snapshots that the logs depend on. Call this after reading. */
   List<NeededSnapshot> needed() {
     descriptors.forEach((id, descriptor) -> need(id, descriptor));
     descriptors.clear();
     return needed;
   }
 
-  /** Takes what a snapshot store holds; to be called before a log is read. */
-  private void take(Collection<Snapshot> snapshots) {
+  /** Records the newest descriptor of each member. Must run before the logs are read. */
+  private void recordDescriptor(Collection<Snapshot> snapshots) {
     for (Snapshot snapshot : snapshots) {
       if (snapshot.isUsable() && JournalSettings.isPersistenceId(snapshot.persistenceId())) {
-        take(snapshot);
+        recordDescriptor(snapshot);
       }
     }
   }
 
-  private void take(Snapshot snapshot) {
+  private void recordDescriptor(Snapshot snapshot) {
     Descriptor before = descriptors.get(snapshot.persistenceId());
     if (before != null && before.sequenceNr() >= snapshot.sequenceNr()) {
       return;
@@ -157,7 +156,7 @@ final class StoredMembers {
     }
   }
 
-  /** Reads what a log holds of members. What is wrong with the log itself is not said here. */
+  /** Checks the members in a write-ahead log. Damage to its files is reported elsewhere. */
   private void read(LogInspection log) throws IOException {
     List<PersistenceId> ids;
     Set<String> lost;
@@ -165,8 +164,8 @@ final class StoredMembers {
       LogInspection.Contents contents = log.verify();
       ids = contents.ids();
       lost = contents.lost();
-    } catch (WalDamagedException met) {
-      LogInspection.Salvage salvage = salvage(log, met);
+    } catch (WalDamagedException damage) {
+      LogInspection.Salvage salvage = salvage(log, damage);
       if (salvage == null) {
         return;
       }
@@ -182,7 +181,7 @@ final class StoredMembers {
       } else if (JournalSettings.isPersistenceId(id.id())) {
         groups.add(JournalSettings.groupOf(id.id()));
         if (lost.contains(id.id())) {
-          tellPieces(log, id, descriptor);
+          collectReadableParts(log, id, descriptor);
         } else {
           read(log, id, descriptor, all, lost);
         }
@@ -190,7 +189,7 @@ final class StoredMembers {
     }
   }
 
-  /** Whether it is the log of a group that was deleted. */
+  /** Returns whether the id belongs to a deleted group. */
   private static boolean isErased(LogInspection log, PersistenceId id) throws IOException {
     boolean[] erased = {false};
     if (JournalSettings.isPersistenceId(id.id())) {
@@ -200,22 +199,22 @@ final class StoredMembers {
     return erased[0];
   }
 
-  /** Null if nothing is left, or nobody wants pieces of a log that no start opens. */
-  private LogInspection.@Nullable Salvage salvage(LogInspection log, WalDamagedException met)
+  /** Returns null if nothing is readable, or if the log cannot be opened and logs are not being collected. */
+  private LogInspection.@Nullable Salvage salvage(LogInspection log, WalDamagedException damage)
       throws IOException {
     try {
-      return log.salvage(met);
+      return log.salvage(damage);
     } catch (WalException refused) {
       opens = false;
     }
     try {
-      return found == null ? null : log.salvageAll(met);
+      return found == null ? null : log.salvageAll(damage);
     } catch (WalException nothingLeft) {
       return null;
     }
   }
 
-  /** A check alone needs no commands, and they may not fit into the heap. */
+  /** Drops the commands unless logs are being collected, because they may not fit into the heap. */
   private JournalEvent kept(JournalEvent event) {
     return found == null && event instanceof LogBatch batch ? batch.unloaded() : event;
   }
@@ -255,7 +254,7 @@ final class StoredMembers {
           !(refused instanceof JournalRefusedException why)
               || why.reason() == JournalRefusedException.Reason.DAMAGED;
       if (isDamaged) {
-        tellPieces(log, id, descriptor);
+        collectReadableParts(log, id, descriptor);
       }
       if (descriptor == null && id.deletedTo() > 0) {
         err.println(
@@ -269,8 +268,7 @@ final class StoredMembers {
     }
   }
 
-  /** Of a damaged log, all that can be read. */
-  private void tellPieces(LogInspection log, PersistenceId id, @Nullable Descriptor descriptor)
+  private void collectReadableParts(LogInspection log, PersistenceId id, @Nullable Descriptor descriptor)
       throws IOException {
     if (found == null || founder == null) {
       return;
@@ -289,15 +287,15 @@ final class StoredMembers {
               batches.add(batch);
             }
           } catch (MalformedBytesException malformed) {
-            // It was said.
+            // The damage has already been reported.
           }
         });
     Founded owner = founded[0];
     SnapshotDescriptor snapshot = descriptor == null ? null : descriptor.stored().snapshot();
-    found.add(pieces(id.id(), owner == null ? founder.of(id.id(), log) : owner, snapshot, batches));
+    found.add(damagedLog(id.id(), owner == null ? founder.of(id.id(), log) : owner, snapshot, batches));
   }
 
-  private static StoredLog pieces(
+  private static StoredLog damagedLog(
       String id, Founded owner, @Nullable SnapshotDescriptor snapshot, List<LogBatch> batches) {
     return new StoredLog(
         id, new RecoveredLog(owner, snapshot, batches, false), false, Set.of(), Set.of());

@@ -21,9 +21,9 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One command on one directory: finds out what the directory is, and what is wrong around it. */
+/** Runs one {@link LogTool} command. It detects the type of the directory, and checks that the parts of a data directory are consistent. */
 final class ToolRun {
-  /** The directories of a node that hold something for this tool. */
+  /** The subdirectories of a data directory that this tool inspects. */
   private static final List<String> PARTS =
       List.of(StoreDirectories.JOURNAL, StoreDirectories.DESCRIPTORS);
 
@@ -52,11 +52,11 @@ final class ToolRun {
           "["
               + directory
               + "] is a file. Name the directory in which it stands: "
-              + again(directory.toAbsolutePath().normalize().getParent()));
+              + commandLineFor(directory.toAbsolutePath().normalize().getParent()));
     }
     try {
       boolean data = isDataDirectory(directory);
-      return data ? inDataDirectory(directory) : on(directory, false);
+      return data ? inDataDirectory(directory) : runOn(directory, false);
     } catch (IOException failure) {
       return failed(directory, failure);
     }
@@ -87,7 +87,7 @@ final class ToolRun {
     for (String name : PARTS) {
       Path part = directory.resolve(name);
       if (Files.exists(part, NOFOLLOW_LINKS)) {
-        worst = Math.max(worst, on(part, true));
+        worst = Math.max(worst, runOn(part, true));
       }
     }
     if (!command.equals("repair")) {
@@ -100,11 +100,11 @@ final class ToolRun {
     return Math.max(worst, withoutLog(directory));
   }
 
-  /** Whether a start could read whose the directory is; whose it is, only a start can judge. */
+  /** Checks that the identity file is readable. Only a starting node can check that the identity is its own. */
   private int onIdentity(Path directory) {
     Path identity = directory.resolve(IDENTITY);
     if (!Files.exists(identity, NOFOLLOW_LINKS)) {
-      return nothing(
+      return note(
           "["
               + identity
               + "] is not there: if this is a node's data directory, its members can only come back"
@@ -131,15 +131,15 @@ final class ToolRun {
   }
 
   /**
-   * Looks at the files of snapshots, and at what is stored of each member as a whole.
+   * Checks each member's log, descriptor and snapshot files against each other.
    *
-   * @param before the exit code for each part by itself
+   * @param before the worst exit code from checking the subdirectories separately
    */
   private int onMembers(Path directory, int before) {
     StoredMembers members = new StoredMembers(err);
     List<Path> groups;
     try {
-      // What cannot be read was said.
+      // A higher code means that a directory is unreadable, which has already been reported.
       if (before <= LogTool.DAMAGED) {
         members.read(directory);
       }
@@ -172,7 +172,7 @@ final class ToolRun {
   }
 
   private int onGroup(Path group, List<NeededSnapshot> needed) {
-    // Refused as by a start: in use, a link, or no directory.
+    // Like a starting node, reject a directory that is in use, a link, or a plain file.
     try (DirectoryStorage storage = DirectoryStorage.openExisting(group)) {
       List<String> unused = storage.list();
     } catch (IOException failure) {
@@ -180,7 +180,7 @@ final class ToolRun {
     }
     Path snapshots = group.resolve(SNAPSHOTS);
     if (Files.exists(snapshots, NOFOLLOW_LINKS)) {
-      return on(snapshots, true, needed);
+      return runOn(snapshots, true, needed);
     }
     int worst = LogTool.OK;
     for (NeededSnapshot snapshot : needed) {
@@ -190,13 +190,13 @@ final class ToolRun {
     return worst;
   }
 
-  /** Only an application that uses members without our data directory may have it elsewhere. */
+  /** Reports a missing group directory. Without an identity file this is no error, because the application may store snapshots elsewhere. */
   private int withoutGroup(Path directory, Path group, NeededSnapshot snapshot) {
     Path snapshots = group.resolve(SNAPSHOTS);
     if (Files.exists(directory.resolve(IDENTITY), NOFOLLOW_LINKS)) {
       return problem(LogTool.DAMAGED, SnapshotFileCommands.missing(snapshots, snapshot, false));
     }
-    return nothing(
+    return note(
         "["
             + snapshots
             + "] is not there: where the snapshot files of ["
@@ -218,7 +218,7 @@ final class ToolRun {
   }
 
   /**
-   * Nothing stands in the journal's directory: the node is new, or its log is elsewhere or lost.
+   * Reports an empty journal directory: the node is new, or its log is elsewhere or lost.
    */
   private int withoutLog(Path directory) throws IOException {
     List<Path> groups = groups(directory);
@@ -229,7 +229,7 @@ final class ToolRun {
       }
     }
     String seen = "[" + directory + "]: no group was started here, and no log was written";
-    return nothing(
+    return note(
         groups.isEmpty()
             ? seen
             : seen
@@ -241,7 +241,7 @@ final class ToolRun {
   }
 
   /**
-   * @param trace what shows that there was one
+   * @param trace the file that proves that a log existed
    */
   private int withoutLog(Path directory, Path trace) {
     return problem(
@@ -256,7 +256,7 @@ final class ToolRun {
             + " go on without this member; this version cannot admit it again");
   }
 
-  /** A user who keeps the directories of several nodes in one may name that one by mistake. */
+  /** Returns a hint for a user who has passed the parent of several data directories. */
   private static String dataDirectoriesIn(Path directory) throws IOException {
     try (Stream<Path> below = Files.list(directory)) {
       List<String> found =
@@ -269,7 +269,7 @@ final class ToolRun {
     }
   }
 
-  /** What shows that this node took part in a group, or null if nothing does. */
+  /** Returns a path that proves that this node was a member of the group, or null. */
   private static @Nullable Path trace(Path group) {
     Path started = group.resolve(STARTED);
     if (Files.exists(started, NOFOLLOW_LINKS)) {
@@ -280,22 +280,19 @@ final class ToolRun {
       boolean some = Files.isDirectory(snapshots, NOFOLLOW_LINKS) && !isUnused(snapshots);
       return some ? snapshots : null;
     } catch (IOException cannotLook) {
-      return null; // What cannot be read was said.
+      return null; // The I/O error has already been reported.
     }
   }
 
-  /**
-   * @param part whether it is one of a data directory, and so may be empty
-   */
-  private int on(Path directory, boolean part) {
-    return on(directory, part, List.of());
+  private int runOn(Path directory, boolean part) {
+    return runOn(directory, part, List.of());
   }
 
   /**
-   * @param part whether it is one of a data directory, and so may be empty
-   * @param needed the files that have to be there, if it is one of snapshot files
+   * @param part whether the directory is part of a data directory, and may therefore be empty
+   * @param needed the snapshots that must exist, if this is a directory of snapshot files
    */
-  private int on(Path directory, boolean part, List<NeededSnapshot> needed) {
+  private int runOn(Path directory, boolean part, List<NeededSnapshot> needed) {
     try (DirectoryStorage storage = open(directory)) {
       JournalCommands journal = new JournalCommands(directory, storage, out, err);
       if (journal.isApplicable()) {
@@ -311,7 +308,7 @@ final class ToolRun {
       }
       List<String> names = storage.list();
       if (part && names.isEmpty()) {
-        return nothing("[" + directory + "]: nothing is stored in it");
+        return note("[" + directory + "]: nothing is stored in it");
       }
       return problem(
           LogTool.USAGE,
@@ -334,8 +331,8 @@ final class ToolRun {
     }
   }
 
-  /** Not a word between the lines of JSON. */
-  private int nothing(String text) {
+  /** Prints a note. It goes to standard error if standard output carries JSON. */
+  private int note(String text) {
     (command.equals("dump") || command.equals("stats") ? err : out).println(text);
     return LogTool.OK;
   }
@@ -383,7 +380,7 @@ final class ToolRun {
     return failure instanceof FileSystemException ? failure.toString() : message;
   }
 
-  private String again(@Nullable Path directory) {
+  private String commandLineFor(@Nullable Path directory) {
     String options = command.equals("repair") ? " --torn-tail " : " ";
     return "log-tool " + command + options + directory;
   }

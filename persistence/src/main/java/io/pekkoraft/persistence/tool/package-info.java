@@ -1,5 +1,5 @@
 /**
- * Looks at logs and snapshots from the command line, while no process uses them: {@link
+ * A command line tool that inspects the logs and snapshots of a stopped node: {@link
  * io.pekkoraft.persistence.tool.LogTool}, described in {@code docs/storage.md}.
  */
 @InternalApi

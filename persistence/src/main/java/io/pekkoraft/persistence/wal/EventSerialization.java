@@ -20,9 +20,7 @@ import scala.jdk.javaapi.CollectionConverters;
 import scala.jdk.javaapi.OptionConverters;
 
 /**
- * Turns Pekko's events into records and back, with the serializers that the application has
- * configured. Tags go into the record; a persistent actor that is recovered gets its event without
- * them, as from any journal of Pekko.
+ * Converts between Pekko's events and log records, using the application's serializers. Tags are stored in the record but removed on replay, as in other Pekko journals.
  */
 final class EventSerialization {
   private final Serialization serialization;
@@ -31,7 +29,7 @@ final class EventSerialization {
     this.serialization = SerializationExtension.get(system);
   }
 
-  /** Throws whatever the serializer throws: then this event is rejected. */
+  /** Propagates the serializer's exceptions, so that the caller can reject the event. */
   EventRecord toRecord(PersistentRepr event) {
     Object payload = event.payload();
     if (payload instanceof Tagged tagged) {

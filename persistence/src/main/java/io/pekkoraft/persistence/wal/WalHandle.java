@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
  * be opened because its disk is full is tried again until there is room. Safe for any thread.
  */
 public final class WalHandle {
-  /** How to open the store; blocks while it is verified. */
+  /** Opens the store. Blocks while the store is verified. */
   @FunctionalInterface
   public interface Opening {
     Opened open();
   }
 
-  /** A store, or why it could not be opened. */
+  /** The open store, or the failure to open it. */
   public record Opened(@Nullable WalStore store, @Nullable RuntimeException failure) {}
 
   private record Watcher(String persistenceId, Consumer<RuntimeException> onLoss) {}
@@ -49,12 +49,12 @@ public final class WalHandle {
     awaitRoom();
   }
 
-  /** A handle that was never openable. */
+  /** Returns a handle that always fails with the given exception. */
   static WalHandle failed(RuntimeException failure) {
     return new WalHandle(() -> new Opened(null, failure), attempt -> {});
   }
 
-  /** The store, or the reason why there is none is thrown. */
+  /** Returns the store, or throws the failure to open it. */
   public WalStore store() {
     Opened current = opened;
     WalStore store = current.store();
@@ -77,7 +77,7 @@ public final class WalHandle {
     var unused = room.thenRun(task);
   }
 
-  /** Opens the store again, after the old one is closed; one that is sound is left as it is. */
+  /** Closes and reopens a failed store. A healthy store is returned unchanged. */
   public synchronized WalStore reopen() {
     WalStore old = opened.store();
     if (old != null && old.ended() == null) {
@@ -88,10 +88,9 @@ public final class WalHandle {
   }
 
   /**
-   * If the store has failed because it met damage, opens it again, which finds out who has lost
-   * something. If it cannot be opened, being damaged as a whole, opens another one in its place.
+   * Reopens a store that has detected damage, which determines the ids that have lost events. If the store is too damaged to open, an empty store replaces it.
    *
-   * @param setAside makes room for it
+   * @param setAside renames the damaged store's files before the new store is created
    */
   synchronized WalStore replaceDamaged(Runnable setAside) {
     reopenIfDamaged();
@@ -110,7 +109,7 @@ public final class WalHandle {
     return () -> watchers.remove(watcher);
   }
 
-  /** Closes the store; damage that it has met no longer opens it again. */
+  /** Closes the store, and stops automatic reopening. */
   synchronized void close() {
     isClosed = true;
     closeStore();

@@ -30,14 +30,11 @@ import scala.util.control.NonFatal;
 /**
  * The journal plug-in {@code pekko-raft.persistence.journal}.
  *
- * <p>A write is confirmed when it is durable. A sequence number that is not above the highest one
- * of its persistence id fails its whole request: the actor that sent it is stopped by Pekko, as it
- * must be, for another writes under its id. An event that cannot be serialized is rejected alone.
- * After an error of the storage, and if the store cannot be opened, every request fails with the
- * cause until the actor system is started again or {@link WalStores#reopen} is called; but what was
- * durable before such an error can be replayed. If only a full disk keeps the store from being
- * opened, recoveries wait for room. Events that wait for the disk are bounded in bytes: those
- * beyond wait unserialized with their actors, which have one write in flight at most.
+ * <p>A write is acknowledged when it is durable. A sequence number that is not above the id's highest number fails the whole request, because it indicates a second writer; Pekko then stops the actor. A serialization failure rejects only the affected atomic write.
+ *
+ * <p>After a storage error, or if the store cannot be opened, requests fail until the actor system restarts or {@link WalStores#reopen} is called. Events that were durable before a storage error can still be replayed. If the store cannot be opened because the disk is full, recoveries wait for free space.
+ *
+ * <p>The queue of serialized events is bounded in bytes. Further requests wait unserialized, at most one per actor.
  */
 public final class WalJournal extends AsyncWriteJournal {
   private final EventSerialization serialization;
@@ -62,8 +59,7 @@ public final class WalJournal extends AsyncWriteJournal {
   }
 
   /**
-   * Takes requests to write past Pekko's circuit breaker and the futures that follow it, which take
-   * longer than everything else in a journal that does many writes with one flush.
+   * Handles writes directly, bypassing Pekko's circuit breaker and its chain of futures. With many writes per flush, these would be the largest cost of a write.
    */
   @Override
   public void aroundReceive(PartialFunction<Object, BoxedUnit> receive, Object message) {
@@ -87,7 +83,7 @@ public final class WalJournal extends AsyncWriteJournal {
       return;
     }
     if (prepared.isEmpty()) {
-      // All of it is deferred.
+      // The request contains only deferred handlers.
       inTurn(() -> reply.written(List.of()));
     } else {
       write(CollectionConverters.asJava(prepared), reply);
@@ -95,9 +91,7 @@ public final class WalJournal extends AsyncWriteJournal {
   }
 
   /**
-   * Gives an answer to which the disk has nothing to add, but not before those to earlier requests
-   * are complete: with the first of them the actor sends its next request, and it tells answers
-   * apart by their order alone.
+   * Sends a reply that needs no disk write, but only after all replies to earlier requests. A persistent actor matches replies by their order, and sends its next request as soon as the first reply arrives.
    */
   private void inTurn(Runnable answer) {
     try {
@@ -138,7 +132,7 @@ public final class WalJournal extends AsyncWriteJournal {
       }
       count++;
     }
-    // Nothing at all stands for "none rejected", and saves Pekko a list.
+    // To Pekko, an empty list means that no write was rejected.
     List<Optional<Exception>> results = rejections == null ? List.of() : rejections;
     if (events.isEmpty()) {
       store.afterOutstanding(failure -> reply.written(results));
@@ -160,7 +154,7 @@ public final class WalJournal extends AsyncWriteJournal {
     }
   }
 
-  /** Adds the records of one atomic write, or none and the reason why it is rejected. */
+  /** Adds all records of an atomic write and returns null, or adds none and returns the rejection. */
   private @Nullable Exception addRecords(AtomicWrite write, List<EventRecord> events) {
     int before = events.size();
     try {
@@ -175,7 +169,7 @@ public final class WalJournal extends AsyncWriteJournal {
       if (!NonFatal.apply(error)) {
         throw error;
       }
-      // As an assertion's in a serializer: it would end the journal of all, or fail the store.
+      // For example a serializer's AssertionError, which must not stop the shared journal.
       events.subList(before, events.size()).clear();
       return new IllegalArgumentException("the event cannot be serialized: " + error, error);
     }

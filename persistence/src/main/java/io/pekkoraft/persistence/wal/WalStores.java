@@ -34,9 +34,7 @@ import scala.concurrent.ExecutionContext;
 import scala.concurrent.ExecutionContextExecutor;
 
 /**
- * The stores that an actor system has opened, one per directory. They belong to the system and not
- * to the journal actor, so that a restart of that actor neither re-opens nor un-fails a store. They
- * are closed when the system has terminated.
+ * The write-ahead logs of an actor system, one store per directory. The system owns them rather than the journal actor, so a restart of that actor neither reopens a store nor clears its failure. The stores are closed when the system terminates.
  */
 public final class WalStores implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(WalStores.class);
@@ -47,7 +45,6 @@ public final class WalStores implements Extension {
   private final ExtendedActorSystem system;
   private final Map<Path, WalHandle> opened = new ConcurrentHashMap<>();
 
-  /** Creates the extension. */
   static final class Id extends AbstractExtensionId<WalStores> implements ExtensionIdProvider {
     @Override
     public WalStores createExtension(ExtendedActorSystem system) {
@@ -67,13 +64,12 @@ public final class WalStores implements Extension {
         system.settings().config(), system.provider().getDefaultAddress().hasGlobalScope());
   }
 
-  /** The extension of an actor system. */
   public static WalStores get(org.apache.pekko.actor.ActorSystem system) {
     return ID.get(system);
   }
 
   /**
-   * What the store of a directory has done.
+   * Returns the counters of the store in a directory.
    *
    * @throws IllegalStateException if this actor system has no open store there
    */
@@ -82,10 +78,7 @@ public final class WalStores implements Extension {
   }
 
   /**
-   * Opens the store of a directory again if it has failed, or could not be opened before: closes
-   * its files, then reads and verifies all of them. Does nothing to a store that is sound. Blocks;
-   * to be called by an operator's command when the cause is removed. Persistent actors that have
-   * failed with the store are to be started again by their owners.
+   * Reopens and verifies a store that has failed or could not be opened. A healthy store is left unchanged. Blocks. Call this after the cause of the failure is fixed. Persistent actors that stopped with the store must be restarted by their owners.
    *
    * @throws IllegalStateException if no journal of this actor system uses that directory
    * @throws WalException if the store still cannot be opened
@@ -99,14 +92,11 @@ public final class WalStores implements Extension {
   }
 
   /**
-   * Makes a journal usable again. A log that has failed because it met damage is opened again, and
-   * refuses only who has lost something. The files of one that cannot be opened, being damaged as a
-   * whole, are set aside, and another log begins, which has lost whatever it does not know. A sound
-   * log is left as it is. Blocks.
+   * Makes a damaged write-ahead log usable again. The log is reopened, and then rejects only the ids that have lost events. If it is too damaged to open, its files are set aside and an empty log replaces it, which treats all unknown ids as lost. A healthy log is left unchanged. Blocks.
    *
-   * @param journal configuration path of a journal; nothing is done if it is not one of these
-   * @throws WalException if it cannot be opened all the same
-   * @throws IllegalStateException if that was done too often
+   * @param journal the configuration path of a journal plug-in. Other plug-ins are ignored
+   * @throws WalException if the log still cannot be opened
+   * @throws IllegalStateException if too many logs have already been set aside
    */
   public void replaceDamaged(String journal) {
     WalSettings settings = settings(journal);
@@ -117,13 +107,12 @@ public final class WalStores implements Extension {
   }
 
   /**
-   * Reports lost events of an id without waiting for its next write. A log that is watched is
-   * opened again as soon as it meets damage, which shows the ids that have lost events.
+   * Reports lost events of an id without waiting for its next write. Otherwise an idle voter would look healthy, and could hide the loss of a majority. A watched log is reopened as soon as damage is detected, which determines the affected ids.
    *
    * @param journal the section of a journal's configuration; other plug-ins are not watched
    * @param onLoss called by any thread, possibly more than once, and also if the log cannot be
    *     opened again; must not block
-   * @return ends the watch
+   * @return an action that cancels the watch
    */
   public static Runnable watch(
       org.apache.pekko.actor.ActorSystem system,
@@ -156,7 +145,7 @@ public final class WalStores implements Extension {
     }
   }
 
-  /** Whether a log could not be opened because its disk is full, so that its recoveries wait. */
+  /** Returns whether recoveries are waiting for a log that cannot be opened on a full disk. */
   public boolean waitsForRoom() {
     return opened.values().stream().anyMatch(WalHandle::waitsForRoom);
   }
@@ -177,16 +166,16 @@ public final class WalStores implements Extension {
     }
   }
 
-  /** Null if the journal is not one of these. */
+  /** Returns null if the plug-in is not a {@link WalJournal}. */
   private @Nullable WalSettings settings(String journal) {
     Config section = system.settings().config().getConfig(journal);
     return isWal(section) ? WalSettings.from(section, system.settings().config()) : null;
   }
 
   /**
-   * States that an id was never used before: nothing of it can be lost, whatever was.
+   * Declares that an id is new, so that a damaged log does not treat it as lost.
    *
-   * @param journal configuration path of a journal; nothing is done if it is not one of these
+   * @param journal the configuration path of a journal plug-in. Other plug-ins are ignored
    * @return completed when the id can be used
    */
   @SuppressWarnings("NullAway") // a Void can only be null
@@ -209,13 +198,13 @@ public final class WalStores implements Extension {
     return done;
   }
 
-  /** See {@link WalStore#isOnlySuspected}. False if the journal is not one of these. */
+  /** See {@link WalStore#isOnlySuspected}. Returns false for other plug-ins. */
   public boolean isOnlySuspected(String journal, String persistenceId) {
     WalStore store = storeOrNull(journal);
     return store != null && store.isOnlySuspected(persistenceId);
   }
 
-  /** Null if the journal is not one of these, or is not open. */
+  /** Returns null if the plug-in is not a {@link WalJournal}, or its store is not open. */
   public @Nullable WalStore storeOrNull(String journal) {
     WalSettings settings = settings(journal);
     WalHandle found = settings == null ? null : opened.get(settings.directory());
@@ -232,9 +221,7 @@ public final class WalStores implements Extension {
   }
 
   /**
-   * Opens the store that the journal's section of the configuration describes, once. Blocks while
-   * it is read and verified. A failure is kept and told with every request: an actor that fails to
-   * start would leave them unanswered.
+   * Opens the configured store, unless it is already open. Blocks while the store is verified. A failure is stored in the handle instead of being thrown, because a journal actor that fails to start would not reply to requests.
    */
   WalHandle open(Config config) {
     try {
@@ -281,7 +268,7 @@ public final class WalStores implements Extension {
     return StorageProvider.named(settings.storageProvider(), system.dynamicAccess().classLoader());
   }
 
-  /** Says now and then what all persistent actors wait for. */
+  /** Logs the progress of opening periodically, because all persistent actors are waiting. */
   private Cancellable report(Path directory, OpeningProgress progress, Executor background) {
     long began = System.nanoTime();
     Runnable report =
@@ -313,7 +300,7 @@ public final class WalStores implements Extension {
     }
   }
 
-  /** Only for a system that terminates; does nothing the second time. Blocks. */
+  /** Closes all stores when the actor system terminates. Idempotent and blocking. */
   public void closeAll() {
     opened.values().forEach(WalHandle::close);
   }

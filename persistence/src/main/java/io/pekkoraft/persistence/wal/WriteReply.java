@@ -18,17 +18,16 @@ import scala.jdk.javaapi.CollectionConverters;
 interface WriteReply {
 
   /**
-   * All that was not rejected is durable.
+   * Reports that all writes except the rejected ones are durable.
    *
-   * @param rejections one for each atomic write of the request, or nothing at all if none was
-   *     rejected
+   * @param rejections one element per atomic write, or an empty list if no write was rejected
    */
   void written(List<Optional<Exception>> rejections);
 
-  /** Nobody knows whether anything was written. */
+  /** Reports a failure. The events may or may not have been written. */
   void failed(Throwable cause);
 
-  /** Lets Pekko answer. */
+  /** Returns a reply that completes the promise, after which Pekko answers the actor. */
   static WriteReply to(Promise<Iterable<Optional<Exception>>> promise) {
     return new WriteReply() {
       @Override
@@ -44,9 +43,7 @@ interface WriteReply {
   }
 
   /**
-   * Answers the persistent actor at once, with the messages and in the order in which Pekko's own
-   * {@code AsyncWriteJournal} would after some futures on the journal's dispatcher: about the
-   * request, then about each of its messages.
+   * Replies to the persistent actor directly. It sends the same messages as Pekko's {@code AsyncWriteJournal}, in the same order: first the result of the request, then the result of each event.
    */
   record Direct(JournalProtocol.WriteMessages request, ActorRef journal) implements WriteReply {
 
@@ -56,13 +53,13 @@ interface WriteReply {
       ended(() -> each.hasNext() ? each.next().orElse(null) : null);
     }
 
-    /** None of the events is to be written. */
+    /** Rejects all events of the request. */
     void rejected(Throwable cause) {
       ended(() -> cause);
     }
 
     /**
-     * @param rejections asked for each atomic write
+     * @param rejections called once per atomic write; returns null if the write succeeded
      */
     private void ended(Supplier<@Nullable Throwable> rejections) {
       request.persistentActor().tell(JournalProtocol.WriteMessagesSuccessful$.MODULE$, journal);
@@ -107,7 +104,7 @@ interface WriteReply {
       }
     }
 
-    /** Sends back what the actor deferred: nothing of it is stored. */
+    /** Echoes a deferred message, which is not stored, back to the actor. */
     private void tellBack(PersistentEnvelope deferred) {
       request
           .persistentActor()

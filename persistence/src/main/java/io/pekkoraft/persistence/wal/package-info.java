@@ -2,7 +2,7 @@
  * The write-ahead log as a Pekko Persistence journal: one log and one flush for all persistent
  * actors of a process. Start at the plug-in, {@link io.pekkoraft.persistence.wal.WalJournal}.
  *
- * <p>The packages below this one use no actors. Each uses only those that follow it in this list:
+ * <p>The subpackages use no actors. Each depends only on those that follow it in this list:
  *
  * <ul>
  *   <li>{@code inspection}: reads and writes a log that no process has open, for the tools.

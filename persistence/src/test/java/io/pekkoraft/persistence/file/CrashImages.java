@@ -16,20 +16,17 @@ import java.util.function.IntUnaryOperator;
 import java.util.zip.CRC32C;
 
 /**
- * All that a power loss may leave of a directory: at every call that changed it, what was not
- * flushed is lost, kept, torn at every sector, or there in parts. Give it a {@link TracedStorage}
- * on which something has worked, and look at each image:
+ * Enumerates the disk images that a power loss can leave. After each modifying call, the unflushed writes are lost, kept, torn at each sector, or partly kept. Run a workload on a {@link TracedStorage}, and then check each image:
  *
  * <pre>{@code
  * CrashImages images = CrashImages.of(storage).randomSubsets(8).seed(1);
  * images.forEach(image -> check(image.files(), image.crashPoint()));
  * }</pre>
  *
- * <p>An image that was met before at the same state of knowledge (see {@link #sameFacts}) is left
- * out.
+ * <p>An image is skipped if it was already visited with the same expectations (see {@link #sameFacts}).
  */
 public final class CrashImages {
-  /** Up to so many pieces all their subsets are tried. */
+  /** With at most this many unflushed pieces, all subsets are tried. */
   private static final int ALL_SUBSETS_UP_TO = 5;
 
   private final TracedStorage storage;
@@ -40,7 +37,7 @@ public final class CrashImages {
   private int randomSubsets = 4;
   private long seed;
 
-  /** How what was not flushed has fared. */
+  /** The outcome of the unflushed writes. */
   public enum Kind {
     LOST,
     KEPT,
@@ -50,13 +47,13 @@ public final class CrashImages {
   }
 
   /**
-   * What was found on the disk.
+   * The files after a power loss.
    *
-   * @param crashPoint how many changes had been asked for when the power went
+   * @param crashPoint the number of modifying calls before the power loss
    */
   public record Image(int crashPoint, Kind kind, Map<String, byte[]> files) {}
 
-  /** Looks at an image. */
+  /** Checks an image. */
   @FunctionalInterface
   public interface Visitor {
     void visit(Image image);
@@ -66,33 +63,30 @@ public final class CrashImages {
     this.storage = storage;
   }
 
-  /** The images of what has happened on {@code storage} so far. */
+  /** Returns the images for the calls that {@code storage} has recorded. */
   public static CrashImages of(TracedStorage storage) {
     return new CrashImages(storage);
   }
 
-  /** How many subsets of the pieces are drawn where there are too many to try all. */
+  /** Sets the number of random subsets to try when there are too many to try all. */
   public CrashImages randomSubsets(int count) {
     randomSubsets = count;
     return this;
   }
 
-  /** Where the drawing starts. */
   public CrashImages seed(long value) {
     seed = value;
     return this;
   }
 
   /**
-   * What may be expected at a crash point, as a number: the same files are looked at again only if
-   * other things are expected of them.
+   * Sets a function that maps each crash point to an id of the test's expectations there. Identical files are visited again only if that id differs.
    */
   public CrashImages sameFacts(IntUnaryOperator factsAtCrashPoint) {
     facts = factsAtCrashPoint;
     return this;
   }
 
-  /** Shows all images to {@code visitor}. */
   public void forEach(Visitor visitor) {
     DiskModel disk = storage.disk();
     List<TracedStorage.Step> steps = storage.steps();
@@ -156,7 +150,7 @@ public final class CrashImages {
     }
   }
 
-  /** Two hashes of 32 bits beside each other, so that no two images are taken for one. */
+  /** Combines two 32-bit hashes, to make collisions between images unlikely. */
   private static long hash(Map<String, byte[]> files) {
     int hash = 1;
     CRC32C crc = new CRC32C();
@@ -168,19 +162,19 @@ public final class CrashImages {
     return (long) hash << 32 | crc.getValue();
   }
 
-  /** Whether two directories hold the same bytes under the same names. */
+  /** Returns whether two directories have the same file names and contents. */
   public static boolean sameFiles(Map<String, byte[]> some, Map<String, byte[]> others) {
     return some.keySet().equals(others.keySet())
         && some.entrySet().stream()
             .allMatch(file -> Arrays.equals(file.getValue(), others.get(file.getKey())));
   }
 
-  /** How many different images were shown. */
+  /** Returns the number of distinct images visited. */
   public int distinct() {
     return distinct.size();
   }
 
-  /** How many different images of each kind were shown. */
+  /** Returns the number of distinct images of each kind. */
   public Map<Kind, Integer> counts() {
     return Map.copyOf(counts);
   }

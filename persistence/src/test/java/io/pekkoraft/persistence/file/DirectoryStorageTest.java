@@ -57,7 +57,7 @@ class DirectoryStorageTest {
   }
 
   @Test
-  void only_the_owner_may_look_into_the_files() throws IOException {
+  void files_have_owner_only_permissions() throws IOException {
     try (Storage storage = DirectoryStorage.open(directory());
         StorageFile file = storage.create("data")) {
       assertThat(file.size()).isZero();
@@ -71,7 +71,7 @@ class DirectoryStorageTest {
     return PosixFilePermissions.toString(Files.getPosixFilePermissions(path));
   }
 
-  /** A loss of power would take the directory, and all that was acknowledged with it. */
+  /** Otherwise a power loss could remove the directory with all its acknowledged data. */
   @Test
   void each_directory_that_is_created_is_made_durable_in_its_parent() throws IOException {
     Path deep = parent.resolve("one/two/three");
@@ -83,9 +83,9 @@ class DirectoryStorageTest {
     assertThat(mode(parent.resolve("one"))).isEqualTo("rwx------");
   }
 
-  /** Its creator may have been killed before the flush; it is there, but not durable. */
+  /** The process that created the directory may have been killed before flushing it. */
   @Test
-  void a_directory_that_is_there_is_made_durable_too() throws IOException {
+  void an_existing_directory_is_made_durable_too() throws IOException {
     Path one = Files.createDirectory(parent.resolve("one"));
     List<Path> flushed = new ArrayList<>();
     DirectoryStorage.createDirectory(one, flushed::add);
@@ -96,7 +96,7 @@ class DirectoryStorageTest {
   }
 
   @Test
-  void a_directory_in_one_that_may_not_be_read_is_opened() throws IOException {
+  void an_existing_directory_with_an_unreadable_parent_is_accepted() throws IOException {
     DirectoryStorage.Flush denied =
         directory -> {
           throw new AccessDeniedException(directory.toString());
@@ -135,14 +135,14 @@ class DirectoryStorageTest {
     Storage first = DirectoryStorage.open(directory());
     assertThatThrownBy(() -> DirectoryStorage.open(directory()))
         .isInstanceOf(DirectoryInUseException.class);
-    // Also after a refused attempt in this process, which must not have dropped the lock.
+    // The failed attempt in this process must not have released the lock.
     assertThat(openInOtherProcess()).startsWith("refused").contains("another process");
     first.close();
     assertThat(openInOtherProcess()).startsWith("opened");
   }
 
   @Test
-  void a_file_in_the_place_of_the_directory_is_named_as_one() throws IOException {
+  void a_plain_file_in_place_of_the_directory_is_reported() throws IOException {
     Path file = Files.createFile(parent.resolve("file"));
     assertThatIOException()
         .isThrownBy(() -> DirectoryStorage.open(file))
@@ -150,7 +150,7 @@ class DirectoryStorageTest {
   }
 
   @Test
-  void another_process_cannot_even_look_at_a_directory_in_use()
+  void another_process_cannot_inspect_a_directory_in_use()
       throws IOException, InterruptedException {
     List<String> verify = List.of("verify", directory().toString());
     Storage first = DirectoryStorage.open(directory());
@@ -172,7 +172,7 @@ class DirectoryStorageTest {
   }
 
   @Test
-  void a_link_among_the_files_is_refused_by_name() throws IOException {
+  void listing_rejects_a_symbolic_link_and_names_it() throws IOException {
     try (Storage storage = DirectoryStorage.open(directory())) {
       storage.create("data").close();
       Path link = directory().resolve("more");
@@ -187,7 +187,7 @@ class DirectoryStorageTest {
 
   /** A shared lock needs no permission to write, so a copy on a read-only medium can be read. */
   @Test
-  void who_looks_shares_the_lock_with_others_who_look_and_keeps_writers_out()
+  void readers_share_the_lock_and_exclude_writers()
       throws IOException, InterruptedException {
     DirectoryStorage.open(directory()).close();
     try (Storage looking = DirectoryStorage.openExisting(directory())) {
@@ -262,9 +262,9 @@ class DirectoryStorageTest {
     }
   }
 
-  /** An archive stands for Windows here: it has no POSIX permissions either. */
+  /** A zip file system stands in for Windows, because it has no POSIX permissions either. */
   @Test
-  void a_file_system_without_posix_permissions_is_refused_by_what_it_lacks() throws IOException {
+  void a_file_system_without_posix_permissions_is_refused_with_the_reason() throws IOException {
     Path archive = parent.resolve("archive.zip");
     try (FileSystem files = FileSystems.newFileSystem(archive, Map.of("create", "true"))) {
       assertThatThrownBy(() -> DirectoryStorage.open(files.getPath("/data")))

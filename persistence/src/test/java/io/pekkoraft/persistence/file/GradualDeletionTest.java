@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A large file is freed in steps, unless somebody still needs its bytes. */
+/** A large file is truncated in steps, unless it has a reader or another hard link. */
 class GradualDeletionTest {
   private static final long SIZE = 3 * DirectoryStorage.FREED_AT_ONCE;
 
@@ -32,19 +32,19 @@ class GradualDeletionTest {
   }
 
   @Test
-  void one_step_is_left_for_the_end_once_its_readers_have_closed_it() throws IOException {
+  void a_file_without_readers_is_truncated_down_to_the_last_step() throws IOException {
     storage.openForReading("large").close();
-    try (RandomAccessFile unknown =
+    try (RandomAccessFile untracked =
         new RandomAccessFile(directory.resolve("large").toFile(), "r")) {
       storage.deleteGradually("large");
-      assertThat(unknown.length()).isEqualTo(DirectoryStorage.FREED_AT_ONCE);
+      assertThat(untracked.length()).isEqualTo(DirectoryStorage.FREED_AT_ONCE);
     }
     assertThat(storage.list()).isEmpty();
     storage.deleteGradually("large");
   }
 
   @Test
-  void a_reader_reads_it_to_its_end() throws IOException {
+  void a_file_with_an_open_reader_is_not_truncated() throws IOException {
     try (StorageFile backup = storage.openForReading("large")) {
       StorageFile other = storage.openForReading("large");
       other.close();
@@ -56,7 +56,7 @@ class GradualDeletionTest {
   }
 
   @Test
-  void a_hard_link_keeps_all_of_it() throws IOException {
+  void a_file_with_another_hard_link_is_not_truncated() throws IOException {
     Path link = Files.createLink(directory.resolve("link"), directory.resolve("large"));
     storage.deleteGradually("large");
     assertThat(storage.list()).containsExactly("link");

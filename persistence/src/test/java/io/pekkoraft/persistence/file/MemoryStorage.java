@@ -52,33 +52,33 @@ public final class MemoryStorage implements Storage {
     return directory -> this;
   }
 
-  /** What has been called that changes the disk, in order: {@code flush NAME}, {@code rename}… */
+  /** Returns the recorded flushes, renames, deletions and directory syncs, in order. */
   public List<String> calls() {
     return calls;
   }
 
-  /** Called when data was written and is about to be flushed: the moment to lose power. */
+  /** Sets an action to run just before each flush, for example to simulate a power loss. */
   public void beforeFlush(Runnable action) {
     beforeFlush = action;
   }
 
-  /** One write fails, after {@code count} more. */
+  /** Fails one write after {@code count} successful writes. */
   public void failWriteAfter(int count) {
     writesUntilFailure = count;
   }
 
-  /** One flush fails, after {@code count} more; those behind it succeed again. */
+  /** Fails one flush after {@code count} successful flushes. */
   public void failFlushAfter(int count) {
     flushesUntilFailure = count;
   }
 
-  /** From here on all that is written takes space, also where a file has been written before. */
+  /** Makes every write consume space, even an overwrite. */
   public MemoryStorage copyOnWrite() {
     copyOnWrite = true;
     return this;
   }
 
-  /** From here on, only {@code bytes} more can be added to files. */
+  /** Sets the remaining free space. */
   public void limitSpace(long bytes) {
     space = bytes;
   }
@@ -88,26 +88,26 @@ public final class MemoryStorage implements Storage {
     return space;
   }
 
-  /** One read fails, after {@code count} more. */
+  /** Fails one read after {@code count} successful reads. */
   public void failReadAfter(int count) {
     readsUntilFailure = count;
   }
 
-  /** The files as they are, flushed or not: what a killed process leaves. */
+  /** Returns the files including unflushed data, as a killed process would leave them. */
   public Map<String, byte[]> content() {
     Map<String, byte[]> copy = new LinkedHashMap<>();
     files.forEach((name, content) -> copy.put(name, content.bytes.clone()));
     return copy;
   }
 
-  /** What a power loss leaves for sure. */
+  /** Returns only the flushed data, which is certain to survive a power loss. */
   public Map<String, byte[]> durable() {
     Map<String, byte[]> copy = new LinkedHashMap<>();
     durableNames.forEach((name, content) -> copy.put(name, content.durable.clone()));
     return copy;
   }
 
-  /** What a power loss may leave: of what was not flushed, any sectors. */
+  /** Returns the flushed data plus a random subset of the unflushed sectors. */
   public Map<String, byte[]> tornBy(RandomGenerator random) {
     Map<String, byte[]> copy = new LinkedHashMap<>();
     durableNames.forEach((name, content) -> copy.put(name, torn(content, random)));
@@ -232,7 +232,7 @@ public final class MemoryStorage implements Storage {
       int taken = copyOnWrite ? length : Math.max(0, end - content.bytes.length);
       if (taken > space) {
         if (copyOnWrite) {
-          // As far as there is space, it is written.
+          // Write the sectors that still fit.
           int written = (int) space / SECTOR * SECTOR;
           space = 0;
           put(position, source, offset, written);

@@ -15,9 +15,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A directory in memory that remembers every call that changes it, in order, so that {@link
- * CrashImages} can tell what a power loss between any two of them may leave. Calls can be made to
- * fail, or to do nothing and say they did.
+ * An in-memory directory that records all modifying calls, so that {@link CrashImages} can simulate a power loss between any two of them. Calls can be made to fail, or to report success without reaching the disk.
  */
 public final class TracedStorage implements Storage {
 
@@ -34,29 +32,27 @@ public final class TracedStorage implements Storage {
     SYNC_DIRECTORY
   }
 
-  /** What becomes of a call. */
+  /** The outcome of a call. */
   public enum Fate {
-    /** It is carried out. */
+    /** The call succeeds. */
     DONE,
-    /** It is not carried out, and returns as if it were. */
+    /** The call reports success, but does not reach the disk. */
     CLAIMED,
     /**
-     * It throws. A failed write has written half of its sectors; what a failed flush was asked for
-     * will never be flushed, as Linux then takes the pages for clean.
+     * The call throws. A failed write stores half of its sectors. The data of a failed flush never becomes durable, because Linux then marks the pages as clean.
      */
     FAILED
   }
 
-  /** Decides what becomes of calls. */
+  /** Decides the outcome of each call. */
   @FunctionalInterface
   public interface Faults {
-    /** All goes well. */
     Faults NONE = (call, number) -> Fate.DONE;
 
     /**
-     * Asked before each call.
+     * Called before each storage call.
      *
-     * @param number how many calls were made before this one, of whatever kind
+     * @param number the number of earlier calls of any kind
      */
     Fate fate(Call call, int number);
   }
@@ -100,15 +96,14 @@ public final class TracedStorage implements Storage {
     return new TracedStorage(files, Faults.NONE);
   }
 
-  /** From now on calls go as {@code newFaults} decides. */
+  /** Injects faults into all later calls. */
   public TracedStorage with(Faults newFaults) {
     faults = newFaults;
     return this;
   }
 
   /**
-   * Whether the disk is full from now on, with a file system that copies on write: each write fails
-   * for want of space when half of its sectors are written.
+   * Simulates a full copy-on-write file system, on which each write fails after half of its sectors.
    */
   public synchronized void setFull(boolean isFull) {
     full = isFull;
@@ -119,29 +114,29 @@ public final class TracedStorage implements Storage {
     return full ? 0 : Long.MAX_VALUE;
   }
 
-  /** Opens this directory, whatever its path. */
+  /** Returns a provider that opens this storage for any path. */
   public StorageProvider provider() {
     return directory -> this;
   }
 
-  /** How many changes there were: the crash points are 0 (before the first) to this. */
+  /** Returns the number of changes so far, which is also the last crash point. */
   public synchronized int position() {
     return steps.size();
   }
 
-  /** How many calls were made, those that change nothing included. */
+  /** Returns the number of calls so far, including read-only calls. */
   public synchronized int calls() {
     return calls;
   }
 
-  /** The files as they are: what a killed process leaves. */
+  /** Returns the files including unflushed data, as a killed process would leave them. */
   public synchronized Map<String, byte[]> content() {
     Map<String, byte[]> copy = new LinkedHashMap<>();
     files.forEach((name, content) -> copy.put(name, content.bytes.clone()));
     return copy;
   }
 
-  /** What a power loss now leaves for sure. */
+  /** Returns only the flushed data, which is certain to survive a power loss. */
   public Map<String, byte[]> durable() {
     DiskModel disk = disk();
     steps().forEach(step -> step.applyTo(disk));

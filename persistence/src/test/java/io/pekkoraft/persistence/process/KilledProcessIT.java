@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code kill -9} under load, again and again; more with {@code -Draft.kills=200}. */
+/** Repeatedly kills a process under load with SIGKILL. Use {@code -Draft.kills=200} for a longer run. */
 @Tag("slow")
 class KilledProcessIT {
   private static final int KILLS = Integer.getInteger("raft.kills", 5);
@@ -21,7 +21,7 @@ class KilledProcessIT {
 
   @Test
   @Timeout(value = 1, unit = TimeUnit.HOURS)
-  void a_killed_process_finds_all_that_it_had_confirmed() throws Exception {
+  void confirmed_events_survive_killing_the_process() throws Exception {
     ObservedProcess process = new ObservedProcess(directory);
     try {
       for (int kill = 0; kill < KILLS; kill++) {

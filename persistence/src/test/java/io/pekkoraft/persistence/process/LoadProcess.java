@@ -19,17 +19,21 @@ import org.apache.pekko.persistence.SaveSnapshotSuccess;
 import org.apache.pekko.persistence.SnapshotOffer;
 
 /**
- * A process in which persistent actors write through the plug-ins as fast as they can, delete what
- * their snapshots cover, and say on standard output what was confirmed: {@code R id n} recovered up
- * to n, {@code A id n} event n is confirmed, {@code F id cause} a write has failed, after which its
- * actor starts again, {@code BAD} what was recovered is not what was written.
+ * A process whose persistent actors write as fast as possible, take snapshots and delete old events. It reports to standard output:
+ *
+ * <ul>
+ * <li>{@code R id n}: recovered up to event n
+ * <li>{@code A id n}: event n was acknowledged
+ * <li>{@code F id cause}: a write failed, and the actor will restart
+ * <li>{@code BAD}: recovery failed or returned wrong data
+ * </ul>
  */
 public final class LoadProcess {
   static final int ACTORS = 8;
   private static final int SNAPSHOT_EVERY = 400;
   private static final Duration START_AGAIN_AFTER = Duration.ofMillis(200);
 
-  /** Not {@code System.out}: one line is one write, which is whole or not there. */
+  /** Unbuffered, so that each line is a single write that a kill cannot split. */
   private static final FileOutputStream OUT = new FileOutputStream(FileDescriptor.out);
 
   private LoadProcess() {}

@@ -16,21 +16,20 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** What a series of processes on one directory has promised, and whether the next one keeps it. */
+/** Starts and kills a {@link LoadProcess}, and checks that each run recovers all acknowledged events. */
 final class ObservedProcess {
   private final Path directory;
   private final Map<String, Long> confirmed = new TreeMap<>();
   private long events;
   private int failures;
 
-  /** One that runs. */
   private @Nullable RunningProgram process;
 
   ObservedProcess(Path directory) {
     this.directory = directory;
   }
 
-  /** Starts a process; all that was confirmed before must be there. */
+  /** Starts the process, and checks that it recovers all previously acknowledged events. */
   void start() throws IOException {
     Path errors = Files.createTempFile("load", ".log");
     errors.toFile().deleteOnExit();
@@ -46,14 +45,14 @@ final class ObservedProcess {
       if (line == null) {
         throw new AssertionError("the process has ended: " + Files.readString(errors));
       }
-      hear(line);
+      onLine(line);
       if (line.startsWith("R ")) {
         recovered.add(line);
       }
     }
   }
 
-  private void hear(String line) {
+  private void onLine(String line) {
     String[] words = line.split(" ", 3);
     switch (words[0]) {
       case "R" -> {
@@ -72,25 +71,25 @@ final class ObservedProcess {
     }
   }
 
-  /** Listens until a line is heard that is meant. */
-  void listenUntil(Predicate<String> meant) {
+  /** Reads the output until a line matches. */
+  void listenUntil(Predicate<String> condition) {
     String line;
     do {
       line =
           Objects.requireNonNull(process)
               .nextLine()
               .orElseThrow(() -> new AssertionError("the process has ended"));
-      hear(line);
-    } while (!meant.test(line));
+      onLine(line);
+    } while (!condition.test(line));
   }
 
-  /** Listens to so many confirmations. */
+  /** Reads the output until this many more events are acknowledged. */
   void listen(int confirmations) {
     long until = events + confirmations;
     listenUntil(line -> events >= until);
   }
 
-  /** Kills it, and hears the last of what it said. */
+  /** Kills the process, and reads its remaining output. */
   void kill() {
     RunningProgram running = process;
     if (running == null) {
@@ -100,16 +99,16 @@ final class ObservedProcess {
     process = null;
     for (Optional<String> line = running.nextLine(); line.isPresent(); line = running.nextLine()) {
       line.filter(text -> text.startsWith("A ") && text.split(" ", 3).length == 3)
-          .ifPresent(this::hear);
+          .ifPresent(this::onLine);
     }
   }
 
-  /** How many events were confirmed. */
+  /** Returns the number of acknowledged events. */
   long events() {
     return events;
   }
 
-  /** How many times an actor was told that the store has failed. */
+  /** Returns the number of failed writes. */
   int failures() {
     return failures;
   }

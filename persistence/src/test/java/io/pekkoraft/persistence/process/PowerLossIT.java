@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * On file systems of this machine's kernel, so it needs root, {@code mkfs.ext4}, {@code mkfs.btrfs}
+ * Tests power loss and full disks on real file systems. Needs root, {@code mkfs.ext4}, {@code mkfs.btrfs}
  * and {@code python3}: {@code mvn -pl persistence -am verify -Dit.test=PowerLossIT -Dtest=None}.
  */
 @Tag("extended")
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class PowerLossIT {
   private static final int ROUNDS = Integer.getInteger("raft.powerloss.rounds", 50);
 
-  /** Shuts ext4 down in flight, without flushing even its journal. */
+  /** Shuts ext4 down abruptly, without flushing its data or its journal. */
   private static final String SHUTDOWN =
       """
       import fcntl, os, struct, sys
@@ -37,7 +37,7 @@ class PowerLossIT {
 
   @Test
   @Timeout(value = 1, unit = TimeUnit.HOURS)
-  void a_power_loss_takes_nothing_that_was_confirmed() throws Exception {
+  void confirmed_events_survive_a_power_loss() throws Exception {
     Path image = temp.resolve("image");
     try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
       file.setLength(256L << 20);
@@ -74,7 +74,7 @@ class PowerLossIT {
 
   @Test
   @Timeout(value = 10, unit = TimeUnit.MINUTES)
-  void a_full_disk_takes_nothing_that_was_confirmed() throws Exception {
+  void confirmed_events_survive_a_full_disk() throws Exception {
     Path mount = Files.createDirectory(temp.resolve("mount"));
     run("mount", "-t", "tmpfs", "-o", "size=2m", "tmpfs", mount.toString());
     ObservedProcess process = new ObservedProcess(mount.resolve("data"));
@@ -96,10 +96,10 @@ class PowerLossIT {
     Figures.write("Full disk", Figures.line("events confirmed, all there", process.events()));
   }
 
-  /** It takes new space for each write, also over what was written before. */
+  /** Btrfs is copy-on-write, so even an overwrite needs free space. */
   @Test
   @Timeout(value = 10, unit = TimeUnit.MINUTES)
-  void on_a_full_btrfs_writes_are_refused_and_go_on_when_there_is_space() throws Exception {
+  void writes_fail_on_a_full_btrfs_and_resume_when_space_is_freed() throws Exception {
     Path image = temp.resolve("image");
     try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
       file.setLength(256L << 20);
@@ -116,7 +116,7 @@ class PowerLossIT {
         process.listenUntil(line -> line.startsWith("F "));
         Files.delete(mount.resolve("other"));
         run("sync");
-        // The same process, whose store has not failed.
+        // Writes resume without a restart.
         process.listen(10_000);
       }
       process.kill();

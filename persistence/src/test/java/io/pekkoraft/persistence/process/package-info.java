@@ -1,7 +1,5 @@
 /**
- * The plug-ins in processes that are killed, on machines that lose power, on disks that are full.
- * {@link io.pekkoraft.persistence.process.LoadProcess} is the process, {@link
- * io.pekkoraft.persistence.process.ObservedProcess} what is known of it from outside.
+ * Tests the plug-ins with killed processes, power losses and full disks. {@link io.pekkoraft.persistence.process.LoadProcess} generates the load, and {@link io.pekkoraft.persistence.process.ObservedProcess} controls and checks it.
  */
 @NullMarked
 package io.pekkoraft.persistence.process;

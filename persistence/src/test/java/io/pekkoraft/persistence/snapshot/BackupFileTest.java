@@ -33,7 +33,7 @@ class BackupFileTest {
           STATE.length,
           HexFormat.of().formatHex(SnapshotFiles.sha256().digest(STATE)));
 
-  /** What {@code docs/format.md} describes; may never change. */
+  /** Format 1 as specified in {@code docs/format.md}. It must never change. */
   private static final String FIRST_FORMAT =
       """
       pekko-raft backup, format 1
@@ -63,7 +63,7 @@ class BackupFileTest {
   }
 
   @Test
-  void a_backup_says_what_it_is_and_is_read_as_it_was_written() throws IOException {
+  void a_backup_has_the_documented_format_and_survives_a_round_trip() throws IOException {
     assertThat(new String(bytes(), UTF_8)).isEqualTo(FIRST_FORMAT);
     Path file = directory.resolve("kv.backup");
     assertThat(BackupFile.save(new ByteArrayInputStream(bytes()), file)).isEqualTo(HEADER);
@@ -75,7 +75,7 @@ class BackupFileTest {
   }
 
   @Test
-  void what_is_cut_off_damaged_or_something_else_is_refused() throws IOException {
+  void truncated_corrupt_and_foreign_files_are_rejected() throws IOException {
     byte[] whole = bytes();
     for (int length = 0; length < whole.length; length++) {
       Path cut = file(Arrays.copyOf(whole, length));
@@ -103,7 +103,7 @@ class BackupFileTest {
   }
 
   @Test
-  void a_later_format_is_named() throws IOException {
+  void a_newer_format_is_reported_with_its_version() throws IOException {
     String text = DurableText.withChecksum("pekko-raft backup, format 3\nanything = new\n");
     Path later = file(text.getBytes(UTF_8));
     assertThatThrownBy(() -> BackupFile.verify(later))
@@ -111,7 +111,7 @@ class BackupFileTest {
             "has format 3, and this version reads up to format 2: use a newer one");
   }
 
-  /** Gives the bytes, and has something done when they are written. */
+  /** Returns a stream of the bytes that runs an action when its end is reached. */
   private static InputStream followedBy(byte[] bytes, Runnable written) {
     return new FilterInputStream(new ByteArrayInputStream(bytes)) {
       @Override
@@ -125,7 +125,7 @@ class BackupFileTest {
   }
 
   @Test
-  void of_two_backups_to_one_name_none_takes_the_file_of_the_other() throws Exception {
+  void concurrent_backups_to_one_name_do_not_share_a_temporary_file() throws Exception {
     Path file = directory.resolve("kv.backup");
     Semaphore secondHasWritten = new Semaphore(0);
     Semaphore firstHasEnded = new Semaphore(0);
@@ -156,7 +156,7 @@ class BackupFileTest {
   }
 
   @Test
-  void a_file_that_appears_meanwhile_stays() throws IOException {
+  void a_file_created_during_the_backup_is_not_overwritten() throws IOException {
     Path other = Files.writeString(directory.resolve("other"), "mine");
     Path file = directory.resolve("kv.backup");
     InputStream backup = followedBy(bytes(), () -> other.toFile().renameTo(file.toFile()));
@@ -165,7 +165,7 @@ class BackupFileTest {
   }
 
   @Test
-  void a_file_is_there_as_a_whole_or_not_at_all() throws IOException {
+  void a_backup_is_saved_atomically() throws IOException {
     Path file = directory.resolve("kv.backup");
     byte[] half = Arrays.copyOf(bytes(), bytes().length - 1);
     assertThatThrownBy(() -> BackupFile.save(new ByteArrayInputStream(half), file))

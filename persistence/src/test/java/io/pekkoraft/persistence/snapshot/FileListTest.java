@@ -150,7 +150,7 @@ class FileListTest {
   }
 
   @Test
-  void empty_lists_empty_files_and_equal_files_arrive() throws IOException {
+  void empty_lists_empty_files_and_duplicate_files_are_transferred() throws IOException {
     Path[] odd = {
       file("first", 0),
       a,
@@ -189,7 +189,7 @@ class FileListTest {
   }
 
   @Test
-  void only_intact_files_of_the_own_store_are_reused() throws IOException {
+  void only_intact_local_files_are_reused() throws IOException {
     Path intact = Files.copy(a, root.resolve("own-a"));
     Path damaged = Files.copy(b, root.resolve("own-b"));
     damage(damaged);
@@ -250,7 +250,7 @@ class FileListTest {
   }
 
   @Test
-  void a_list_has_all_its_files_whatever_a_power_loss_leaves() throws IOException {
+  void a_published_list_has_all_its_files_after_any_power_loss() throws IOException {
     Path[] files = {file("x", 700), file("y", 900)};
     SnapshotFile snapshot = snapshot(1, files);
     byte[] range = source.readPart(snapshot.name(), 0, PART);
@@ -277,7 +277,7 @@ class FileListTest {
   }
 
   @Test
-  void incremental_backups_share_intact_files_and_outlive_each_other() throws IOException {
+  void incremental_backups_share_intact_files_and_can_be_deleted_independently() throws IOException {
     Path first = incremental("1", snapshot(1, a, b));
     damage(stored("1.files", b));
     assertThatThrownBy(() -> BackupFile.verify(first)).isInstanceOf(SnapshotDamagedException.class);
@@ -311,7 +311,7 @@ class FileListTest {
   }
 
   @Test
-  void a_single_backup_is_one_file() throws IOException {
+  void a_full_backup_is_a_single_file() throws IOException {
     Path backup = root.resolve("single");
     try (InputStream in = backupOf(snapshot(1, a, b))) {
       BackupFile.save(in, backup);

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A backup that comes in parts fetches only what it lacks, and is whole or not there. */
+/** A backup that is fetched in parts downloads only missing files, and is deleted if it is incomplete. */
 class IncomingBackupTest {
   private static final int LARGE = IncomingBackup.PART_BYTES + 1000;
   private static final GroupIdentity GROUP = new GroupIdentity("c", "journal", 1);
@@ -83,7 +83,7 @@ class IncomingBackupTest {
   }
 
   @Test
-  void nothing_is_left_of_a_backup_that_arrives_damaged_or_cut_off() {
+  void a_corrupt_or_truncated_transfer_leaves_no_files() {
     UnaryOperator<byte[]> damaging =
         part -> {
           part[0] ^= (byte) (part.length == IncomingBackup.PART_BYTES ? 1 : 0);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Snapshots are streamed, in chunks with a checksum each. With 1 GiB of content and 256 MiB of
+ * Tests that snapshots are streamed in checksummed chunks. To run with 1 GiB of content and 256 MiB of
  * heap: {@code mvn -pl persistence -Dtest=LargeSnapshotTest -Dsnapshot.mib=1024
  * -Dtest.heap=-Xmx256m test}.
  */
@@ -47,7 +47,7 @@ class LargeSnapshotTest {
   }
 
   @Test
-  void a_snapshot_larger_than_the_heap_goes_in_and_out() throws IOException {
+  void a_large_snapshot_is_written_and_read_as_a_stream() throws IOException {
     int pieces = Integer.getInteger("snapshot.mib", 16);
     SnapshotFiles files = SnapshotFiles.open(DirectoryStorage.open(temp.resolve("snapshots")));
     SnapshotFile file = write(files, pieces, 5);
@@ -65,7 +65,7 @@ class LargeSnapshotTest {
   }
 
   @Test
-  void a_part_is_sent_only_if_its_chunk_is_whole() throws IOException {
+  void a_part_is_sent_only_if_its_chunk_is_intact() throws IOException {
     SnapshotFiles files = SnapshotFiles.open(DirectoryStorage.open(temp.resolve("snapshots")));
     SnapshotFile file = write(files, 3, 0);
     Path path = temp.resolve("snapshots").resolve(file.name());
@@ -111,7 +111,7 @@ class LargeSnapshotTest {
   }
 
   @Test
-  void a_file_of_the_version_before_is_read() throws IOException {
+  void a_file_without_a_trailer_stays_readable() throws IOException {
     SnapshotFiles files = SnapshotFiles.open(DirectoryStorage.open(temp.resolve("snapshots")));
     byte[] content = piece(1);
     String hash = HexFormat.of().formatHex(SnapshotFiles.sha256().digest(content));
@@ -125,15 +125,15 @@ class LargeSnapshotTest {
   }
 
   @Test
-  void the_trailer_is_that_of_the_document() {
+  void the_trailer_has_the_documented_format() {
     SnapshotTrailer trailer = new SnapshotTrailer(300_000, 256 << 10, new int[] {1, -2});
     assertThat(HexFormat.of().formatHex(trailer.encode(0)))
         .isEqualTo("00000001fffffffe5052534e41505452000000010004000000000000000493e0b5542a74");
   }
 
-  /** The golden file was made by another program from the document alone. */
+  /** A separate program generated the golden file from {@code docs/format.md}. */
   @Test
-  void the_bytes_of_version_1_are_those_of_the_golden_file() throws IOException {
+  void version_1_matches_its_golden_file() throws IOException {
     byte[] golden = golden();
     byte[] content = Arrays.copyOf(golden, (256 << 10) + 100);
     SnapshotFiles files = SnapshotFiles.open(DirectoryStorage.open(temp.resolve("snapshots")));

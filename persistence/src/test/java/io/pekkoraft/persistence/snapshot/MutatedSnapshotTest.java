@@ -20,28 +20,27 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Stored snapshots that are not as they were written, half of them with checksums that are right.
- * More with {@code -Draft.mutations=100000}.
+ * Reads randomly mutated snapshot files, half of them with recomputed checksums. Use {@code -Draft.mutations=100000} for a longer run.
  */
 @Tag("sweep")
 class MutatedSnapshotTest {
   private static final int MUTATIONS = Integer.getInteger("raft.mutations", 8000);
 
-  /** Read before it is measured, as loading classes costs memory too. */
+  /** The number of unmeasured reads, which exclude class loading from the allocation figures. */
   private static final int WARM_UP = 500;
 
   private static final String ID = "some-id";
   private static final int HEADER = 44;
 
-  /** What is allocated however small the file is: names, messages, stack traces. */
+  /** The allowance for fixed allocations, such as names, messages and stack traces. */
   private static final long BASE = 128 << 10;
 
   private int refused;
-  private long most;
+  private long maxAllocated;
 
   @Test
   @Timeout(value = 1, unit = TimeUnit.HOURS)
-  void a_mutated_snapshot_is_read_or_refused_by_name_and_never_costs_more_than_twice_its_size()
+  void a_mutated_snapshot_is_read_or_cleanly_rejected_with_bounded_allocation()
       throws IOException {
     TracedStorage storage = TracedStorage.empty();
     StoredSnapshots snapshots = StoredSnapshots.open(storage);
@@ -64,7 +63,7 @@ class MutatedSnapshotTest {
         Figures.line("refused by name", refused),
         Figures.line(
             "bytes of one", Objects.requireNonNull(files.values().iterator().next()).length),
-        Figures.line("bytes allocated to read it, at most", most));
+        Figures.line("bytes allocated to read it, at most", maxAllocated));
     assertThat(refused).isBetween(MUTATIONS / 4, MUTATIONS - 1);
   }
 
@@ -112,7 +111,7 @@ class MutatedSnapshotTest {
     }
     long allocated = allocation.bytes();
     if (measured) {
-      most = Math.max(most, allocated);
+      maxAllocated = Math.max(maxAllocated, allocated);
       assertThat(allocated).isLessThanOrEqualTo(2 * size + BASE);
     }
   }

@@ -17,18 +17,18 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The power goes at every call to the disk while snapshots are saved, replaced and deleted. */
+/** Simulates a power loss at every disk call while snapshots are saved and deleted. */
 @Tag("sweep")
 class SnapshotCrashPointTest {
   private static final String ID = "some-id";
 
-  /** What was confirmed when: up to a position of the disk's calls. */
+  /** A completed save or a requested deletion, with its position in the trace of disk calls. */
   private record Fact(int position, long sequenceNr, boolean deleted) {}
 
   private final List<Fact> facts = new ArrayList<>();
   private final Set<Long> asked = new TreeSet<>();
 
-  private TracedStorage worked(Faults faults) throws IOException {
+  private TracedStorage runWorkload(Faults faults) throws IOException {
     TracedStorage storage = TracedStorage.empty().with(faults);
     StoredSnapshots snapshots = StoredSnapshots.open(storage);
     for (long number = 1; number <= 12; number++) {
@@ -79,8 +79,8 @@ class SnapshotCrashPointTest {
   }
 
   @Test
-  void a_confirmed_snapshot_is_there_whatever_a_power_loss_leaves() throws IOException {
-    TracedStorage storage = worked(Faults.NONE);
+  void a_confirmed_snapshot_survives_any_power_loss() throws IOException {
+    TracedStorage storage = runWorkload(Faults.NONE);
     CrashImages images = CrashImages.of(storage).randomSubsets(8).seed(1).sameFacts(this::knownAt);
     images.forEach(this::verify);
     Figures.write(
@@ -91,10 +91,10 @@ class SnapshotCrashPointTest {
   }
 
   @Test
-  void a_disk_that_does_not_flush_or_sync_is_noticed_by_this_very_test() throws IOException {
+  void the_check_detects_a_disk_that_ignores_flushes() throws IOException {
     for (Call missing : List.of(Call.FLUSH, Call.SYNC_DIRECTORY)) {
       facts.clear();
-      TracedStorage storage = worked((call, number) -> call == missing ? Fate.CLAIMED : Fate.DONE);
+      TracedStorage storage = runWorkload((call, number) -> call == missing ? Fate.CLAIMED : Fate.DONE);
       List<Throwable> noticed = new ArrayList<>();
       CrashImages.of(storage)
           .sameFacts(this::knownAt)

@@ -18,20 +18,19 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * The power goes at every call to the disk while snapshots of a state machine are written,
- * received, and deleted.
+ * Simulates a power loss at every disk call while a state machine's snapshots are written, received and deleted.
  */
 class SnapshotFilesCrashPointTest {
   private static final int SNAPSHOTS = 9;
 
-  /** A snapshot is confirmed, from a position of the disk's calls on. */
+  /** A committed snapshot, with its position in the trace of disk calls. */
   private record Published(int position, long index, SnapshotFile file) {}
 
-  /** Those before an index are given up, from a position on. */
-  private record GivenUp(int position, long before) {}
+  /** A request to delete the snapshots before an index, with its position in the trace. */
+  private record Deletion(int position, long before) {}
 
   private final List<Published> published = new ArrayList<>();
-  private final List<GivenUp> givenUp = new ArrayList<>();
+  private final List<Deletion> deletions = new ArrayList<>();
 
   private static byte[] state(long index) {
     return ("state " + index + " ").repeat((int) (60 * index)).getBytes(UTF_8);
@@ -42,14 +41,14 @@ class SnapshotFilesCrashPointTest {
     return HexFormat.of().formatHex(digest.digest(bytes));
   }
 
-  private TracedStorage worked(Faults faults) throws IOException {
+  private TracedStorage runWorkload(Faults faults) throws IOException {
     TracedStorage storage = TracedStorage.empty().with(faults);
     SnapshotFiles files = SnapshotFiles.open(storage);
     for (long index = 1; index <= SNAPSHOTS; index++) {
       SnapshotFile file = index % 2 == 0 ? received(files, index) : written(files, index);
       published.add(new Published(storage.position(), index, file));
       if (index % 3 == 0) {
-        givenUp.add(new GivenUp(storage.position(), index));
+        deletions.add(new Deletion(storage.position(), index));
         files.deleteBefore(index);
       }
     }
@@ -80,15 +79,15 @@ class SnapshotFilesCrashPointTest {
   private int knownAt(int crashPoint) {
     return (int)
         (published.stream().filter(one -> one.position() <= crashPoint).count()
-            + givenUp.stream().filter(one -> one.position() <= crashPoint).count());
+            + deletions.stream().filter(one -> one.position() <= crashPoint).count());
   }
 
-  /** Whatever was confirmed, and whatever else has a snapshot's name, is there and whole. */
+  /** Checks that all committed snapshots exist, and that every file with a final name is intact. */
   private void verify(CrashImages.Image image) {
     long needed =
-        givenUp.stream()
+        deletions.stream()
             .filter(one -> one.position() <= image.crashPoint())
-            .mapToLong(GivenUp::before)
+            .mapToLong(Deletion::before)
             .max()
             .orElse(0);
     try {
@@ -112,8 +111,8 @@ class SnapshotFilesCrashPointTest {
   }
 
   @Test
-  void a_confirmed_snapshot_is_there_whatever_a_power_loss_leaves() throws IOException {
-    CrashImages images = images(worked(Faults.NONE));
+  void a_confirmed_snapshot_survives_any_power_loss() throws IOException {
+    CrashImages images = images(runWorkload(Faults.NONE));
     images.forEach(this::verify);
     Figures.write(
         "Crash points of snapshots of state machines",
@@ -123,11 +122,11 @@ class SnapshotFilesCrashPointTest {
   }
 
   @Test
-  void a_disk_that_does_not_flush_or_sync_is_noticed_by_this_very_test() throws IOException {
+  void the_check_detects_a_disk_that_ignores_flushes() throws IOException {
     for (Call missing : List.of(Call.FLUSH, Call.SYNC_DIRECTORY)) {
       published.clear();
-      givenUp.clear();
-      TracedStorage storage = worked((call, number) -> call == missing ? Fate.CLAIMED : Fate.DONE);
+      deletions.clear();
+      TracedStorage storage = runWorkload((call, number) -> call == missing ? Fate.CLAIMED : Fate.DONE);
       List<Throwable> noticed = new ArrayList<>();
       images(storage)
           .forEach(

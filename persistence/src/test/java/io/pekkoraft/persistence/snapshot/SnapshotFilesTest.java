@@ -27,7 +27,7 @@ class SnapshotFilesTest {
 
   private @Nullable SnapshotFiles opened;
 
-  /** As after a restart of the process. */
+  /** Reopens the directory, as a restart would. */
   private SnapshotFiles open() throws IOException {
     if (opened != null) {
       opened.close();
@@ -68,15 +68,15 @@ class SnapshotFilesTest {
   }
 
   @Test
-  void what_was_committed_is_read_back_after_a_restart() throws IOException {
+  void a_committed_snapshot_survives_a_restart() throws IOException {
     SnapshotFile file = write(open(), 7);
     assertThat(read(open(), file)).isEqualTo(STATE);
     assertThat(file.length()).isEqualTo(STATE.length);
   }
 
-  /** Written by the code as it was before there were trailers. */
+  /** The golden file was written by a version that had no trailers. */
   @Test
-  void a_file_of_the_version_before_is_read_sent_and_checked() throws IOException {
+  void a_file_without_a_trailer_is_read_sent_and_verified() throws IOException {
     byte[] content = golden("state-machine-snapshot-v0.golden");
     String hash = "7b7ad981b252d98836d74f0476a371e5307ed1854651ab9d896c41c526cc486d";
     SnapshotFile old =
@@ -104,7 +104,7 @@ class SnapshotFilesTest {
   }
 
   @Test
-  void what_was_not_committed_is_gone_after_a_restart() throws IOException {
+  void an_uncommitted_snapshot_is_deleted_on_restart() throws IOException {
     SnapshotWriter writer = open().create(7);
     writer.stream().write(STATE);
     writer.stream().flush();
@@ -115,7 +115,7 @@ class SnapshotFilesTest {
   }
 
   @Test
-  void a_flipped_bit_is_found_before_a_byte_is_given_out() throws IOException {
+  void a_flipped_bit_is_detected_when_the_file_is_opened() throws IOException {
     SnapshotFiles files = open();
     SnapshotFile file = write(files, 7);
     Path path = temp.resolve("snapshots").resolve(file.name());
@@ -128,7 +128,7 @@ class SnapshotFilesTest {
   }
 
   @Test
-  void a_file_of_a_later_version_is_refused_and_stays() throws IOException {
+  void a_file_of_a_newer_version_is_rejected_and_left_unchanged() throws IOException {
     SnapshotFiles files = open();
     SnapshotFile file = write(files, 7);
     Path path = temp.resolve("snapshots").resolve(file.name());
@@ -146,7 +146,7 @@ class SnapshotFilesTest {
   }
 
   @Test
-  void so_many_old_files_stay_as_are_wanted() throws IOException {
+  void the_requested_number_of_old_snapshots_is_kept() throws IOException {
     SnapshotFiles files = open();
     SnapshotFile oldest = write(files, 7);
     SnapshotFile older = write(files, 8);
@@ -158,7 +158,7 @@ class SnapshotFilesTest {
   }
 
   @Test
-  void a_missing_file_is_named() throws IOException {
+  void a_missing_file_is_reported() throws IOException {
     SnapshotFiles files = open();
     SnapshotFile file = write(files, 7);
     files.deleteBefore(8);
@@ -169,7 +169,7 @@ class SnapshotFilesTest {
   }
 
   @Test
-  void parts_are_read_and_received_whole() throws IOException {
+  void a_snapshot_is_transferred_in_parts() throws IOException {
     SnapshotFiles files = open();
     SnapshotFile file = write(files, 7);
     SnapshotFiles other = SnapshotFiles.open(DirectoryStorage.open(temp.resolve("other")));
@@ -183,7 +183,7 @@ class SnapshotFilesTest {
   }
 
   @Test
-  void a_later_start_goes_on_with_what_was_received_unless_another_snapshot_comes()
+  void a_transfer_resumes_after_a_restart_unless_the_snapshot_differs()
       throws IOException {
     SnapshotFiles files = open();
     SnapshotFile file = write(files, 7);
@@ -207,7 +207,7 @@ class SnapshotFilesTest {
   }
 
   @Test
-  void a_received_snapshot_that_is_not_what_was_announced_is_refused() throws IOException {
+  void a_received_snapshot_with_the_wrong_hash_is_rejected() throws IOException {
     SnapshotFiles files = open();
     SnapshotFile file = write(files, 7);
     try (SnapshotWriter receiver = files.receive(7, file.length(), file.contentHash())) {

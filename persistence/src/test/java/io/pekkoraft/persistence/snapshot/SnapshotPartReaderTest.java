@@ -13,13 +13,13 @@ import java.lang.reflect.Proxy;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Snapshot files as they are read to be sent. */
+/** Tests reading snapshot files in parts for a transfer. */
 class SnapshotPartReaderTest {
   private static final int PART = 96 * 1024;
   private final byte[] content = new byte[3_000_000];
   private long bytesRead;
 
-  /** The same, and counts the bytes that are read of its files. */
+  /** Wraps a storage or file in a proxy that counts the bytes read. */
   private <T> T counted(Class<T> type, T real) {
     return type.cast(
         Proxy.newProxyInstance(
@@ -48,7 +48,7 @@ class SnapshotPartReaderTest {
   }
 
   @Test
-  void a_file_that_is_read_in_order_is_read_once() throws IOException {
+  void a_sequential_transfer_reads_each_byte_once() throws IOException {
     new Random(1).nextBytes(content);
     SnapshotFiles files = SnapshotFiles.open(counted(Storage.class, new MemoryStorage()));
     SnapshotFile file = write(files);
@@ -65,7 +65,7 @@ class SnapshotPartReaderTest {
   }
 
   @Test
-  void a_damaged_chunk_is_not_taken_for_the_one_that_was_read_before() throws IOException {
+  void a_damaged_chunk_does_not_corrupt_the_cached_chunk() throws IOException {
     new Random(1).nextBytes(content);
     Storage storage = new MemoryStorage();
     SnapshotFiles files = SnapshotFiles.open(storage);

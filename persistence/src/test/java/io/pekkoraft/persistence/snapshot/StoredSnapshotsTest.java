@@ -70,7 +70,7 @@ class StoredSnapshotsTest {
   }
 
   @Test
-  void a_file_has_its_name_only_when_it_is_durable() throws IOException {
+  void a_file_gets_its_final_name_only_after_it_is_flushed() throws IOException {
     snapshots.save(snapshot("a", 5, "five"));
     assertThat(storage.calls()).hasSize(3);
     assertThat(storage.calls().get(0)).startsWith("flush").endsWith(".tmp");
@@ -79,7 +79,7 @@ class StoredSnapshotsTest {
   }
 
   @Test
-  void several_are_kept_newest_first() throws IOException {
+  void snapshots_are_listed_newest_first() throws IOException {
     snapshots.save(snapshot("a", 5, "five"));
     snapshots.save(snapshot("a", 30, "thirty"));
     snapshots.save(snapshot("b", 40, "other"));
@@ -87,7 +87,7 @@ class StoredSnapshotsTest {
   }
 
   @Test
-  void one_of_the_same_number_is_replaced() throws IOException {
+  void a_snapshot_with_the_same_sequence_number_is_replaced() throws IOException {
     snapshots.save(snapshot("a", 5, "five"));
     StoredObject later =
         new StoredObject(
@@ -99,7 +99,7 @@ class StoredSnapshotsTest {
   }
 
   @Test
-  void a_failed_save_keeps_the_older_one() throws IOException {
+  void a_failed_save_keeps_the_older_snapshot() throws IOException {
     snapshots.save(snapshot("a", 5, "five"));
     storage.failFlushAfter(0);
     assertThatThrownBy(() -> snapshots.save(snapshot("a", 6, "six")))
@@ -121,7 +121,7 @@ class StoredSnapshotsTest {
   }
 
   @Test
-  void that_an_unfinished_file_cannot_be_deleted_does_not_hide_why_it_is_unfinished()
+  void a_failed_cleanup_does_not_hide_the_original_failure()
       throws IOException {
     TracedStorage failing =
         TracedStorage.empty()
@@ -167,7 +167,7 @@ class StoredSnapshotsTest {
   }
 
   @Test
-  void one_of_a_later_version_is_refused_and_stays() throws IOException {
+  void a_snapshot_of_a_newer_version_is_rejected_and_kept() throws IOException {
     snapshots.save(snapshot("a", 5, "five"));
     String name = storage.list().get(0);
     Map<String, byte[]> files = new HashMap<>(storage.durable());
@@ -182,7 +182,7 @@ class StoredSnapshotsTest {
   }
 
   @Test
-  void mutated_files_are_recognised() throws IOException {
+  void mutated_files_are_detected() throws IOException {
     snapshots.save(snapshot("a", 5, "text".repeat(50)));
     StoredName name = snapshots.find("a").get(0);
     byte[] original = Objects.requireNonNull(storage.durable().get(name.file()));
@@ -199,7 +199,7 @@ class StoredSnapshotsTest {
   }
 
   @Test
-  void a_snapshot_of_many_chunks_comes_back_and_a_flipped_bit_is_found_in_its_chunk()
+  void a_flipped_bit_in_a_large_snapshot_is_reported_with_its_chunk()
       throws IOException {
     String large = "0123456789abcdef".repeat(100_000);
     snapshots.save(snapshot("a", 5, large));
@@ -214,7 +214,7 @@ class StoredSnapshotsTest {
   }
 
   @Test
-  void saving_and_loading_take_no_second_copy_of_the_bytes() throws IOException {
+  void saving_and_loading_do_not_copy_the_payload() throws IOException {
     int size = 32 << 20;
     StoredObject large =
         new StoredObject("a", 5, 1, new StoredObject.Serialized(3, "m", new byte[size]), null);
@@ -231,7 +231,7 @@ class StoredSnapshotsTest {
   }
 
   @Test
-  void the_bytes_of_version_2_are_those_of_the_golden_file_and_version_1_is_read()
+  void version_2_matches_its_golden_file_and_version_1_stays_readable()
       throws IOException {
     StoredObject sample =
         new StoredObject(
@@ -262,7 +262,7 @@ class StoredSnapshotsTest {
   }
 
   @Test
-  void a_directory_that_is_refused_is_given_up_so_that_it_can_be_opened_when_it_is_fixed()
+  void a_failed_open_releases_the_directory_lock()
       throws IOException {
     Path link = directory.resolve("link");
     Files.createSymbolicLink(link, directory);
@@ -276,7 +276,7 @@ class StoredSnapshotsTest {
   }
 
   @Test
-  void what_a_crash_left_unfinished_is_removed() {
+  void temporary_files_are_deleted_on_open() {
     MemoryStorage left = MemoryStorage.of(Map.of("x.snapshot.1.tmp", new byte[] {1}));
     assertThat(open(left)).isNotNull();
     assertThat(left.list()).isEmpty();

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The tool on data directories of real members, whose parts have to fit each other. */
+/** Tests that the tool checks a real member's log, descriptors and snapshot files against each other. */
 @Tag("slow")
 class LogToolSnapshotFilesTest {
   @TempDir static Path samples;
@@ -91,7 +91,7 @@ class LogToolSnapshotFilesTest {
   }
 
   @Test
-  void the_snapshot_files_of_a_whole_member_are_looked_at() {
+  void the_snapshot_files_of_an_intact_member_are_inspected() {
     Result verified = run("verify", data);
     assertThat(verified.err()).isEmpty();
     assertThat(verified.code()).isZero();
@@ -109,7 +109,7 @@ class LogToolSnapshotFilesTest {
   }
 
   @Test
-  void a_flipped_bit_is_named_with_its_chunk_and_what_follows() throws IOException {
+  void a_flipped_bit_is_reported_with_its_chunk_and_consequence() throws IOException {
     flip(snapshots.resolve(newest), 300_000);
     for (String command : List.of("verify", "dump", "stats")) {
       assertRefused(
@@ -121,7 +121,7 @@ class LogToolSnapshotFilesTest {
   }
 
   @Test
-  void a_flipped_checksum_and_a_cut_file_are_named() throws IOException {
+  void a_corrupt_checksum_and_a_truncated_file_are_reported() throws IOException {
     flip(snapshots.resolve(newest), -30);
     assertRefused(run("verify", data), newest, "the checksums behind its content");
     cut(snapshots.resolve(newest), 400_000);
@@ -129,7 +129,7 @@ class LogToolSnapshotFilesTest {
   }
 
   @Test
-  void a_missing_file_is_named_with_the_descriptor_that_needs_it() throws IOException {
+  void a_missing_file_is_reported_with_the_log_that_needs_it() throws IOException {
     Files.move(snapshots.resolve(newest), snapshots.resolve(newest + ".damaged"));
     assertRefused(
         run("verify", data),
@@ -152,7 +152,7 @@ class LogToolSnapshotFilesTest {
   }
 
   @Test
-  void another_snapshot_under_the_name_is_told_from_the_one_that_is_needed() throws IOException {
+  void a_snapshot_stored_under_the_wrong_name_is_detected() throws IOException {
     Path older;
     try (Stream<Path> files = Files.list(snapshots)) {
       older = files.filter(f -> f.toString().contains("0003-")).findFirst().orElseThrow();
@@ -162,7 +162,7 @@ class LogToolSnapshotFilesTest {
   }
 
   @Test
-  void a_file_that_is_not_what_its_descriptor_says_is_refused() throws IOException {
+  void a_file_that_differs_from_its_descriptor_is_reported() throws IOException {
     Configuration one = new Configuration(List.of(new Member(NodeId.of("a"), 1, "")));
     SnapshotDescriptor other =
         new SnapshotDescriptor(new LogPosition(1, 7), 0, one, newest, 600_000, "ab");
@@ -182,7 +182,7 @@ class LogToolSnapshotFilesTest {
   }
 
   @Test
-  void damage_in_a_file_that_no_log_goes_on_from_refuses_nobody() throws IOException {
+  void damage_in_an_unused_snapshot_does_not_block_the_member() throws IOException {
     try (Stream<Path> files = Files.list(snapshots)) {
       flip(files.filter(f -> f.toString().contains("0003-")).findFirst().orElseThrow(), 0);
     }
@@ -194,7 +194,7 @@ class LogToolSnapshotFilesTest {
   }
 
   @Test
-  void left_overs_and_files_of_somebody_else_are_told_and_no_damage() throws IOException {
+  void leftover_and_foreign_files_are_listed_but_are_not_damage() throws IOException {
     Files.write(snapshots.resolve("temporary-own-9"), new byte[5]);
     Files.write(snapshots.resolve("letter.txt"), new byte[5]);
     Result result = run("verify", data);
@@ -208,7 +208,7 @@ class LogToolSnapshotFilesTest {
   }
 
   @Test
-  void a_file_of_a_later_version_is_no_damage() throws IOException {
+  void a_newer_format_is_not_reported_as_damage() throws IOException {
     Path file = snapshots.resolve(newest);
     byte[] bytes = Files.readAllBytes(file);
     bytes[bytes.length - 28 + 11] = 3;
@@ -223,7 +223,7 @@ class LogToolSnapshotFilesTest {
   }
 
   @Test
-  void a_directory_of_snapshot_files_is_looked_at_by_itself() throws IOException {
+  void a_snapshot_directory_can_be_inspected_on_its_own() throws IOException {
     assertThat(run("verify", snapshots).code()).isZero();
     flip(snapshots.resolve(newest), 0);
     Result result = run("verify", snapshots);
@@ -232,7 +232,7 @@ class LogToolSnapshotFilesTest {
   }
 
   @Test
-  void a_log_without_the_descriptor_that_it_goes_on_from_is_refused() throws IOException {
+  void a_compacted_log_without_its_descriptor_is_reported() throws IOException {
     Path descriptors = data.resolve("snapshot-descriptors");
     try (Stream<Path> files = Files.list(descriptors)) {
       for (Path file : files.toList()) {
@@ -250,9 +250,9 @@ class LogToolSnapshotFilesTest {
     }
   }
 
-  /** A start makes a new log in the place of one that was lost, before it refuses the member. */
+  /** A node that has lost its log creates an empty one before it refuses to start the member. */
   @Test
-  void a_new_log_in_the_place_of_a_lost_one_is_no_success() throws IOException {
+  void a_new_log_in_place_of_a_lost_one_is_reported_as_damage() throws IOException {
     try (Stream<Path> files = Files.list(data.resolve("journal"))) {
       for (Path file : files.toList()) {
         Files.delete(file);
@@ -266,9 +266,9 @@ class LogToolSnapshotFilesTest {
         .contains("NEEDS_READMISSION");
   }
 
-  /** Neither the log nor the mark beside it is left, but what only a member has. */
+  /** The log and the STARTED marker are gone, so only the snapshots prove that a member existed. */
   @Test
-  void snapshots_without_a_log_are_no_success() throws IOException {
+  void snapshots_without_a_log_are_reported_as_damage() throws IOException {
     Files.delete(data.resolve("group-orders/STARTED"));
     Path log = data.resolve("journal");
     Files.move(log, directory.resolve("aside"));
@@ -286,7 +286,7 @@ class LogToolSnapshotFilesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"journal", "snapshot-descriptors"})
-  void a_part_of_another_node_is_noticed(String part) throws IOException {
+  void a_subdirectory_from_another_node_is_detected(String part) throws IOException {
     Files.move(data.resolve(part), directory.resolve("aside"));
     copy(samples.resolve("b").resolve(part), data.resolve(part));
     String owner = part.equals("journal") ? "b" : "a";

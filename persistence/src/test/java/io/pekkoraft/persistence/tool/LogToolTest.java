@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What an operator sees, and the exit code that a script sees. */
+/** Tests the tool's output and exit codes. */
 class LogToolTest {
   @TempDir Path directory;
 
@@ -38,7 +38,7 @@ class LogToolTest {
     return new Result(code, out.toString(UTF_8), err.toString(UTF_8));
   }
 
-  private void lay(Map<String, byte[]> files) throws IOException {
+  private void writeFiles(Map<String, byte[]> files) throws IOException {
     for (Map.Entry<String, byte[]> file : files.entrySet()) {
       Files.write(directory.resolve(file.getKey()), file.getValue());
     }
@@ -54,9 +54,9 @@ class LogToolTest {
     return hashes;
   }
 
-  /** A script must not take it for a torn write, which code 1 stands for. */
+  /** An uncaught exception would exit with code 1, which scripts interpret as a torn write. */
   @Test
-  void what_can_be_no_directory_here_is_a_wrong_command() {
+  void an_invalid_path_is_a_usage_error() {
     Result result = run("verify", "da\0ta");
     assertThat(result.code()).isEqualTo(LogTool.USAGE);
     assertThat(result.err()).contains("can be no directory here", "LC_ALL");
@@ -64,15 +64,15 @@ class LogToolTest {
 
   @Test
   void an_intact_log_is_verified() throws IOException {
-    lay(SampleLogs.intact());
+    writeFiles(SampleLogs.intact());
     Result result = run("verify", directory.toString());
     assertThat(result.code()).isZero();
     assertThat(result.out()).contains("1 segments, 2 persistence ids, 2 live events, no damage");
   }
 
   @Test
-  void damage_is_named_with_file_offset_cause_and_what_helps() throws IOException {
-    lay(SampleLogs.damaged());
+  void damage_is_reported_with_file_offset_cause_and_advice() throws IOException {
+    writeFiles(SampleLogs.damaged());
     Result result = run("verify", directory.toString());
     assertThat(result.code()).isEqualTo(LogTool.DAMAGED);
     assertThat(result.err())
@@ -85,8 +85,8 @@ class LogToolTest {
   }
 
   @Test
-  void what_a_start_found_lost_is_still_told_and_is_no_success() throws IOException {
-    lay(SampleLogs.salvaged());
+  void losses_from_an_earlier_salvage_are_still_reported_as_damage() throws IOException {
+    writeFiles(SampleLogs.salvaged());
     Result result = run("verify", directory.toString());
     assertThat(result.code()).isEqualTo(LogTool.DAMAGED);
     assertThat(result.out()).contains("lost to damage that was met before: of [", "NEEDS_REPAIR");
@@ -95,8 +95,8 @@ class LogToolTest {
   }
 
   @Test
-  void a_torn_tail_is_told_apart_from_damage_and_cut_off_on_demand() throws IOException {
-    lay(SampleLogs.torn());
+  void a_torn_tail_is_distinguished_from_damage_and_can_be_repaired() throws IOException {
+    writeFiles(SampleLogs.torn());
     Map<String, Integer> before = hashes();
     Result verified = run("verify", directory.toString());
     assertThat(verified.code()).isEqualTo(LogTool.TORN);
@@ -112,7 +112,7 @@ class LogToolTest {
 
   @Test
   void damage_is_never_repaired_as_if_it_were_torn() throws IOException {
-    lay(SampleLogs.damaged());
+    writeFiles(SampleLogs.damaged());
     Map<String, Integer> before = hashes();
     assertThat(run("repair", "--torn-tail", directory.toString()).code())
         .isEqualTo(LogTool.DAMAGED);
@@ -120,8 +120,8 @@ class LogToolTest {
   }
 
   @Test
-  void a_dump_is_one_json_object_a_line() throws IOException {
-    lay(SampleLogs.intact());
+  void a_dump_prints_one_json_object_per_line() throws IOException {
+    writeFiles(SampleLogs.intact());
     Result result = run("dump", directory.toString());
     assertThat(result.code()).isZero();
     assertThat(result.out().lines()).allMatch(line -> line.startsWith("{") && line.endsWith("}"));
@@ -132,16 +132,16 @@ class LogToolTest {
   }
 
   @Test
-  void a_dump_shows_what_stands_before_the_damage() throws IOException {
-    lay(SampleLogs.damaged());
+  void a_dump_shows_the_records_before_the_damage() throws IOException {
+    writeFiles(SampleLogs.damaged());
     Result result = run("dump", directory.toString());
     assertThat(result.code()).isEqualTo(LogTool.DAMAGED);
     assertThat(result.out()).contains("\"kind\":\"opening\"", "{\"damage\":");
   }
 
   @Test
-  void stats_tell_what_each_id_takes() throws IOException {
-    lay(SampleLogs.intact());
+  void stats_are_reported_per_segment_and_per_id() throws IOException {
+    writeFiles(SampleLogs.intact());
     Result result = run("stats", directory.toString());
     assertThat(result.code()).isZero();
     assertThat(result.out())
@@ -151,7 +151,7 @@ class LogToolTest {
 
   @Test
   void a_directory_in_use_is_refused() throws IOException {
-    lay(SampleLogs.intact());
+    writeFiles(SampleLogs.intact());
     try (DirectoryStorage open = DirectoryStorage.open(directory)) {
       Result result = run("verify", open.describe());
       assertThat(result.code()).isEqualTo(LogTool.IN_USE);
@@ -160,18 +160,18 @@ class LogToolTest {
   }
 
   @Test
-  void a_later_format_is_refused_by_its_version() throws IOException {
-    lay(SampleLogs.newer());
+  void a_newer_format_is_reported_with_its_version() throws IOException {
+    writeFiles(SampleLogs.newer());
     Result result = run("verify", directory.toString());
     assertThat(result.code()).isEqualTo(LogTool.NEWER_FORMAT);
     assertThat(result.err()).contains("version 3");
   }
 
   @Test
-  void without_its_store_file_a_log_is_not_opened_and_the_advice_says_so() throws IOException {
+  void a_missing_store_file_is_reported_with_advice() throws IOException {
     Map<String, byte[]> files = SampleLogs.intact();
     files.remove("store");
-    lay(files);
+    writeFiles(files);
     Result result = run("verify", directory.toString());
     assertThat(result.code()).isEqualTo(LogTool.DAMAGED);
     assertThat(result.err())
@@ -181,11 +181,11 @@ class LogToolTest {
   }
 
   @Test
-  void a_missing_and_a_shortened_segment_are_named() throws IOException {
+  void missing_and_truncated_segments_are_reported() throws IOException {
     Map<String, byte[]> files = SampleLogs.intact();
     byte[] whole = Objects.requireNonNull(files.get(SampleLogs.SEGMENT));
     files.put(SampleLogs.SEGMENT, Arrays.copyOf(whole, whole.length / 2));
-    lay(files);
+    writeFiles(files);
     Result shortened = run("verify", directory.toString());
     assertThat(shortened.code()).isEqualTo(LogTool.DAMAGED);
     assertThat(shortened.err())
@@ -198,8 +198,8 @@ class LogToolTest {
   }
 
   @Test
-  void a_directory_of_somebody_else_is_refused() throws IOException {
-    lay(Map.of("letter.txt", new byte[] {1}));
+  void a_directory_with_unrelated_files_is_refused() throws IOException {
+    writeFiles(Map.of("letter.txt", new byte[] {1}));
     Result result = run("dump", directory.toString());
     assertThat(result.code()).isEqualTo(LogTool.USAGE);
     assertThat(result.err()).contains("letter.txt", "journal");
@@ -213,7 +213,7 @@ class LogToolTest {
   }
 
   @Test
-  void a_directory_of_several_nodes_directories_is_refused_and_they_are_named() throws IOException {
+  void a_parent_of_data_directories_is_refused_with_a_list_of_them() throws IOException {
     for (String node : List.of("b", "a")) {
       Files.createDirectories(directory.resolve(node).resolve("journal"));
     }
@@ -225,24 +225,24 @@ class LogToolTest {
   }
 
   @Test
-  void an_unknown_command_is_named() {
+  void an_unknown_command_is_reported() {
     assertThat(run("frob", directory.toString()).err()).contains("unknown command 'frob'");
   }
 
   @Test
-  void a_path_that_is_no_directory_is_named_with_what_it_is() throws IOException {
+  void a_missing_path_or_plain_file_is_a_usage_error() throws IOException {
     Result nothing = run("verify", directory.resolve("nothing").toString());
     assertThat(nothing.code()).isEqualTo(LogTool.USAGE);
     assertThat(nothing.err()).contains("nothing] does not exist");
-    lay(SampleLogs.intact());
+    writeFiles(SampleLogs.intact());
     Result file = run("verify", directory.resolve(SampleLogs.SEGMENT).toString());
     assertThat(file.code()).isEqualTo(LogTool.USAGE);
     assertThat(file.err()).contains("is a file", "log-tool verify " + directory);
   }
 
   @Test
-  void a_segment_behind_a_link_is_not_called_missing() throws IOException {
-    lay(SampleLogs.intact());
+  void a_symlinked_segment_is_reported_as_a_link_and_not_as_missing() throws IOException {
+    writeFiles(SampleLogs.intact());
     Path segment = directory.resolve(SampleLogs.SEGMENT);
     Path elsewhere = directory.resolveSibling(directory.getFileName() + "-elsewhere.wal");
     Files.move(segment, elsewhere);
@@ -262,7 +262,7 @@ class LogToolTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"journal", "snapshot-descriptors", ""})
-  void a_link_in_the_place_of_a_directory_is_refused_as_by_a_start(String name) throws IOException {
+  void a_symlinked_directory_is_refused(String name) throws IOException {
     Path data = dataDirectory();
     Path linked = data.resolve(name);
     Path real = directory.resolve("real");
@@ -276,7 +276,7 @@ class LogToolTest {
   }
 
   @Test
-  void a_file_in_the_place_of_the_journal_is_no_success() throws IOException {
+  void a_plain_file_in_place_of_the_journal_directory_is_an_error() throws IOException {
     Path data = Files.createDirectories(directory.resolve("data"));
     Files.writeString(data.resolve("journal"), "letter");
     Result result = run("verify", data.toString());
@@ -291,7 +291,7 @@ class LogToolTest {
   }
 
   @Test
-  void an_identity_file_that_a_start_would_not_read_is_named() throws IOException {
+  void a_missing_or_corrupt_identity_file_is_reported() throws IOException {
     Path data = dataDirectory();
     Path identity = data.resolve("IDENTITY");
     Result without = run("verify", data.toString());
@@ -309,7 +309,7 @@ class LogToolTest {
   }
 
   @Test
-  void damaged_incarnations_are_named() throws IOException {
+  void a_corrupt_incarnations_file_is_reported() throws IOException {
     Path data = dataDirectory();
     identify(data);
     Path file = Files.writeString(data.resolve("INCARNATIONS"), "pekko-raft incarn");
@@ -319,7 +319,7 @@ class LogToolTest {
   }
 
   @Test
-  void a_lost_journal_is_no_success_once_a_group_was_started() throws IOException {
+  void a_missing_journal_is_damage_once_a_group_was_started() throws IOException {
     Path data = Files.createDirectories(directory.resolve("data"));
     identify(data);
     Result fresh = run("verify", data.toString());
@@ -340,8 +340,8 @@ class LogToolTest {
   }
 
   @Test
-  void stats_and_dump_tell_of_a_torn_tail_and_of_what_is_lost_as_verify_does() throws IOException {
-    lay(SampleLogs.torn());
+  void stats_and_dump_also_report_torn_tails_and_lost_events() throws IOException {
+    writeFiles(SampleLogs.torn());
     for (String command : List.of("stats", "dump")) {
       Result torn = run(command, directory.toString());
       assertThat(torn.code()).isEqualTo(LogTool.TORN);
@@ -349,7 +349,7 @@ class LogToolTest {
       assertThat(torn.err()).contains("never acknowledged", "repair --torn-tail " + directory);
     }
     Files.delete(directory.resolve(SampleLogs.SEGMENT));
-    lay(SampleLogs.salvaged());
+    writeFiles(SampleLogs.salvaged());
     for (String command : List.of("stats", "dump")) {
       Result lost = run(command, directory.toString());
       assertThat(lost.code()).isEqualTo(LogTool.DAMAGED);
@@ -358,11 +358,11 @@ class LogToolTest {
   }
 
   @Test
-  void of_a_file_that_was_cut_a_dump_shows_what_is_left() throws IOException {
+  void a_dump_shows_the_readable_part_of_a_truncated_segment() throws IOException {
     Map<String, byte[]> files = SampleLogs.intact();
     byte[] whole = Objects.requireNonNull(files.get(SampleLogs.SEGMENT));
     files.put(SampleLogs.SEGMENT, Arrays.copyOf(whole, 2560));
-    lay(files);
+    writeFiles(files);
     Result result = run("dump", directory.toString());
     assertThat(result.code()).isEqualTo(LogTool.DAMAGED);
     assertThat(result.out()).contains("\"persistenceId\":\"a\",\"sequenceNr\":1");
@@ -375,10 +375,10 @@ class LogToolTest {
   }
 
   @Test
-  void damage_by_which_no_event_is_lost_is_told_apart() throws IOException {
+  void damage_without_lost_events_is_reported_as_such() throws IOException {
     Map<String, byte[]> files = SampleLogs.intact();
     Objects.requireNonNull(files.get(SampleLogs.SEGMENT))[511] = 1;
-    lay(files);
+    writeFiles(files);
     Result result = run("verify", directory.toString());
     assertThat(result.code()).isEqualTo(LogTool.DAMAGED);
     assertThat(result.err()).contains("offset 0: the segment header", "No event is lost by it");
@@ -396,14 +396,14 @@ class LogToolTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "verify", "verify /tmp /tmp", "wipe /tmp", "repair /tmp"})
-  void a_wrong_command_line_gets_the_usage(String line) {
+  void an_invalid_command_line_prints_the_usage(String line) {
     Result result = run(line.isEmpty() ? new String[0] : line.split(" "));
     assertThat(result.code()).isEqualTo(LogTool.USAGE);
     assertThat(result.err()).contains("usage:");
   }
 
   @Test
-  void a_data_directory_is_looked_at_in_all_its_parts() throws IOException {
+  void all_parts_of_a_data_directory_are_inspected() throws IOException {
     Path data = dataDirectory();
     String name = "0".repeat(32) + "-" + "0".repeat(16) + "-" + "0".repeat(16) + ".snapshot";
     Files.write(data.resolve("snapshot-descriptors").resolve(name), new byte[50]);
@@ -414,8 +414,8 @@ class LogToolTest {
   }
 
   @Test
-  void looking_at_a_directory_creates_nothing_in_it() throws IOException {
-    lay(SampleLogs.intact());
+  void inspecting_a_directory_changes_nothing() throws IOException {
+    writeFiles(SampleLogs.intact());
     Map<String, Integer> before = hashes();
     for (String command : List.of("verify", "dump", "stats")) {
       assertThat(run(command, directory.toString()).code()).isZero();

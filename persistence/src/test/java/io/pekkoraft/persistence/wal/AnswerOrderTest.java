@@ -20,8 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Pekko finds the handler of an answer by the order of the answers alone, so that one which comes
- * too early is given to a handler that it is not for.
+ * Pekko matches journal replies to handlers only by their order, so an early reply would reach the wrong handler.
  */
 @Tag("pekko-internals")
 @Tag("slow")
@@ -37,7 +36,7 @@ class AnswerOrderTest {
     DEFER
   }
 
-  /** Persists, defers and persists what is rejected, and notes which handler got what. */
+  /** Mixes writes, deferred handlers and rejected writes, and records replies that reach the wrong handler. */
   private static final class Busy extends AbstractPersistentActor {
     private final ActorRef probe;
     private final List<String> wrong = new ArrayList<>();
@@ -60,7 +59,7 @@ class AnswerOrderTest {
     public Receive createReceive() {
       return receiveBuilder()
           .matchEquals(Command.PERSIST, command -> persistEvents())
-          .matchEquals(Command.REJECT, command -> persistWhatIsRejected())
+          .matchEquals(Command.REJECT, command -> persistUnserializable())
           .matchEquals(Command.DEFER, command -> defer())
           .build();
     }
@@ -69,7 +68,7 @@ class AnswerOrderTest {
       persistAllAsync(new ArrayList<Object>(EVENTS), event -> expect("event", event));
     }
 
-    private void persistWhatIsRejected() {
+    private void persistUnserializable() {
       persistAsync(new Object(), event -> wrong.add("the handler of no event got " + event));
     }
 
@@ -100,14 +99,13 @@ class AnswerOrderTest {
         "plugin-dispatcher = pekko.actor.default-dispatcher,"
             + " writer-dispatcher = pekko.actor.default-dispatcher"
       })
-  void answers_come_in_the_order_of_the_requests_wherever_the_log_is_written(String dispatchers) {
+  void replies_keep_the_request_order_on_any_dispatcher(String dispatchers) {
     ActorSystem system = start(dispatchers);
     try {
       TestKit probe = new TestKit(system);
       ActorRef busy = system.actorOf(Props.create(Busy.class, () -> new Busy(probe.getRef())));
       for (int round = 0; round < ROUNDS; round++) {
-        // What is asked for during a write becomes a request of its own, sent with its first
-        // answer.
+        // Calls made during a write form a new request, which is sent on that write's first reply.
         busy.tell(Command.PERSIST, ActorRef.noSender());
         busy.tell(round % 2 == 0 ? Command.DEFER : Command.REJECT, ActorRef.noSender());
         busy.tell(Command.DEFER, ActorRef.noSender());

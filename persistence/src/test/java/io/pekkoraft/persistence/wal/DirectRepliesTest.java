@@ -26,11 +26,11 @@ import org.junit.jupiter.api.io.TempDir;
 import scala.collection.immutable.Seq;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** The answers that the journal gives itself, beside those that Pekko gives in its place. */
+/** Compares the journal's direct replies with the replies that Pekko would send. */
 @Tag("pekko-internals")
 class DirectRepliesTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
-  private static final Duration LITTLE = Duration.ofMillis(1);
+  private static final Duration SHORT_WAIT = Duration.ofMillis(1);
 
   @TempDir Path directory;
 
@@ -54,7 +54,7 @@ class DirectRepliesTest {
   }
 
   @Test
-  void they_are_the_same_messages_in_the_same_order_from_the_same_senders() {
+  void direct_replies_match_pekkos_in_content_order_and_sender() {
     List<String> own = answers(true);
     assertThat(own).hasSize(30).isEqualTo(answers(false));
   }
@@ -72,15 +72,15 @@ class DirectRepliesTest {
       ask(journal, probe, heard, 4, atomic(sender, 2, "two", "three", "four"));
       // Two atomic writes: the second cannot be serialized.
       ask(journal, probe, heard, 3, atomic(sender, 5, "five"), atomic(sender, 6, new Object()));
-      // A number that was used: all of the request fails.
+      // A duplicate sequence number fails the whole request.
       ask(journal, probe, heard, 3, atomic(sender, 6, "six"), atomic(sender, 1, "again"));
-      // What an actor deferred goes back in its turn, also if the rest fails or there is none.
+      // Deferred messages are echoed in order, even if the writes fail or there are none.
       NonPersistentRepr deferred = new NonPersistentRepr("x", sender);
       ask(journal, probe, heard, 3, atomic(sender, 6, "six"), deferred);
       ask(journal, probe, heard, 4, deferred, atomic(sender, 1, "again"), deferred);
       ask(journal, probe, heard, 2, deferred);
       ask(journal, probe, heard, 2, atomic(sender, 7, 7));
-      // The adapter fails: all is rejected.
+      // A failing event adapter rejects the whole request.
       ask(journal, probe, heard, 3, atomic(sender, 8, "eight"), atomic(sender, 9, -9));
       ask(journal, probe, heard, 4, atomic(sender, 8, "eight"), atomic(sender, 9, -11), deferred);
       return heard;
@@ -132,10 +132,10 @@ class DirectRepliesTest {
       String from = probe.getLastSender().path().toStringWithoutAddress();
       heard.add(from + ": " + text(answer));
     }
-    probe.expectNoMessage(LITTLE);
+    probe.expectNoMessage(SHORT_WAIT);
   }
 
-  /** An object without a text of its own is told by its class. */
+  /** Removes identity hash codes, which differ between runs. */
   private static String text(Object answer) {
     return answer.toString().replaceAll("java.lang.Object@[0-9a-f]+", "an object");
   }

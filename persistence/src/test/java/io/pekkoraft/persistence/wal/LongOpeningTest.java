@@ -30,14 +30,14 @@ import org.slf4j.LoggerFactory;
 import scala.concurrent.duration.Duration;
 import scala.concurrent.duration.FiniteDuration;
 
-/** A log that takes an hour to open, by the clock of the actor system. */
+/** Tests a log that takes an hour of virtual time to open. */
 class LongOpeningTest {
   private static final FiniteDuration TWENTY_MINUTES = Duration.create(20, TimeUnit.MINUTES);
 
   /** Opens an empty log that is slow to read. */
   public static final class SlowProvider implements StorageProvider {
     static final CountDownLatch IS_READ = new CountDownLatch(1);
-    static final CountDownLatch GOES_ON = new CountDownLatch(1);
+    static final CountDownLatch RESUME = new CountDownLatch(1);
 
     @Override
     public Storage open(Path directory) throws IOException {
@@ -47,10 +47,10 @@ class LongOpeningTest {
       return TracedStorage.of(used.content())
           .with(
               (call, number) -> {
-                // The first one is of the file that says that there is a log.
+                // The first read is of the store file, and the second of a segment.
                 if (call == TracedStorage.Call.READ && reads.incrementAndGet() == 2) {
                   IS_READ.countDown();
-                  await(GOES_ON);
+                  await(RESUME);
                 }
                 return TracedStorage.Fate.DONE;
               });
@@ -96,7 +96,7 @@ class LongOpeningTest {
   }
 
   @Test
-  void it_is_waited_for_and_says_how_far_it_is() throws InterruptedException {
+  void recovery_waits_for_a_slow_open_and_progress_is_logged() throws InterruptedException {
     BlockingQueue<String> reports = new LinkedBlockingQueue<>();
     AppenderBase<ILoggingEvent> appender =
         new AppenderBase<>() {
@@ -138,10 +138,10 @@ class LongOpeningTest {
               report ->
                   report.startsWith("Write-ahead log [/slow] is still being opened, after ")
                       && report.contains("file 1 of 1 is being verified"));
-      SlowProvider.GOES_ON.countDown();
+      SlowProvider.RESUME.countDown();
       probe.expectMsgEquals("recovered");
     } finally {
-      SlowProvider.GOES_ON.countDown();
+      SlowProvider.RESUME.countDown();
       logger.detachAppender(appender);
       logger.setAdditive(true);
       logger.setLevel(null);

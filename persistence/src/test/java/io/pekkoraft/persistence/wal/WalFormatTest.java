@@ -30,12 +30,12 @@ import java.util.UUID;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
-/** The bytes on disk are those of {@code docs/format.md}; a version never changes. */
+/** Checks the bytes on disk against {@code docs/format.md}. A released format must never change. */
 class WalFormatTest {
   private static final UUID STORE = new UUID(0x0123456789ABCDEFL, 0x7EDCBA9876543210L);
 
   @Test
-  void the_bytes_of_version_2_are_those_of_the_golden_file() throws IOException {
+  void version_2_matches_its_golden_file() throws IOException {
     BatchBuilder builder = new BatchBuilder();
     EventRecord event = event();
     builder.add(event, RecordFormat.encodedLength(event));
@@ -60,7 +60,7 @@ class WalFormatTest {
   }
 
   @Test
-  void a_batch_with_tags_is_of_version_3_and_has_the_bytes_of_its_golden_file() throws IOException {
+  void a_batch_with_tags_uses_version_3_and_matches_its_golden_file() throws IOException {
     BatchBuilder builder = new BatchBuilder();
     EventRecord tagged = event().tagged(List.of("red", "blue", "", "red"));
     builder.add(tagged, RecordFormat.encodedLength(tagged));
@@ -84,9 +84,9 @@ class WalFormatTest {
     assertReadable(batch, 2, event());
   }
 
-  /** The golden file was made by a program that was written from the document alone. */
+  /** A separate program generated the golden file from {@code docs/format.md}. */
   @Test
-  void a_recycled_segment_has_the_bytes_of_its_golden_file() throws IOException {
+  void a_recycled_segment_matches_its_golden_file() throws IOException {
     int size = 16 << 10;
     MemoryStorage storage = new MemoryStorage();
     byte[] before = new byte[size];
@@ -102,7 +102,7 @@ class WalFormatTest {
 
     byte[] payload = new byte[383 + 512 + 512 + 10];
     Arrays.fill(payload, 0, 383, (byte) 0x11); // to the end of the sector
-    Arrays.fill(payload, 383 + 512, 383 + 1024, (byte) 4); // as the sector there was before
+    Arrays.fill(payload, 383 + 512, 383 + 1024, (byte) 4); // equals the sector's old content
     Arrays.fill(payload, 383 + 1024, payload.length, (byte) 0x22);
     EventRecord event =
         EventRecord.of("a", 5, 7, "m", "writer", Payload.of(42, "s", payload), null);
@@ -162,7 +162,7 @@ class WalFormatTest {
   }
 
   @Test
-  void a_store_of_version_1_is_read_and_gone_on_with() throws IOException {
+  void a_store_of_version_1_stays_readable_and_writable() throws IOException {
     LogFixture log = LogFixture.reopened(store("store-v1.golden"));
     assertThat(log.replay("a")).containsExactly("2 two", "3 three");
     assertThat(log.replay("b")).containsExactly("1 " + "p".repeat(700));
@@ -170,9 +170,9 @@ class WalFormatTest {
     assertThat(LogFixture.reopened(log.storage.durable()).replay("a")).hasSize(3);
   }
 
-  /** Written before segments were used again, with all that batches of version 2 and 3 may hold. */
+  /** This store predates segment recycling, and uses all features of batch versions 2 and 3. */
   @Test
-  void a_store_of_version_3_is_read_with_its_tags_and_losses_and_gone_on_with() throws IOException {
+  void a_store_of_version_3_keeps_its_tags_and_lost_ids_and_stays_writable() throws IOException {
     LogFixture log = LogFixture.reopened(store("store-v3.golden"));
     assertThat(log.replay("a")).containsExactly("2 two", "3 three");
     assertThat(log.replay("b")).containsExactly("1 tagged", "2 " + "p".repeat(700));
@@ -202,7 +202,7 @@ class WalFormatTest {
     }
   }
 
-  /** Reads a log with nothing but the document at hand. */
+  /** Parses a log using only the offsets in {@code docs/format.md}. */
   @Test
   void another_program_can_read_the_log() {
     LogFixture log = new LogFixture();

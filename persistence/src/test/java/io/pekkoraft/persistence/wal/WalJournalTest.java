@@ -28,12 +28,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scala.Option;
 
-/** The journal as persistent actors see it, on a real disk. */
+/** Tests the journal plug-in through persistent actors, on a real disk. */
 class WalJournalTest {
   @TempDir Path directory;
   private final List<ActorSystem> systems = new ArrayList<>();
 
-  /** Persists what it is told, and tells everything to a probe. */
+  /** Persists the events that it receives, and reports each result to a probe. */
   private static final class Keeper extends AbstractPersistentActor {
     private final String id;
     private final ActorRef probe;
@@ -60,7 +60,7 @@ class WalJournalTest {
       return receiveBuilder()
           .match(Long.class, to -> deleteMessages(to))
           .match(
-              Strange.class, event -> persist(event, stored -> probe.tell("persisted it", self())))
+              Unserializable.class, event -> persist(event, stored -> probe.tell("persisted it", self())))
           .match(
               String.class,
               event -> persist(event, stored -> probe.tell("persisted " + stored, self())))
@@ -113,7 +113,7 @@ class WalJournalTest {
   }
 
   @Test
-  void events_survive_the_actor_system() {
+  void events_survive_a_restart_of_the_actor_system() {
     ActorSystem first = start(Map.of());
     TestKit probe = new TestKit(first);
     ActorRef keeper = keeper(first, "../a", probe);
@@ -135,11 +135,11 @@ class WalJournalTest {
     after.expectMsgEquals("persisted event 6");
   }
 
-  /** An event that its serializer takes for a mistake. */
-  private record Strange() {}
+  /** An event whose serializer throws. */
+  private record Unserializable() {}
 
-  /** Asserts that it is never asked. */
-  public static final class StrangeSerializer extends JSerializer {
+  /** Always throws an {@link AssertionError}. */
+  public static final class FailingSerializer extends JSerializer {
     @Override
     public int identifier() {
       return 4711;
@@ -162,16 +162,16 @@ class WalJournalTest {
   }
 
   @Test
-  void an_event_at_which_an_assertion_fails_is_rejected_alone() {
+  void an_assertion_error_in_a_serializer_rejects_only_that_event() {
     ActorSystem system =
         start(
             Map.of(
                 "pekko.actor.serializers.strange",
-                StrangeSerializer.class.getName(),
+                FailingSerializer.class.getName(),
                 "pekko.actor.serialization-bindings",
-                Map.of("\"" + Strange.class.getName() + "\"", "strange")));
+                Map.of("\"" + Unserializable.class.getName() + "\"", "strange")));
     TestKit probe = new TestKit(system);
-    keeper(system, "a", probe).tell(new Strange(), ActorRef.noSender());
+    keeper(system, "a", probe).tell(new Unserializable(), ActorRef.noSender());
     probe.expectMsgEquals("rejected");
     keeper(system, "b", probe).tell("x", ActorRef.noSender());
     probe.expectMsgEquals("persisted x");
@@ -187,7 +187,7 @@ class WalJournalTest {
     }
     long events = 0;
     long flushes = 0;
-    // How many events meet at the disk is up to the machine: in one of many bursts they do.
+    // Batching depends on timing, so repeat the burst until flushes are shared.
     for (int burst = 0; burst < 20 && flushes * 5 >= events * 4; burst++) {
       WalCounters before = burst == 0 ? new WalCounters(0, 0, 0, 0, 0, 0) : counters(system);
       for (int round = 0; round < 10; round++) {
@@ -206,7 +206,7 @@ class WalJournalTest {
   }
 
   @Test
-  void a_directory_in_use_is_told_to_the_actors() {
+  void a_directory_in_use_is_reported_to_the_actors() {
     ActorSystem first = start(Map.of());
     TestKit probe = new TestKit(first);
     keeper(first, "a", probe).tell("x", ActorRef.noSender());
@@ -220,7 +220,7 @@ class WalJournalTest {
   }
 
   @Test
-  void a_missing_setting_is_told_to_the_actors() {
+  void a_missing_setting_is_reported_to_the_actors() {
     ActorSystem system = start(Map.of("pekko-raft.persistence.journal.directory", ""));
     TestKit probe = new TestKit(system);
     keeper(system, "a", probe);
@@ -228,7 +228,7 @@ class WalJournalTest {
         .hasMessageContaining("pekko-raft.persistence.journal.directory");
   }
 
-  /** Fails the flush when told to. */
+  /** Provides a storage into which the test can inject failures. */
   public static final class FailingProvider implements StorageProvider {
     static final MemoryStorage OPENED = new MemoryStorage();
 
@@ -239,7 +239,7 @@ class WalJournalTest {
   }
 
   @Test
-  void a_failed_store_stays_failed_over_a_restart_of_its_actor() {
+  void a_failed_store_also_fails_actors_that_start_later() {
     ActorSystem system =
         start(
             Map.of(
@@ -258,7 +258,7 @@ class WalJournalTest {
   }
 
   @Test
-  void the_directory_is_free_when_the_actor_system_has_ended() throws IOException {
+  void the_directory_is_unlocked_when_the_actor_system_terminates() throws IOException {
     ActorSystem system = start(Map.of());
     TestKit probe = new TestKit(system);
     keeper(system, "a", probe).tell("x", ActorRef.noSender());

@@ -28,7 +28,7 @@ public final class BatchBuilder {
     return records == 0;
   }
 
-  /** Bytes that the batch will take in the segment. */
+  /** Returns the size of the batch in the segment, including padding. */
   public int length() {
     return BatchHeader.batchLength(end - BatchHeader.BYTES);
   }
@@ -50,7 +50,7 @@ public final class BatchBuilder {
     RecordFormat.encode(type, id, sequenceNr, second, bytes, at);
   }
 
-  /** Says that events of an id may be lost, and nobody knows which. */
+  /** Adds a record that marks an id as having possibly lost events. */
   public void addLost(String persistenceId) {
     add(RecordFormat.LOST, persistenceId.getBytes(UTF_8), 1, Long.MAX_VALUE);
   }
@@ -79,7 +79,7 @@ public final class BatchBuilder {
     return at;
   }
 
-  /** Completes the batch for its place, and returns the end of the log once it is durable. */
+  /** Fills in the header and padding for the given position, and returns the resulting end of the log. */
   public LogEnd finish(
       int kind, long storeTag, long segment, SectorStamps stamps, int offset, LogEnd previous)
       throws IOException {

@@ -3,15 +3,11 @@ package io.pekkoraft.persistence.wal.format;
 import java.util.Arrays;
 
 /**
- * The header of a flush batch ({@code docs/format.md}, "Batch"). It names its own place, so that a
- * stale or copied header is never taken for a live one, and the durable end before it, so that a
- * valid header proves everything before it durable.
+ * The header of a batch, the unit of flushing ({@code docs/format.md}, "Batch"). It records its own position, so a stale or misplaced header is detected. It also records the previous durable end of the log, so a valid header proves that all earlier batches were durable.
  *
- * @param length bytes of the whole batch, a multiple of {@link #SECTOR}
- * @param zeroSectors how many sectors of the batch, the first left out, consist of zeros, as
- *     written
- * @param stampedSectors how many others are as stamped ({@link SectorStamps}), as written; at most
- *     {@link #MANY}, which also stands for more
+ * @param length the size of the whole batch, a multiple of {@link #SECTOR}
+ * @param zeroSectors the number of sectors after the first that were written as all zeros
+ * @param stampedSectors the number of non-zero sectors whose new content happens to match their stamp (see {@link SectorStamps}), capped at {@link #MANY}
  */
 public record BatchHeader(
     int kind,
@@ -28,31 +24,31 @@ public record BatchHeader(
 
   public static final int DATA = 1;
 
-  /** An empty batch, written when idle: proves the batch before it durable. */
+  /** An empty batch that an idle log writes to prove that the previous batch was durable. */
   public static final int MARK = 2;
 
   /** The last batch of a segment that is followed by another. */
   public static final int SEAL = 3;
 
-  /** The first batch of each segment: the live segments and the catalogue. */
+  /** The first batch of each segment. It lists the live segments and each id's sequence numbers. */
   public static final int OPENING = 4;
 
   public static final int SECTOR = 512;
   public static final int BYTES = 80;
   public static final int VERSION = 3;
 
-  /** Written where nothing needs a later one, so that the version before can read it too. */
+  /** Used unless a batch needs the newest version, so that older builds can read it. */
   static final int USUAL_VERSION = 2;
 
   static final int OLDEST_VERSION = 1;
   public static final int MAGIC = 0x50525742; // "PRWB"
 
-  /** The last byte of every header and of every batch: never zero, so that its absence shows. */
+  /** The last byte of a header or batch is never zero, so that a partial write can be detected. */
   public static final byte HEADER_END = 0x5A;
 
   public static final byte BATCH_END = (byte) 0xA5;
 
-  /** As many sectors as stamped as can be counted. */
+  /** The cap for the count of stamped sectors. */
   public static final int MANY = 0xFFFF;
 
   private static final int CRC_AT = 72;
@@ -86,7 +82,7 @@ public record BatchHeader(
     return crc;
   }
 
-  /** Whether the bytes are a header as somebody wrote it, whatever it says. */
+  /** Returns whether the magic, checksum and end marker are valid. Does not check the fields. */
   public static boolean isIntact(byte[] source, int at) {
     return ByteFields.getInt(source, at) == MAGIC
         && ByteFields.getInt(source, at + CRC_AT) == ByteFields.crc32c(source, at, CRC_AT)
@@ -98,7 +94,6 @@ public record BatchHeader(
     return source[at + 4] & 0xFF;
   }
 
-  /** Whether this library can read a version: its own and those before. */
   public static boolean isSupported(int version) {
     return version >= OLDEST_VERSION && version <= VERSION;
   }
@@ -126,12 +121,12 @@ public record BatchHeader(
             ByteFields.getLong(source, at + 48) - 1));
   }
 
-  /** Whether the header belongs exactly here. */
+  /** Returns whether the header was written for this store, segment and offset. */
   public boolean standsAt(long expectedStoreTag, long expectedSegment, long expectedOffset) {
     return storeTag == expectedStoreTag && segment == expectedSegment && offset == expectedOffset;
   }
 
-  /** Whether the lengths fit each other and the room up to {@code segmentSize}. */
+  /** Returns whether the kind and lengths are valid, and the batch fits into the segment. */
   public boolean isConsistent(long segmentSize) {
     return kind >= DATA
         && kind <= OPENING

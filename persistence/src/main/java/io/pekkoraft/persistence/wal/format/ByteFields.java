@@ -48,7 +48,7 @@ public final class ByteFields {
   }
 
   public static boolean allZero(byte[] bytes, int from, int to) {
-    // Each byte is the one after it: the JVM compares many at once, and whole segments are read so.
+    // Compares the range with itself shifted by one byte, because Arrays.equals is vectorized.
     return from >= to
         || (bytes[from] == 0 && Arrays.equals(bytes, from, to - 1, bytes, from + 1, to));
   }

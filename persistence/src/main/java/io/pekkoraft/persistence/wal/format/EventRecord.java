@@ -7,16 +7,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One persisted event, ready to be written. Cannot be built too large for the format, so that
- * encoding it never fails.
+ * An event that is ready to be written. The constructor enforces the format's size limits, so encoding never fails.
  *
- * @param id the persistence id in UTF-8, kept beside the text because every write needs both
- * @param manifest Pekko's event manifest, not that of the serializer
- * @param tags as {@link Tags} lays them out; empty if there are none
+ * @param id the persistence id in UTF-8, cached because every write needs both forms
+ * @param manifest Pekko's event manifest, not the serializer's
+ * @param tags the tags as encoded by {@link Tags}; empty if there are none
  */
-@SuppressWarnings("ArrayRecordComponent")
-public // carried, never compared
-record EventRecord(
+@SuppressWarnings("ArrayRecordComponent") // carried, never compared
+public record EventRecord(
     String persistenceId,
     byte[] id,
     long sequenceNr,
@@ -30,7 +28,7 @@ record EventRecord(
   private static final int MAX_TEXT_BYTES = 0xFFFF;
   public static final int MAX_ENCODED_BYTES = 1 << 28;
 
-  /** The one above has no next. */
+  /** Leaves room to compute the next sequence number without overflow. */
   static final long MAX_SEQUENCE_NR = Long.MAX_VALUE - 1;
 
   public EventRecord {
@@ -77,7 +75,7 @@ record EventRecord(
         RecordFormat.NO_BYTES);
   }
 
-  /** The same event with tags. */
+  /** Returns a copy with the given tags. */
   public EventRecord tagged(Collection<String> texts) {
     return new EventRecord(
         persistenceId,
@@ -96,10 +94,10 @@ record EventRecord(
   }
 
   /**
-   * Lets pass what can be a persistence id. The empty one stands for those that are not known.
+   * Validates a persistence id. The empty id is reserved to represent all unknown ids.
    *
-   * @param utf8 the same in UTF-8
-   * @throws IllegalArgumentException if it is empty, too long, or has no UTF-8
+   * @param utf8 the encoded id
+   * @throws IllegalArgumentException if the id is empty, too long, or not valid Unicode
    */
   static void requireId(String persistenceId, byte[] utf8) {
     if (persistenceId.isEmpty()) {
@@ -109,7 +107,7 @@ record EventRecord(
     requireEncoded(persistenceId, utf8);
   }
 
-  /** Half a surrogate pair has no UTF-8: the id would come back as another. */
+  /** Rejects unpaired surrogates, which would not survive the round trip through UTF-8. */
   private static void requireEncoded(String text, byte[] utf8) {
     for (int i = 0; i < text.length(); i++) {
       if (Character.isSurrogate(text.charAt(i))) {

@@ -3,7 +3,7 @@ package io.pekkoraft.persistence.wal.format;
 import io.pekkoraft.persistence.file.StorageFile;
 import java.io.IOException;
 
-/** Reads a file through a buffer, in large steps while positions rise. */
+/** Reads a file through a read-ahead buffer. */
 public final class FileWindow {
   private final StorageFile file;
   private final int step;
@@ -17,7 +17,7 @@ public final class FileWindow {
   }
 
   /**
-   * @param buffer in the hands of this window until another is made with it
+   * @param buffer owned by this window until it is passed to another window
    */
   public FileWindow(StorageFile file, int step, ReadBuffer buffer) {
     this.file = file;
@@ -40,7 +40,7 @@ public final class FileWindow {
     return position + length <= start + filled ? (int) (position - start) : -1;
   }
 
-  /** Forgets what was read, so that all of it is read from the file again. */
+  /** Discards the buffered bytes. */
   public void clear() {
     filled = 0;
   }

@@ -1,7 +1,7 @@
 package io.pekkoraft.persistence.wal.format;
 
 /**
- * Where the durable log ends, and what it ends with.
+ * The position and checksum of the last durable batch.
  *
  * @param segment number of the last batch's segment, 0 before the first batch
  * @param offset first byte after the last batch

@@ -4,10 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.pekkoraft.layout.Pieces;
 
-/** An object as Pekko's serialization wrote it: serializer, manifest, bytes. */
-@SuppressWarnings("ArrayRecordComponent")
-public // carried, never compared
-record Payload(int serializerId, byte[] manifest, Pieces content) {
+/** An object that Pekko's serialization has encoded. */
+@SuppressWarnings("ArrayRecordComponent") // carried, never compared
+public record Payload(int serializerId, byte[] manifest, Pieces content) {
 
   public static Payload of(int serializerId, String manifest, byte[] bytes) {
     return new Payload(serializerId, manifest.getBytes(UTF_8), Pieces.of(bytes));

@@ -19,19 +19,19 @@ public final class RecordFormat {
   /** Events up to the sequence number are deleted. */
   public static final int DELETION = 3;
 
-  /** What is known of one persistence id when a segment starts: highest, deleted-to. */
+  /** An id's highest and last deleted sequence numbers, restated at the start of each segment. */
   public static final int CATALOGUE = 4;
 
-  /** A segment that the log consists of when a segment starts; its number as sequence number. */
+  /** Lists a live segment at the start of each segment. The sequence number field holds its number. */
   public static final int LIVE_SEGMENT = 5;
 
-  /** A segment that is about to be deleted; its number as sequence number. */
+  /** Announces the deletion of a segment. The sequence number field holds its number. */
   public static final int DROPPED_SEGMENT = 6;
 
-  /** Events of the id may be lost. Its numbers were of use once, and span all events now. */
+  /** Events of the id may be lost. The two numbers are obsolete, and always span all events. */
   public static final int LOST = 7;
 
-  /** The id was never used, if the sequence number is 0; what others have said counts no more. */
+  /** The id is new, and so has lost nothing. Ignored unless the sequence number is 0. */
   public static final int NEVER_USED = 8;
 
   private static final int HAS_METADATA = 1;
@@ -120,7 +120,7 @@ public final class RecordFormat {
     seal(target, at, length);
   }
 
-  /** Turns the bytes of an event record into those of its copy. */
+  /** Changes an event record's type to {@link #COPIED_EVENT}, and updates its checksum. */
   static void markCopied(byte[] target, int at, int length) {
     target[at] = COPIED_EVENT;
     seal(target, at, length);
@@ -147,9 +147,9 @@ public final class RecordFormat {
   }
 
   /**
-   * Checks that a whole record stands at {@code at} and ends at or before {@code end}.
+   * Checks that an intact record starts at {@code at} and ends at or before {@code end}.
    *
-   * @return what is wrong with it, or null
+   * @return a description of the problem, or null
    */
   public static @Nullable String defect(byte[] source, int at, int end) {
     if (end - at < HEADER_BYTES + CRC_BYTES) {
@@ -170,7 +170,7 @@ public final class RecordFormat {
     return sizesAddUp(source, at, length) ? null : "the lengths in a record do not add up";
   }
 
-  /** Whether a record might start here; far cheaper than {@link #defect}. */
+  /** Returns whether a record might start here. Much cheaper than {@link #defect}. */
   public static boolean isPlausible(byte[] source, int at, int end) {
     if (end - at < HEADER_BYTES + CRC_BYTES || source[at] < EVENT || source[at] > NEVER_USED) {
       return false;
@@ -210,7 +210,7 @@ public final class RecordFormat {
   }
 
   /**
-   * @param size of the record without tags
+   * @param size the size of the record without tags
    */
   private static boolean tagsAddUp(byte[] source, int at, long size, int length) {
     if (size + TAGS_HEADER_BYTES > length) {
@@ -223,7 +223,7 @@ public final class RecordFormat {
         && Tags.addUp(source, from, to);
   }
 
-  /** Whether a record has what a reader of version 2 does not know. */
+  /** Returns whether the record has tags, which require batch version 3. */
   static boolean hasTags(byte[] source, int at) {
     return (source[at + FLAGS_AT] & HAS_TAGS) != 0;
   }
@@ -244,7 +244,7 @@ public final class RecordFormat {
     return ByteFields.getLong(source, at + SEQUENCE_NR_AT);
   }
 
-  /** The second number of a record without payload. */
+  /** Returns the second number of a record without payload, which is stored in the timestamp field. */
   public static long second(byte[] source, int at) {
     return ByteFields.getLong(source, at + TIMESTAMP_AT);
   }

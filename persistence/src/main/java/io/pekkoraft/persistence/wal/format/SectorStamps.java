@@ -7,19 +7,15 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the unwritten sectors of a segment from the written ones. In a new segment they are zeros.
- * A recycled segment still holds the file's former content, so it keeps a checksum of each former
- * sector, the stamp, behind its header ({@code docs/format.md}, "Stamps"). A sector looks unwritten
- * if it is zeros or matches its stamp; a batch header counts the batch's sectors that happen to
- * look so.
+ * Distinguishes the unwritten sectors of a segment from the written ones. In a new segment, unwritten sectors are zeros. A recycled segment still contains old data, so a table after its header has a checksum of each old sector, called the <em>stamp</em> ({@code docs/format.md}, "Stamps"). A sector looks unwritten if it is all zeros or matches its stamp. Written sectors can look the same by coincidence, so each batch header counts those.
  *
- * <p>Reads its table when it is first asked for. Not thread-safe.
+ * <p>The table is loaded lazily. Not thread-safe.
  */
 public final class SectorStamps {
   private static final int SECTOR = BatchHeader.SECTOR;
   private static final int STEP = 1 << 20;
 
-  /** Behind the stamps: the number of the segment, and the checksum of the table before it. */
+  /** The table ends with the segment number and a checksum. */
   private static final int TRAILER_BYTES = 12;
 
   private final StorageFile file;
@@ -30,10 +26,10 @@ public final class SectorStamps {
 
   private boolean loaded;
 
-  /** As in the file, or null if there is none or it is not as written. */
+  /** The stored table, or null if it is absent or corrupt. */
   private byte @Nullable [] table;
 
-  /** The table as it would be made of what the file holds now; null if that is not known. */
+  /** The stamps of the file's current content, or null if they are unknown. */
   private byte @Nullable [] present;
 
   private SectorStamps(StorageFile file, long segment, int firstBatch, boolean recycled) {
@@ -44,8 +40,7 @@ public final class SectorStamps {
   }
 
   /**
-   * Those of a segment. Of which kind it is its header says; if that is damaged, whether there is a
-   * table.
+   * Returns the stamps of a segment. If the segment header is damaged, the segment counts as recycled if it has a valid table.
    */
   public static SectorStamps of(StorageFile file, long segment) throws IOException {
     byte[] header = new byte[SegmentFormat.HEADER_BYTES];
@@ -59,18 +54,17 @@ public final class SectorStamps {
     return new SectorStamps(file, segment, SegmentFormat.HEADER_BYTES, false);
   }
 
-  /** Where the batches of a recycled segment of {@code size} bytes start. */
+  /** Returns the offset of the first batch in a recycled segment of {@code size} bytes. */
   public static int firstBatch(long size) {
     long needed = size / SECTOR * Integer.BYTES + TRAILER_BYTES;
     return Math.toIntExact(SegmentFormat.HEADER_BYTES + (needed + SECTOR - 1) / SECTOR * SECTOR);
   }
 
   /**
-   * Stamps all that a file holds now, behind the place of the table.
+   * Builds the stamp table for recycling a file.
    *
-   * @param known what {@link #present} said when the last batch was written to it; if that is null
-   *     the whole file is read
-   * @return the first sectors of a segment: room for the header, and the table
+   * @param known the result of {@link #present} after the file's last write, or null to read the whole file
+   * @return the first sectors of the new segment: space for the header, followed by the table
    */
   public static byte[] stamp(StorageFile file, long segment, int size, byte @Nullable [] known)
       throws IOException {
@@ -98,20 +92,19 @@ public final class SectorStamps {
   }
 
   /**
-   * Begins to keep up with what is written, so that the file need not be read to be stamped again.
-   * Nothing may have been written to the segment yet.
+   * Starts to track the stamps of written sectors, so that the file can later be recycled without being read. Must be called before the first write to the segment.
    */
   public void follow() throws IOException {
     byte[] stamps = recycled ? table() : null;
     present = stamps == null ? null : stamps.clone();
   }
 
-  /** Nobody knows what the file holds where a write has failed. */
+  /** Stops tracking, because the file's content is unknown after a failed write. */
   public void lose() {
     present = null;
   }
 
-  /** The stamps of what the file holds now, if {@link #follow} was called and all is known. */
+  /** Returns the stamps of the file's current content, or null if they were not tracked. */
   public byte @Nullable [] present() {
     return present;
   }
@@ -126,19 +119,16 @@ public final class SectorStamps {
     return (int) sectorCrc.getValue();
   }
 
-  /** Where the batches of the segment start. */
+  /** Returns the offset of the segment's first batch. */
   public int firstBatch() {
     return firstBatch;
   }
 
-  /** Whether unwritten sectors can be told: there need be no stamps, or they are as written. */
+  /** Returns false if the segment is recycled and its stamp table is corrupt. */
   public boolean areReadable() throws IOException {
     return !recycled || table() != null;
   }
 
-  /**
-   * @throws WalDamagedException if unwritten sectors cannot be told
-   */
   public void requireReadable() throws IOException {
     if (!areReadable()) {
       throw damaged();
@@ -169,16 +159,16 @@ public final class SectorStamps {
   }
 
   /**
-   * Whether a sector, or the last piece of a file, looks as if it was never written.
+   * Returns whether a sector, or the partial sector at the end of a file, looks unwritten.
    *
-   * @param offset where in the segment it stands
+   * @param offset the sector's offset in the segment
    */
   public boolean isUnwritten(byte[] bytes, int at, int length, int offset) throws IOException {
     return ByteFields.allZero(bytes, at, at + length)
-        || (length == SECTOR && isAsStamped(bytes, at, offset));
+        || (length == SECTOR && matchesStamp(bytes, at, offset));
   }
 
-  private boolean isAsStamped(byte[] bytes, int at, int offset) throws IOException {
+  private boolean matchesStamp(byte[] bytes, int at, int offset) throws IOException {
     return recycled && isStamp(sum(bytes, at), offset);
   }
 
@@ -198,18 +188,18 @@ public final class SectorStamps {
     return count;
   }
 
-  /** Counts the other sectors that are as stamped; the first stands at {@code offset}. */
+  /** Counts the non-zero sectors that match their stamps, starting at segment offset {@code offset}. */
   public int stampedSectors(byte[] bytes, int from, int to, int offset) throws IOException {
     return stampedSectors(bytes, from, to, offset, null);
   }
 
-  /** The same of sectors that are about to be written. */
+  /** Counts the matching sectors among those about to be written, and tracks their new stamps. */
   int writing(byte[] bytes, int from, int to, int offset) throws IOException {
     return stampedSectors(bytes, from, to, offset, present);
   }
 
   /**
-   * @param sums where the checksums of the sectors go; null if nowhere
+   * @param sums receives the checksums of the sectors; may be null
    */
   private int stampedSectors(byte[] bytes, int from, int to, int offset, byte @Nullable [] sums)
       throws IOException {
@@ -228,20 +218,20 @@ public final class SectorStamps {
   }
 
   /**
-   * Whether any part of a record of a damaged batch may be of what the file held before, because
-   * its sector is as stamped, or nobody knows.
+   * Returns whether a record in a damaged batch may contain stale data from before the file was recycled. That is the case if one of its sectors matches its stamp, or if the table is corrupt.
    *
-   * @param batchAt where in {@code bytes} the batch starts, which stands at {@code batchOffset}
+   * @param batchAt the index of the batch in {@code bytes}
+   * @param batchOffset the offset of the batch in the segment
    */
   public boolean mayBeOfFormerUse(byte[] bytes, int from, int to, int batchAt, int batchOffset)
       throws IOException {
     if (!recycled) {
       return false;
     }
-    // The first sector is of this use, as the header in it is.
+    // The first sector is not stale, because it contains the valid batch header.
     int first = Math.max(1, (from - batchAt) / SECTOR);
     for (int at = batchAt + first * SECTOR; at < to; at += SECTOR) {
-      if (table() == null || isAsStamped(bytes, at, batchOffset + (at - batchAt))) {
+      if (table() == null || matchesStamp(bytes, at, batchOffset + (at - batchAt))) {
         return true;
       }
     }
@@ -249,9 +239,7 @@ public final class SectorStamps {
   }
 
   /**
-   * The checksum of a batch's body. What a lost sector of a recycled segment shows instead is of
-   * the same application: should its data carry a CRC-32C of its own, the two may be equal under
-   * any checksum of that polynomial. So this one is of another.
+   * Returns the checksum of a batch's body. Recycled segments use CRC-32 instead of CRC-32C, because a lost write exposes old application data there. If that data embeds its own CRC-32C, the old and new content can have the same CRC-32C.
    */
   public int bodyChecksum(byte[] bytes, int from, int length) {
     if (!recycled) {

@@ -10,21 +10,21 @@ import java.util.regex.Pattern;
 public final class SegmentFormat {
   static final int VERSION = 1;
 
-  /** Of the segment header, if the file was used before: then stamps stand behind the header. */
+  /** The header version of a recycled segment, whose header is followed by a stamp table. */
   static final int RECYCLED_VERSION = 2;
 
   public static final int HEADER_BYTES = BatchHeader.SECTOR;
   public static final int MIN_SEGMENT_SIZE = 16 << 10;
 
-  /** Of a usual one; with a large catalogue or batch on top it still has an offset in 31 bits. */
+  /** The largest configurable size. Offsets still fit into 31 bits if a large batch extends the segment. */
   public static final int MAX_SEGMENT_SIZE = 1 << 30;
 
-  private static final long MOST_BYTES = (1L << 31) - 2 * BatchHeader.SECTOR;
+  private static final long MAX_READABLE_BYTES = (1L << 31) - 2 * BatchHeader.SECTOR;
 
   public static final String STORE_FILE = "store";
   public static final String TEMPORARY_SUFFIX = ".tmp";
 
-  /** Of a segment of which parts were lost, kept for who wants to look. */
+  /** The suffix of a damaged segment that is kept for inspection. */
   public static final String DAMAGED_SUFFIX = ".damaged";
 
   public static final int STORE_FILE_BYTES = 36;
@@ -55,7 +55,7 @@ public final class SegmentFormat {
     return Long.parseUnsignedLong(name.substring(0, 16), 16);
   }
 
-  /** The size that a segment's file should have by its header. */
+  /** Returns the file size that the header records. */
   public static long statedSize(byte[] header) {
     return ByteFields.getLong(header, 40);
   }
@@ -83,13 +83,12 @@ public final class SegmentFormat {
   }
 
   /**
-   * How much of a file can be of its segment: as much as its header says, or as offsets can say. A
-   * file that somebody has made longer is damaged, and read that far.
+   * Returns how many bytes of the file to scan: its length, capped by the size in the header and by the largest possible offset. A longer file is damaged, and its excess is ignored.
    */
   public static long sizeOf(StorageFile file) throws IOException {
     byte[] header = new byte[HEADER_BYTES];
     boolean known = file.read(0, header, 0, HEADER_BYTES) == HEADER_BYTES && isIntact(header);
-    long size = Math.min(file.size(), MOST_BYTES);
+    long size = Math.min(file.size(), MAX_READABLE_BYTES);
     return known ? Math.min(size, ByteFields.getLong(header, 40)) : size;
   }
 
@@ -136,7 +135,7 @@ public final class SegmentFormat {
     return getUuid(header, 16);
   }
 
-  /** Whether the bytes are a segment header as somebody wrote it, whatever it says. */
+  /** Returns whether the magic, checksum and padding are valid. Does not check the fields. */
   static boolean isIntact(byte[] header) {
     return ByteFields.getLong(header, 0) == SEGMENT_MAGIC
         && ByteFields.getInt(header, HEADER_CRC_AT) == ByteFields.crc32c(header, 0, HEADER_CRC_AT)

@@ -17,9 +17,9 @@ final class Tags {
   private Tags() {}
 
   /**
-   * Lays tags out, each once, sorted.
+   * Encodes the tags in sorted order, without duplicates.
    *
-   * @throws IllegalArgumentException if one has more than 65,535 bytes
+   * @throws IllegalArgumentException if a tag has more than 65,535 bytes
    */
   static byte[] encode(Collection<String> tags) {
     List<byte[]> texts = new ArrayList<>(tags.size());
@@ -43,7 +43,7 @@ final class Tags {
     return encoded;
   }
 
-  /** Reads tags that {@link #addUp}. */
+  /** Decodes tags that {@link #addUp} has validated. */
   static List<String> decode(byte[] encoded) {
     List<String> tags = new ArrayList<>();
     for (int at = 0; at < encoded.length; ) {
@@ -54,7 +54,7 @@ final class Tags {
     return List.copyOf(tags);
   }
 
-  /** Whether the lengths between {@code from} and {@code to} fit. */
+  /** Returns whether the encoded tags exactly fill the given range. */
   static boolean addUp(byte[] source, int from, int to) {
     int at = from;
     while (at + LENGTH_BYTES <= to) {

@@ -1,8 +1,7 @@
 package io.pekkoraft.persistence.wal.format;
 
 /**
- * Bytes that were written and flushed have changed. Acknowledged events may be gone, so the damage
- * is never cut off like a torn write.
+ * Thrown if flushed data is corrupt or missing. Acknowledged events may be affected, so the log is never simply truncated, as it is after a torn write.
  */
 public final class WalDamagedException extends WalException {
   private static final long serialVersionUID = 1L;
@@ -27,17 +26,16 @@ public final class WalDamagedException extends WalException {
     this.reason = reason;
   }
 
-  /** The damaged or missing file's name. */
+  /** Returns the name of the damaged or missing file. */
   public String file() {
     return file;
   }
 
-  /** Where the damage was met, in bytes from the start of the file. */
+  /** Returns the file offset of the damage. */
   public long offset() {
     return offset;
   }
 
-  /** What is wrong there. */
   public String reason() {
     return reason;
   }

@@ -2,9 +2,9 @@ package io.pekkoraft.persistence.wal.index;
 
 import java.util.Arrays;
 
-/** What the log holds of one persistence id, in the order of sequence numbers. Not thread-safe. */
+/** The locations of one persistence id's live events, sorted by sequence number. Not thread-safe. */
 public final class EventLocations {
-  /** Hears of an event that does not stand any more where it stood. */
+  /** Notified when an event is deleted or moved out of a segment. */
   interface Released {
     void released(long segment, int length);
   }
@@ -37,7 +37,7 @@ public final class EventLocations {
     highest = Math.max(highest, sequenceNr);
   }
 
-  /** Adds an event, or moves it if it is known. Cheapest at the end, where new events come. */
+  /** Adds an event, or updates its location. Appending is the fast path. */
   void put(long sequenceNr, long segment, int offset, int length, Released replaced) {
     raiseHighest(sequenceNr);
     if (end == sequenceNrs.length) {
@@ -58,7 +58,7 @@ public final class EventLocations {
     end++;
   }
 
-  /** Forgets events up to {@code sequenceNr}, but never which number was the highest. */
+  /** Removes the events up to {@code sequenceNr}. The highest sequence number is retained. */
   void deleteTo(long sequenceNr, Released deleted) {
     deletedTo = Math.max(deletedTo, Math.min(sequenceNr, highest));
     while (first < end && sequenceNrs[first] <= deletedTo) {
@@ -71,7 +71,7 @@ public final class EventLocations {
     }
   }
 
-  /** Position of the first event at or after {@code sequenceNr}, for {@link #at}. */
+  /** Returns the index, for {@link #at}, of the first event at or after {@code sequenceNr}. */
   int indexOf(long sequenceNr) {
     int found = Arrays.binarySearch(sequenceNrs, first, end, sequenceNr);
     return (found >= 0 ? found : -found - 1) - first;

@@ -1,4 +1,4 @@
 package io.pekkoraft.persistence.wal.index;
 
-/** Where the record of one event stands: {@code length} bytes at {@code offset} of a segment. */
+/** The location of an event's record: {@code length} bytes at {@code offset} of a segment. */
 public record RecordLocation(long sequenceNr, long segment, int offset, int length) {}

@@ -13,11 +13,7 @@ import java.io.IOException;
 public final class RecordReader {
   private RecordReader() {}
 
-  /**
-   * Loads the record and verifies that it is whole and that of the event.
-   *
-   * @return where it starts in the window
-   */
+  /** Loads and verifies the record, and returns its index in the window's buffer. */
   public static int load(FileWindow window, String persistenceId, RecordLocation location)
       throws IOException {
     int at = window.load(location.offset(), location.length());

@@ -11,22 +11,21 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where every live event stands, and how much of each segment is alive. The writer changes it,
- * replays read it, so every method holds the object's monitor, and for no longer than a look-up.
+ * The location of every live (not deleted) event, and the live bytes of each segment. The writer updates the index while replays read it, so all methods are synchronized and do no I/O.
  */
 public final class WalIndex {
   private final Map<String, EventLocations> ids = new HashMap<>();
   private final TreeMap<Long, Usage> segments = new TreeMap<>();
 
-  /** Ids that may have lost events to damage; the empty one stands for all that are not known. */
+  /** Ids that may have lost events through damage. The empty id stands for all unknown ids. */
   private final Set<String> lost = new TreeSet<>();
 
   private final EventLocations.Released release = this::release;
 
-  /** That of the segment looked up last, which is nearly always the one looked up next. */
+  /** Caches the last lookup, because consecutive lookups are usually for the same segment. */
   private @Nullable Usage recent;
 
-  /** What a segment still holds. */
+  /** The live data and the active readers of a segment. */
   private static final class Usage {
     private final long segment;
     private long liveBytes;
@@ -77,10 +76,7 @@ public final class WalIndex {
     usage.liveEvents++;
   }
 
-  /**
-   * Moves an event that stands in {@code event} to where its copy is durable, if it is still
-   * needed.
-   */
+  /** Points an event to its durable copy, unless the event was deleted or moved in the meantime. */
   public synchronized void move(LiveEvent event, long segment, int offset) {
     if (isLive(event)) {
       RecordLocation old = event.location();
@@ -97,12 +93,12 @@ public final class WalIndex {
     lost.add(persistenceId);
   }
 
-  /** Forgets who has lost something: all of it is stated again. */
+  /** Clears the lost ids, before a segment's opening batch restates them. */
   public synchronized void forgetLost() {
     lost.clear();
   }
 
-  /** Notes that an id was never used, so that it can have lost nothing. */
+  /** Records that an id is new, and so has lost nothing. */
   public synchronized void neverUsed(String persistenceId) {
     lost.remove(persistenceId);
     if (!persistenceId.isEmpty()) {
@@ -110,18 +106,18 @@ public final class WalIndex {
     }
   }
 
-  /** Whether events of an id may be lost. */
+  /** Returns whether events of the id may be lost. */
   public synchronized boolean isLost(String persistenceId) {
     return !lost.isEmpty()
         && (lost.contains(persistenceId) || (lost.contains("") && !ids.containsKey(persistenceId)));
   }
 
-  /** All ids that may have lost events, sorted. */
+  /** Returns the sorted ids that may have lost events. */
   public synchronized Set<String> lost() {
     return new TreeSet<>(lost);
   }
 
-  /** Tells of every id what the log holds of it. */
+  /** Visits each id with its event locations. */
   public synchronized void forEachEvent(BiConsumer<String, EventLocations> visitor) {
     ids.forEach(visitor);
   }
@@ -145,19 +141,19 @@ public final class WalIndex {
     return usage;
   }
 
-  /** Tells (highest, deleted-to) of every persistence id, as a catalogue states them. */
+  /** Visits each id with its highest and last deleted sequence numbers. */
   public synchronized void forEachId(CatalogueVisitor visitor) {
     ids.forEach((id, events) -> visitor.visit(id, events.highest(), events.deletedTo()));
   }
 
-  /** Takes one line of the catalogue. */
+  /** Receives the sequence numbers of one id. */
   public interface CatalogueVisitor {
     void visit(String persistenceId, long highest, long deletedTo);
   }
 
   /**
    * Finds up to {@code limit} events of an id and keeps their segments from being deleted until
-   * {@link #unpin} is told the same list.
+   * the returned list is passed to {@link #unpin}.
    */
   public synchronized List<RecordLocation> pin(
       String persistenceId, long from, long to, int limit) {
@@ -177,7 +173,7 @@ public final class WalIndex {
     return found;
   }
 
-  /** Ends a {@link #pin} and returns the dropped segments that nobody reads any more. */
+  /** Releases a {@link #pin}, and returns the dropped segments that now have no readers. */
   public synchronized List<Long> unpin(List<RecordLocation> pinned) {
     List<Long> unread = new ArrayList<>();
     for (RecordLocation location : pinned) {
@@ -191,7 +187,7 @@ public final class WalIndex {
     return unread;
   }
 
-  /** The oldest segment before {@code current} in which nothing is alive, or null. */
+  /** Returns the oldest segment before {@code current} that has no live events, or null. */
   public synchronized @Nullable Long deadSegment(long current) {
     for (Map.Entry<Long, Usage> entry : segments.headMap(current).entrySet()) {
       if (entry.getValue().liveEvents == 0 && !entry.getValue().dropped) {
@@ -217,7 +213,7 @@ public final class WalIndex {
     recent = null;
   }
 
-  /** The oldest segment before {@code current} with at most {@code liveBytes} alive, or null. */
+  /** Returns the oldest non-empty segment before {@code current} with at most this many live bytes, or null. */
   public synchronized @Nullable Long sparseSegment(long current, long liveBytes) {
     for (Map.Entry<Long, Usage> entry : segments.headMap(current).entrySet()) {
       Usage usage = entry.getValue();
@@ -228,7 +224,7 @@ public final class WalIndex {
     return null;
   }
 
-  /** All live events of a segment: to be copied, so there are few. */
+  /** Returns the live events of a segment that is about to be copied. */
   public synchronized List<LiveEvent> liveEvents(long segment) {
     List<LiveEvent> live = new ArrayList<>();
     ids.forEach(
@@ -243,7 +239,7 @@ public final class WalIndex {
     return live;
   }
 
-  /** Whether the event still stands there: neither deleted nor moved since. */
+  /** Returns whether the event is still at this location, neither deleted nor moved. */
   public synchronized boolean isLive(LiveEvent event) {
     EventLocations events = ids.get(event.persistenceId());
     if (events == null) {
@@ -253,10 +249,10 @@ public final class WalIndex {
     return i < events.size() && events.at(i).equals(event.location());
   }
 
-  /** An event and where it stands. */
+  /** An event's id and location. */
   public record LiveEvent(String persistenceId, RecordLocation location) {}
 
-  /** How many live events a segment holds. */
+  /** Returns the number of live events in a segment. */
   public synchronized int liveCount(long segment) {
     Usage usage = segments.get(segment);
     return usage == null ? 0 : usage.liveEvents;

@@ -29,23 +29,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks at a log that no store has open: verifies it by the rules of recovery, without changing
- * anything, and shows what stands in it. Not safe for use by several threads.
+ * Inspects a write-ahead log that is not in use. It applies the same checks as recovery, and only {@link #cutOffTornTail} changes files. Not thread-safe.
  */
 public final class LogInspection {
   private static final int REPLAY_STEP = 64 << 10;
 
   private final Storage storage;
 
-  /** As the last {@link #verify} or {@link #salvage} has found it. */
+  /** The index that the last {@link #verify} or {@link #salvage} built. */
   private @Nullable WalIndex index;
 
   /**
-   * What a whole log holds.
+   * The contents of an intact log.
    *
-   * @param lost the ids that may have lost events to damage, as the log itself states it; the empty
-   *     one stands for all that it does not know
-   * @param tornTail what the next start will cut off, or null
+   * @param lost the ids that the log marks as lost after earlier damage. The empty id stands for all unknown ids
+   * @param tornTail the incomplete batch that the next start will discard, or null
    * @param leftOvers files that the next start will delete
    */
   public record Contents(
@@ -58,27 +56,26 @@ public final class LogInspection {
   /**
    * A file of the log.
    *
-   * @param bytes its size
-   * @param liveEvents how many events that are not deleted stand in it
+   * @param bytes the file size
+   * @param liveEvents the number of events in the file that are not deleted
    */
   public record Segment(String file, long bytes, int liveEvents) {}
 
   /**
-   * What the log holds of one persistence id.
+   * The statistics of one persistence id.
    *
    * @param highest the highest sequence number ever written
-   * @param deletedTo up to where events are deleted
-   * @param bytes of all live events
+   * @param deletedTo the highest deleted sequence number
+   * @param bytes the total size of the live events
    */
   public record PersistenceId(String id, long highest, long deletedTo, int events, long bytes) {}
 
   /**
-   * What a start would make of a damaged log.
+   * The result that opening a damaged log would have.
    *
-   * @param damage all that is damaged, at least one
-   * @param lost the ids that it would refuse to serve; the empty one stands for all that the log
-   *     does not know
-   * @param ids what it would still have
+   * @param damage all damage that was found; never empty
+   * @param lost the ids that would be rejected. The empty id stands for all unknown ids
+   * @param ids the ids that remain in the log
    */
   public record Salvage(
       List<WalDamagedException> damage, Set<String> lost, List<PersistenceId> ids) {}
@@ -90,7 +87,7 @@ public final class LogInspection {
    */
   public record Batch(String file, long offset, String kind, long number, int bytes, int records) {}
 
-  /** One record; {@code serializerId} and what follows only of events, tags sorted. */
+  /** One record. The components from {@code serializerId} on are set only for events. Tags are sorted. */
   @SuppressWarnings("ArrayRecordComponent") // carried, never compared
   public record Entry(
       String file,
@@ -105,13 +102,13 @@ public final class LogInspection {
       byte[] payload,
       List<String> tags) {}
 
-  /** Is shown what stands in the log, in the order in which it was written. */
+  /** Receives the batches and records in the order in which they were written. */
   public interface Visitor {
     void batch(Batch batch);
 
     void record(Entry entry);
 
-    /** Where a segment cannot be read any further. */
+    /** Called when the rest of a segment is unreadable. */
     void unreadable(WalException problem);
   }
 
@@ -124,16 +121,16 @@ public final class LogInspection {
     return new LogInspection(storage);
   }
 
-  /** Whether the directory holds anything of a log. */
+  /** Returns whether the directory contains a segment or a store file. */
   public boolean isLog() throws IOException {
     return storage.list().stream()
         .anyMatch(name -> SegmentFormat.isSegment(name) || name.equals(SegmentFormat.STORE_FILE));
   }
 
   /**
-   * Verifies all of it, as opening it would.
+   * Verifies the whole log, as opening it would.
    *
-   * @throws WalException if a store would refuse it: damaged, of another version, not a log
+   * @throws WalException if the log is damaged or has an unsupported version, or the directory is not a log
    */
   public Contents verify() throws IOException {
     ReadOnlyStorage readOnly = new ReadOnlyStorage(storage);
@@ -157,20 +154,19 @@ public final class LogInspection {
   }
 
   /**
-   * Finds out who has lost something by the rules of a start, changing nothing.
+   * Determines which ids have lost events, as opening the log would.
    *
-   * @param damage what {@link #verify} has met
-   * @throws WalException if no start would open the log
+   * @param damage the exception that {@link #verify} threw
+   * @throws WalException if the log is too damaged to open
    */
   public Salvage salvage(WalDamagedException damage) throws IOException {
     return salvage(damage, WalSalvage::run);
   }
 
   /**
-   * The same, also of a log whose store file is lost or damaged: the segments say whose they are.
-   * No start opens such a log; it is read to recover a group.
+   * Salvages a log even if its store file is lost or damaged, by taking the store id from the segments. A node never opens such a log, but a group can be recovered from it.
    *
-   * @throws WalException if nothing is left
+   * @throws WalException if nothing is readable
    */
   public Salvage salvageAll(WalDamagedException damage) throws IOException {
     return salvage(damage, WalSalvage::runWithoutStoreFile);
@@ -194,10 +190,10 @@ public final class LogInspection {
   }
 
   /**
-   * Shows the live events of an id as a replay would, by sequence number.
+   * Passes the live events of an id to the visitor, in sequence number order.
    *
    * @param from the first sequence number
-   * @throws WalDamagedException if one is not where the log says
+   * @throws WalDamagedException if an event is missing or corrupt
    * @throws IllegalStateException before {@link #verify} or {@link #salvage}
    */
   public void replay(String persistenceId, long from, Consumer<Entry> visitor) throws IOException {
@@ -207,7 +203,7 @@ public final class LogInspection {
         (name, event, bytes, at) -> visitor.accept(entry(name, event.offset(), bytes, at)));
   }
 
-  /** Is shown an event where it stands. */
+  /** Receives an event's location and encoded record. */
   private interface Reader {
     void event(String file, RecordLocation event, byte[] bytes, int at) throws IOException;
   }
@@ -232,7 +228,7 @@ public final class LogInspection {
     }
   }
 
-  /** Writes all that this log has of an id into another one, which has nothing of it. */
+  /** Copies an id's events into a log that does not contain the id yet. */
   void copy(PersistenceId id, OfflineLog to) throws IOException {
     replay(id.id(), 0, (name, event, bytes, at) -> to.write(RecordFormat.decode(bytes, at)));
     if (id.events() == 0 && id.highest() > 0) {
@@ -246,7 +242,7 @@ public final class LogInspection {
     return new PersistenceId(id, highest, deletedTo, live.size(), bytes);
   }
 
-  /** Shows everything that can be read, also of a damaged log, one segment after the other. */
+  /** Visits all readable batches and records, segment by segment, even in a damaged log. */
   public void visit(Visitor visitor) throws IOException {
     for (String name : storage.list()) {
       if (SegmentFormat.isSegment(name)) {
@@ -263,7 +259,7 @@ public final class LogInspection {
     long segment = SegmentFormat.number(name);
     try (StorageFile file = storage.openForReading(name)) {
       byte[] header = SegmentFormat.readHeader(file, segment);
-      // Of a file that was cut, too, what is there is shown; its end is reported where it is met.
+      // Use the stated size, so that a truncated file is still read up to its end.
       long size = SegmentFormat.statedSize(header);
       long storeTag = SegmentFormat.checkHeader(header, segment, size).getMostSignificantBits();
       LogEnd previous = segment == 1 ? LogEnd.NONE : null;
@@ -344,7 +340,7 @@ public final class LogInspection {
   }
 
   /**
-   * Does what the next start would: cuts off a torn tail, and deletes left-over files.
+   * Discards a torn tail and deletes leftover files, as the next start would.
    *
    * @throws WalException if the log is damaged; then nothing is changed
    */

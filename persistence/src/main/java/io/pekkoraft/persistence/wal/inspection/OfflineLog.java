@@ -27,11 +27,10 @@ import org.apache.pekko.serialization.SerializerWithStringManifest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A new log that is written without an actor system, and read by one later. Runs on the thread that
- * uses it.
+ * Writes a new write-ahead log without an actor system, for a node to open later. All work runs on the caller's thread.
  */
 public final class OfflineLog implements AutoCloseable {
-  /** As the default of {@code segment-size}; later files have what is configured. */
+  /** The default of {@code segment-size}. Segments that the node adds later use its own setting. */
   public static final int SEGMENT_SIZE = 64 << 20;
 
   private static final int BATCH_BYTES = 1 << 20;
@@ -51,7 +50,7 @@ public final class OfflineLog implements AutoCloseable {
   }
 
   /**
-   * @param directory is created, or empty
+   * @param directory a directory that is empty or does not exist yet
    */
   public static OfflineLog create(Path directory) throws IOException {
     return new OfflineLog(directory);
@@ -61,7 +60,7 @@ public final class OfflineLog implements AutoCloseable {
    * Writes the next event of an id; durable when this returns.
    *
    * @param sequenceNr from 1, without a gap
-   * @throws IOException if the disk does not take it
+   * @throws IOException if the write fails
    */
   public void write(
       String persistenceId, long sequenceNr, SerializerWithStringManifest serializer, Object event)
@@ -78,7 +77,7 @@ public final class OfflineLog implements AutoCloseable {
     await(outcome -> store.write(List.of(event), outcome));
   }
 
-  /** Of an id whose events are all deleted: the next one has the next number all the same. */
+  /** Preserves the highest sequence number of an id whose events are all deleted. */
   void keepHighest(String persistenceId, long highest) throws IOException {
     Payload none = Payload.of(0, "", RecordFormat.NO_BYTES);
     write(EventRecord.of(persistenceId, highest, 0, "", writer, none, null));
@@ -86,11 +85,9 @@ public final class OfflineLog implements AutoCloseable {
   }
 
   /**
-   * Writes all that another log has of some ids. Of an id that may have lost events there, it is
-   * known here, too.
+   * Copies the events of the selected ids from another log. An id that is marked as lost keeps that mark.
    *
-   * @param directory of a log that no process has open
-   * @param ids which ones
+   * @param directory the directory of the source log, which must not be in use
    */
   public void copyFrom(Path directory, Predicate<String> ids) throws IOException {
     try (DirectoryStorage files = DirectoryStorage.openExisting(directory)) {

@@ -8,8 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets recovery run without changing anything: what it would do to the directory is only noted. Not
- * safe for use by several threads.
+ * A storage for dry runs of recovery. It records writes and deletions instead of performing them. Not thread-safe.
  */
 public final class ReadOnlyStorage implements Storage {
   private final Storage storage;
@@ -20,12 +19,12 @@ public final class ReadOnlyStorage implements Storage {
     this.storage = storage;
   }
 
-  /** The files that opening the log would delete. */
+  /** Returns the files that opening the log would delete. */
   List<String> deletions() {
     return deletions;
   }
 
-  /** What opening the log would wipe, or null. */
+  /** Returns the range that opening the log would overwrite with zeros, or null. */
   @Nullable TornTail tornTail() {
     return tornTail;
   }
@@ -42,7 +41,7 @@ public final class ReadOnlyStorage implements Storage {
 
   @Override
   public StorageFile open(String name) throws IOException {
-    return new Noted(name, storage.openForReading(name));
+    return new DryRunFile(name, storage.openForReading(name));
   }
 
   @Override
@@ -71,11 +70,11 @@ public final class ReadOnlyStorage implements Storage {
   @Override
   public void close() {}
 
-  private final class Noted implements StorageFile {
+  private final class DryRunFile implements StorageFile {
     private final String name;
     private final StorageFile file;
 
-    Noted(String name, StorageFile file) {
+    DryRunFile(String name, StorageFile file) {
       this.name = name;
       this.file = file;
     }

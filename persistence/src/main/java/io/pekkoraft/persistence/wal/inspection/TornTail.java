@@ -5,6 +5,6 @@ package io.pekkoraft.persistence.wal.inspection;
  *
  * @param file the segment
  * @param offset where the batch starts
- * @param bytes up to the end of the last sector that does not look unwritten
+ * @param bytes the length from that offset to the end of the last written sector
  */
 public record TornTail(String file, long offset, long bytes) {}

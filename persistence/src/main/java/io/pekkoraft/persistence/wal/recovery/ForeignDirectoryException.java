@@ -3,7 +3,7 @@ package io.pekkoraft.persistence.wal.recovery;
 import io.pekkoraft.persistence.wal.format.WalException;
 import java.util.List;
 
-/** The directory holds files but no write-ahead log; nothing is created beside them. */
+/** Thrown if the directory contains unrelated files and no write-ahead log. No log is created. */
 public final class ForeignDirectoryException extends WalException {
   private static final long serialVersionUID = 1L;
 

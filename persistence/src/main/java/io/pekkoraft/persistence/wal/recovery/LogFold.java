@@ -15,7 +15,7 @@ public final class LogFold {
   private boolean marked;
 
   /**
-   * @param strict whether an event whose number goes back is damage; otherwise it is passed over
+   * @param strict whether a non-increasing sequence number is reported as damage instead of skipped
    */
   public LogFold(boolean strict) {
     this.strict = strict;
@@ -25,17 +25,17 @@ public final class LogFold {
     return index;
   }
 
-  /** The segments that the log consists of, as it says itself; empty if it never said. */
+  /** Returns the live segments according to the log's records; empty if no opening batch was read. */
   Set<Long> expectedSegments() {
     return expectedSegments;
   }
 
-  /** Whether the last batch is a mark. */
+  /** Returns whether the last batch is a {@link BatchHeader#MARK}. */
   boolean isMarked() {
     return marked;
   }
 
-  /** Takes a batch with no defect. */
+  /** Applies an intact batch. */
   void apply(BatchHeader batch, byte[] bytes, int from, int to, String name) {
     begin(batch, true);
     for (int at = from; at < to; at += RecordFormat.length(bytes, at)) {
@@ -47,9 +47,7 @@ public final class LogFold {
   /**
    * Begins a batch, whose records follow.
    *
-   * @param whole whether its body is as written. Then an opening states who has lost something:
-   *     what was taken back may have been so in a segment that is gone, while one that names it is
-   *     there
+   * @param whole whether the body is intact. An intact opening batch replaces the set of lost ids, because the record that cleared an id may have been in a segment that is now deleted
    */
   public void begin(BatchHeader batch, boolean whole) {
     if (batch.kind() == BatchHeader.OPENING) {

@@ -9,7 +9,7 @@ public final class OpeningProgress {
     state = "file " + number + " of " + files + " is being verified";
   }
 
-  /** It is damaged, and all is read again. */
+  /** Damage was found, and the log is being read a second time. */
   void salvaging() {
     state = "it is damaged, and read again for what is lost";
   }

@@ -9,12 +9,12 @@ import java.util.UUID;
  * The result of reading a log when it is opened.
  *
  * @param end the durable end of the log
- * @param segment the segment to go on in
- * @param offset where in it to go on; the start of the batches if it has none yet
- * @param marked whether nothing stands behind the last mark
- * @param damaged segments of which parts are lost: what is still needed of them is to be moved
- * @param missing segments that the log says are part of it, but are not there
- * @param fresh whether {@code segment} is still to be created
+ * @param segment the segment in which writing continues
+ * @param offset the offset of the next batch in that segment
+ * @param marked whether the last batch is a mark, which proves that all data batches were durable
+ * @param damaged the damaged segments, whose live events have to be copied
+ * @param missing the segments that the log lists as live, but whose files are missing
+ * @param fresh whether {@code segment} has yet to be created
  */
 public record RecoveredWal(
     UUID store,

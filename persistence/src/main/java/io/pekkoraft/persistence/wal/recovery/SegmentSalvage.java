@@ -10,8 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lenient policy for a {@link SegmentScanner}: it notes damage and reads on. Of a batch with a
- * damaged body it keeps the records that are intact.
+ * The lenient policy for a {@link SegmentScanner}: it records damage and continues. If a batch's body is damaged, its intact records are kept.
  */
 public final class SegmentSalvage implements SegmentScanner.Policy {
   private static final int SECTOR = BatchHeader.SECTOR;
@@ -26,9 +25,9 @@ public final class SegmentSalvage implements SegmentScanner.Policy {
   /**
    * The result of scanning one segment.
    *
-   * @param damage in the order of the file
+   * @param damage the damage, in file order
    * @param end the offset at which the readable batches end
-   * @param dirtyEnd where the written bytes behind them end; {@code end} if there are none
+   * @param dirtyEnd the end of any written bytes after those batches; {@code end} if there are none
    * @param endsTorn whether those bytes are a torn batch with a usable header
    * @param full whether there is neither a seal nor room for one
    */
@@ -40,20 +39,20 @@ public final class SegmentSalvage implements SegmentScanner.Policy {
       boolean sealed,
       boolean full) {}
 
-  /** Takes what can be saved, in the order of the file. */
+  /** Receives the salvaged data in file order. */
   public interface Visitor {
     /**
      * A batch with a usable header.
      *
-     * @param end where the log ends with this batch
-     * @param whole whether its body is as written
+     * @param end the end of the log after this batch
+     * @param whole whether the body is intact
      */
     void batch(BatchHeader header, LogEnd end, boolean whole);
 
     /** An intact record of the latest batch. */
     void record(byte[] bytes, int at, int offset);
 
-    /** Something is lost between what was visited before and what is visited next. */
+    /** Data is missing at this point. */
     void gap();
   }
 
@@ -64,10 +63,9 @@ public final class SegmentSalvage implements SegmentScanner.Policy {
   }
 
   /**
-   * Visits all that can be read of a segment.
+   * Visits all readable batches and records of a segment.
    *
-   * @param last whether nothing was written behind this segment, so that a torn batch at its end is
-   *     no damage
+   * @param last whether this is the last written segment, in which a torn final batch is not damage
    */
   public static Result salvage(SegmentScanner scanner, boolean last, Visitor visitor)
       throws IOException {
@@ -91,7 +89,7 @@ public final class SegmentSalvage implements SegmentScanner.Policy {
     }
     boolean body = defect == null || scanner.hasBody(header);
     visitor.batch(header, end, body);
-    // If the checksum is wrong, as many records as stated may be others, of another place.
+    // The record count is not enough: with a wrong checksum, the records may be misplaced ones.
     boolean whole = visitRecords(header, defect != null) == header.records() && body;
     if (defect != null || !whole) {
       damaged(header.offset(), defect == null ? "a record is not as written" : defect);
@@ -111,7 +109,7 @@ public final class SegmentSalvage implements SegmentScanner.Policy {
   public int noBatch(int offset) throws IOException {
     int next = scanner.nextUsableHeader(offset + SECTOR);
     if (next == SegmentScanner.NONE) {
-      judgeTail(offset);
+      classifyTail(offset);
     } else {
       damaged(offset, "a batch is not as written");
       visitor.gap();
@@ -119,8 +117,8 @@ public final class SegmentSalvage implements SegmentScanner.Policy {
     return next;
   }
 
-  /** Behind the last batch stands nothing, a torn batch, or a damaged one. */
-  private void judgeTail(int offset) throws IOException {
+  /** Classifies the bytes after the last batch as unwritten, torn or damaged. */
+  private void classifyTail(int offset) throws IOException {
     boolean cutOff = scanner.isHeaderCutOff(offset);
     if (!scanner.stamps().areReadable()) {
       damage.add(scanner.stamps().damaged());
@@ -158,8 +156,7 @@ public final class SegmentSalvage implements SegmentScanner.Policy {
   }
 
   /**
-   * Finds the next intact record behind a damaged one. It tries the length that the damaged one
-   * states first, and then every position.
+   * Finds the next intact record after a damaged one. It first tries the damaged record's length field, and then every position.
    */
   private static int nextRecord(byte[] bytes, int damagedAt, int to) {
     int length =

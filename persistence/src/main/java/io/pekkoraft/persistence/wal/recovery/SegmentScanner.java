@@ -14,20 +14,14 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks through the batches of one segment, and answers questions about its bytes. A {@link Policy}
- * decides what follows from a defect: {@link SegmentVerifier} stops at the first damage, and {@link
- * SegmentSalvage} reads on.
+ * Scans the batches of one segment. A {@link Policy} handles defects: {@link SegmentVerifier} stops at the first damage, and {@link SegmentSalvage} continues.
  *
- * <p>Two facts tell a torn write from damage. A batch is written only after the one before it is
- * durable, so any valid header proves that everything before it was durable. And no sector of a
- * written batch looks unwritten ({@link SectorStamps}), except as many as its header counts, and
- * its last byte is never zero; so missing sectors in the last batch can be seen.
+ * <p>Two invariants distinguish a torn write from damage. First, a batch is written only after its predecessor is durable, so a valid header proves that all earlier batches were durable. Second, missing sectors are detectable: the header counts the batch's sectors that only look unwritten ({@link SectorStamps}), and the last byte of a batch is never zero.
  *
- * <p>The file is read through a window, which any question may move. So each method loads the bytes
- * that it looks at, and an index into {@link #bytes} is valid only until the next call.
+ * <p>Any method may move the read window, so an index into {@link #bytes} is valid only until the next call.
  */
 public final class SegmentScanner {
-  /** In place of an offset: there is no further batch. */
+  /** Returned instead of an offset if there is no further batch. */
   static final int NONE = -1;
 
   private static final int SECTOR = BatchHeader.SECTOR;
@@ -41,21 +35,21 @@ public final class SegmentScanner {
   private int end;
   private boolean sealed;
 
-  /** Is told what the scanner finds, in the order of the file, and decides where it goes on. */
+  /** Receives the scanner's findings in file order, and decides where the scan continues. */
   interface Policy {
     /**
-     * A usable header: it is intact, consistent, and names the place where it stands.
+     * Called for a usable header, which is intact, consistent, and at its recorded position.
      *
-     * @param end where the log ends with this batch
-     * @param defect what is wrong with the body or the padding; null if nothing is
+     * @param end the end of the log after this batch
+     * @param defect a description of the problem with the body or padding, or null
      * @return false if the batch is torn, so that the segment ends before it
      */
     boolean batch(BatchHeader header, LogEnd end, @Nullable String defect) throws IOException;
 
     /**
-     * No usable header stands where the next batch would start.
+     * Called if there is no usable header where the next batch should start.
      *
-     * @return the offset at which to go on, or {@link #NONE} if the segment ends here
+     * @return the offset at which to continue, or {@link #NONE} if the segment ends here
      */
     int noBatch(int offset) throws IOException;
   }
@@ -70,7 +64,7 @@ public final class SegmentScanner {
     this.end = stamps.firstBatch();
   }
 
-  /** Walks to the seal, to the end of the file, or to where the policy says that batches end. */
+  /** Scans until the seal or the end of the file, or until the policy stops the scan. */
   void scan(Policy policy) throws IOException {
     while (!sealed && end + SECTOR <= size) {
       BatchHeader header = usableHeader(end);
@@ -100,7 +94,7 @@ public final class SegmentScanner {
     return policy.batch(header, after, bodyDefect(header, bytes(), at, stamps));
   }
 
-  /** The offset at which the scanned batches end. */
+  /** Returns the offset at which the scanned batches end. */
   int end() {
     return end;
   }
@@ -109,7 +103,7 @@ public final class SegmentScanner {
     return sealed;
   }
 
-  /** Whether the segment ends without a seal, and without room for one. */
+  /** Returns whether the segment has neither a seal nor room for one. */
   boolean isFull() {
     return !sealed && end + SECTOR > size;
   }
@@ -160,9 +154,7 @@ public final class SegmentScanner {
   }
 
   /**
-   * Says why an intact header at {@code offset} is not usable.
-   *
-   * @return null if there is no intact header, or only one from the file's former use
+   * Returns the reason why the intact header at {@code offset} is not usable, or null if there is no intact header or only a stale one from before recycling.
    */
   @Nullable String whyUnusable(int offset) throws IOException {
     BatchHeader header = intactHeader(offset);
@@ -179,7 +171,7 @@ public final class SegmentScanner {
     return "the batch belongs to another place or store";
   }
 
-  /** Whether the header's sector was not written, or only its beginning was. */
+  /** Returns whether the header's sector is unwritten or only partially written. */
   boolean isHeaderCutOff(int offset) throws IOException {
     if (isUnwritten(offset)) {
       return true;
@@ -193,7 +185,7 @@ public final class SegmentScanner {
     return written < BatchHeader.BYTES && ByteFields.allZero(sector, at + written, at + SECTOR);
   }
 
-  /** What is wrong with the body or the padding of the batch at {@code at}; null if nothing is. */
+  /** Checks the body and padding of a batch. Returns a description of the problem, or null. */
   public static @Nullable String bodyDefect(
       BatchHeader header, byte[] bytes, int at, SectorStamps stamps) {
     if (!hasBody(header, bytes, at, stamps)) {
@@ -208,7 +200,7 @@ public final class SegmentScanner {
     return null;
   }
 
-  /** Whether the body of a batch is as written, regardless of its padding. */
+  /** Returns whether the body's checksum matches. Ignores the padding. */
   boolean hasBody(BatchHeader header) throws IOException {
     int at = load(header);
     return hasBody(header, bytes(), at, stamps);
@@ -219,7 +211,7 @@ public final class SegmentScanner {
     return stamps.bodyChecksum(bytes, body, header.bodyLength()) == header.bodyCrc();
   }
 
-  /** Whether sectors of a batch with a usable header were not written. */
+  /** Returns whether a batch with a usable header has unwritten sectors. */
   boolean isTorn(BatchHeader header) throws IOException {
     int at = load(header);
     byte[] bytes = bytes();
@@ -231,14 +223,12 @@ public final class SegmentScanner {
         || bytes[batchEnd - 1] == 0;
   }
 
-  /** Whether a batch was written to this segment. */
   public boolean hasBatch() throws IOException {
     return nextHeader(stamps.firstBatch()) != NONE;
   }
 
   /**
-   * The offset of the first intact header from {@code from} on that names its place, or {@link
-   * #NONE}. Even if it is not usable, it proves that everything before it was durable.
+   * Returns the offset of the next intact header that is at its recorded position, or {@link #NONE}. Even if such a header is inconsistent, it proves that all earlier batches were durable.
    */
   int nextHeader(int from) throws IOException {
     for (int offset = from; offset + SECTOR <= size; offset += SECTOR) {
@@ -250,7 +240,7 @@ public final class SegmentScanner {
     return NONE;
   }
 
-  /** The offset of the first usable header from {@code from} on, or {@link #NONE}. */
+  /** Returns the offset of the next usable header, or {@link #NONE}. */
   int nextUsableHeader(int from) throws IOException {
     int offset = nextHeader(from);
     while (offset != NONE && usableHeader(offset) == null) {
@@ -259,7 +249,7 @@ public final class SegmentScanner {
     return offset;
   }
 
-  /** Where the last written sector ends; {@code from} if there is none from there on. */
+  /** Returns the end of the last written sector, or {@code from} if all later sectors are unwritten. */
   int endOfContent(int from) throws IOException {
     int found = from;
     for (int offset = from; offset < size; offset += SECTOR) {
@@ -270,7 +260,7 @@ public final class SegmentScanner {
     return found;
   }
 
-  /** Whether the sector at {@code offset}, or the shorter last piece of the file, is unwritten. */
+  /** Returns whether the sector at {@code offset} is unwritten. The file's last sector may be partial. */
   private boolean isUnwritten(int offset) throws IOException {
     int length = (int) Math.min(SECTOR, size - offset);
     int at = window.load(offset, length);

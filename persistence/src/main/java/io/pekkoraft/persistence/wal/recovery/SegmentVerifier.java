@@ -9,20 +9,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The strict policy for a {@link SegmentScanner}. A torn last batch was never acknowledged, so the
- * segment ends before it. Everything else that is not as it was written is damage, and is thrown as
- * a {@link WalDamagedException}.
+ * segment ends before it. Any other defect causes a {@link WalDamagedException}.
  */
 public final class SegmentVerifier implements SegmentScanner.Policy {
   private final SegmentScanner scanner;
   private final BatchVisitor visitor;
 
-  /** The end of the last intact batch; null before the first, if the previous segment is gone. */
+  /** The end of the last intact batch. Initially null if the previous segment was deleted. */
   private @Nullable LogEnd end;
 
   private int dirtyEnd;
 
   /**
-   * Where the intact batches of a segment end.
+   * The end of a segment's intact batches.
    *
    * @param dirtyEnd where the remains of a torn batch end; {@code offset} if there are none
    * @param full whether there is neither a seal nor room for one
@@ -33,9 +32,9 @@ public final class SegmentVerifier implements SegmentScanner.Policy {
     }
   }
 
-  /** Takes the batches of a segment in order. */
+  /** Receives the batches of a segment in order. */
   public interface BatchVisitor {
-    /** One intact batch, whose verified records stand from {@code from} to {@code to}. */
+    /** Visits an intact batch, whose verified records are in the given range of the array. */
     void visit(BatchHeader header, byte[] bytes, int from, int to);
   }
 
@@ -81,7 +80,7 @@ public final class SegmentVerifier implements SegmentScanner.Policy {
     return true;
   }
 
-  /** This is the end of the log, a torn batch, or damage. */
+  /** A missing header means the end of the log, a torn batch, or damage. */
   @Override
   public int noBatch(int offset) throws IOException {
     String unusable = scanner.whyUnusable(offset);

@@ -14,23 +14,23 @@ import java.util.stream.Collectors;
  * else, the log has lost everything.
  */
 public final class SetAsideFiles {
-  /** So that a disk that loses everything again and again does not fill up. */
-  private static final int MOST = 3;
+  /** Limits the number of old logs, so that repeated damage does not fill the disk. */
+  private static final int MAX_LOGS = 3;
 
   private static final Pattern NAME = Pattern.compile(".+\\.set-aside-([1-9][0-9]{0,5})");
 
   private SetAsideFiles() {}
 
-  /** Whether a file is one of these, or a damaged segment of which the log has kept the rest. */
+  /** Returns whether the file belongs to a log that was set aside, or is a damaged segment. */
   public static boolean isOne(String name) {
     return name.endsWith(SegmentFormat.DAMAGED_SUFFIX) || NAME.matcher(name).matches();
   }
 
   /**
-   * Gives all files of a log other names, so that another log can begin in their place.
+   * Renames all files of a log, so that a new log can be created in the directory.
    *
-   * @return what the new names end in
-   * @throws IllegalStateException if that was done too often
+   * @return the suffix of the new names
+   * @throws IllegalStateException if too many logs have already been set aside
    */
   public static String all(Storage storage) throws IOException {
     List<String> files = storage.list();
@@ -40,7 +40,7 @@ public final class SetAsideFiles {
             .filter(Matcher::matches)
             .map(name -> Integer.valueOf(name.group(1)))
             .collect(Collectors.toSet());
-    if (before.size() >= MOST) {
+    if (before.size() >= MAX_LOGS) {
       throw new IllegalStateException(
           "write-ahead log ["
               + storage.describe()
@@ -51,7 +51,7 @@ public final class SetAsideFiles {
     }
     String suffix =
         ".set-aside-" + (1 + before.stream().mapToInt(Integer::intValue).max().orElse(0));
-    // First the file that says that there is a log: without it, what is left is opened by nobody.
+    // Rename the store file first, so that a partially renamed log cannot be opened.
     if (files.contains(SegmentFormat.STORE_FILE)) {
       storage.rename(SegmentFormat.STORE_FILE, SegmentFormat.STORE_FILE + suffix);
     }

@@ -17,9 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads and verifies the whole log when it is opened. Nothing in the directory is changed before
- * everything was read and found good; then a torn last batch is wiped and left-over files go. If
- * something is damaged, {@link WalSalvage} finds out who has lost something.
+ * Reads and verifies the whole log when it is opened. Only after successful verification does it zero a torn last batch and delete leftover files. If the log is damaged, {@link WalSalvage} determines which ids have lost events.
  */
 public final class WalRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(WalRecovery.class);
@@ -43,18 +41,15 @@ public final class WalRecovery {
   }
 
   /**
-   * Recovers the log of a directory for somebody who looks at it, and so logs nothing.
+   * Recovers the log for an inspection, without salvaging and without log messages.
    *
-   * @return what was found, or null if the directory holds no log yet and one may be created
+   * @return the result, or null if the directory has no log yet and one may be created
    */
   public static @Nullable RecoveredWal recover(Storage storage) throws IOException {
     return new WalRecovery(storage, new ReadBuffer(), true, new OpeningProgress()).run();
   }
 
-  /**
-   * Recovers it for a store: what is done is logged, and damage is salvaged where it can be said
-   * who has lost something.
-   */
+  /** Recovers the log for a store, and salvages it if it is damaged. Returns null if there is no log yet. */
   public static @Nullable RecoveredWal recoverOrSalvage(Storage storage, OpeningProgress progress)
       throws IOException {
     ReadBuffer buffer = new ReadBuffer();
@@ -93,7 +88,7 @@ public final class WalRecovery {
   }
 
   /**
-   * Without its store file this is a directory in which creating a log was interrupted, or none.
+   * Checks a directory that has no store file. It may contain only set-aside files, and the leftovers of an interrupted attempt to create a log.
    */
   private void requireUnused(List<String> files, List<Long> segments) throws IOException {
     List<String> foreign =
@@ -171,7 +166,7 @@ public final class WalRecovery {
     }
   }
 
-  /** A segment behind the open one was prepared, but cannot have been used yet. */
+  /** Checks that a segment after the unsealed one is only preallocated, and has no batch. */
   private void requirePrepared(SegmentScanner scanner, String name, SegmentVerifier.Tail before)
       throws IOException {
     if (scanner.hasBatch()) {
@@ -211,7 +206,7 @@ public final class WalRecovery {
     }
     for (long segment : index.liveSegments()) {
       boolean unexpected = segment < tailSegment && !expectedSegments.contains(segment);
-      // Nothing is expected if the log was never opened: the first segment without a batch.
+      // expectedSegments is empty if the first segment has no opening batch yet.
       if (unexpected && !expectedSegments.isEmpty() && index.liveCount(segment) > 0) {
         throw new WalDamagedException(
             SegmentFormat.fileName(segment), 0, "the segment was dropped, but events live in it");
@@ -254,7 +249,7 @@ public final class WalRecovery {
         && index.liveCount(segment) == 0;
   }
 
-  /** Puts zeros there, so that nothing of the torn batch can ever be taken for a later one. */
+  /** Zeroes the torn batch, so that its sectors cannot be mistaken for those of a later batch. */
   private void wipe(SegmentVerifier.Tail end) throws IOException {
     wipe(storage, tailSegment, end.offset(), end.dirtyEnd());
   }

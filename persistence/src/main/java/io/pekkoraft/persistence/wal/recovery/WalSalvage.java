@@ -23,13 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads a log of which parts are damaged, and finds out which persistence ids may have lost events.
- * Nothing is cut off: the others are served as before.
+ * Reads a damaged log, and determines which persistence ids may have lost events. The log is not truncated and all other ids stay usable, because one bad sector must not stop all groups of a node.
  *
- * <p>A loss shows in two ways. Numbers of an id are missing below its highest one. And an id of
- * which nothing was said behind the last damage may have lost its newest events. The catalogue at
- * the start of each segment says something of every id, so only damage in the newest segment leaves
- * that open. A lost deletion is undone.
+ * <p>An id counts as lost if its sequence numbers have a gap, or if no record after the last damage confirms its highest number. Each segment starts with the highest number of every id, so the second case arises only from damage in the newest segment. If a deletion record is lost, its events reappear.
  */
 public final class WalSalvage {
   private static final Logger LOG = LoggerFactory.getLogger(WalSalvage.class);
@@ -41,18 +37,18 @@ public final class WalSalvage {
   private final List<WalDamagedException> damage = new ArrayList<>();
   private final TreeSet<Long> damaged = new TreeSet<>();
 
-  /** What was read of each segment. */
+  /** The scan result of each segment. */
   private final TreeMap<Long, SegmentSalvage.Result> scanned = new TreeMap<>();
 
-  /** Where segments end that have no seal, though others follow; until the next batch is read. */
+  /** The ends of unsealed segments that have a successor. The next batch shows whether data is missing there. */
   private final List<Place> unsealed = new ArrayList<>();
 
-  /** Ids of which something was said behind the last damage. */
-  private final Set<String> heardOf = new HashSet<>();
+  /** The ids whose highest sequence number was confirmed after the last gap. */
+  private final Set<String> confirmedAfterGap = new HashSet<>();
 
   private boolean hasGap;
 
-  /** Whether something is lost behind the newest opening, which names all ids. */
+  /** Whether data is missing after the newest opening batch, which lists all ids. */
   private boolean hasGapAtEnd;
 
   private LogEnd end = LogEnd.NONE;
@@ -60,7 +56,7 @@ public final class WalSalvage {
   private record Place(long segment, int offset) {}
 
   /**
-   * @param cause why the log cannot be read as it should
+   * @param cause the damage that made normal recovery fail
    */
   public WalSalvage(Storage storage, ReadBuffer buffer, WalDamagedException cause) {
     this.storage = storage;
@@ -69,9 +65,9 @@ public final class WalSalvage {
   }
 
   /**
-   * Reads what can be read.
+   * Salvages all readable records.
    *
-   * @throws WalDamagedException if even whose log it is cannot be said, or nothing of it is left
+   * @throws WalDamagedException if the store id is unknown, or nothing is readable
    */
   public RecoveredWal run() throws IOException {
     List<String> files = storage.list();
@@ -81,7 +77,7 @@ public final class WalSalvage {
     return run(files, WalRecovery.readStore(storage));
   }
 
-  /** The same, if no store file says whose log it is: its segments do. */
+  /** Salvages the log with the store id from a segment header, ignoring the store file. */
   public RecoveredWal runWithoutStoreFile() throws IOException {
     List<String> files = storage.list();
     for (String name : files) {
@@ -156,11 +152,11 @@ public final class WalSalvage {
         }
       }
     }
-    missUnsealedEnds();
+    reportUnsealedEnds();
   }
 
-  /** Of segments that were in use, nobody knows how much more of them there was. */
-  private void missUnsealedEnds() {
+  /** Reports the unsealed segments as damaged, because batches may be missing at their ends. */
+  private void reportUnsealedEnds() {
     for (Place place : unsealed) {
       gap();
       damaged.add(place.segment());
@@ -173,11 +169,11 @@ public final class WalSalvage {
     unsealed.clear();
   }
 
-  /** Between what was read before and what is read next, something was and is lost. */
+  /** Records that data is missing at the current position. */
   private void gap() {
     hasGap = true;
     hasGapAtEnd = true;
-    heardOf.clear();
+    confirmedAfterGap.clear();
   }
 
   private boolean hasBatch(long segment, UUID store) throws IOException {
@@ -205,7 +201,7 @@ public final class WalSalvage {
     }
   }
 
-  /** A segment of another store is refused; one whose header is damaged is read by its batches. */
+  /** Rejects a segment of another store. A segment with a damaged header is still scanned. */
   private void requireOwn(StorageFile file, long segment, UUID store) throws IOException {
     UUID owner;
     try {
@@ -221,7 +217,7 @@ public final class WalSalvage {
     }
   }
 
-  /** Folds what a scanner finds, and keeps account of what is between. */
+  /** Applies the salvaged records to the index, and tracks gaps between batches. */
   private final class Folding implements SegmentSalvage.Visitor {
     private final long segment;
     private final String name;
@@ -236,8 +232,7 @@ public final class WalSalvage {
       boolean known = end.segment() == segment || end.segment() == segment - 1;
       if (known && !end.equals(LogEnd.NONE) && !header.previous().equals(end)) {
         if (header.previous().batchNumber() <= end.batchNumber()) {
-          // The batches are of two histories of the log, and nothing tells which is the current
-          // one.
+          // The batches come from two diverged copies of the log, and either could be current.
           throw cause;
         }
         gap();
@@ -246,7 +241,7 @@ public final class WalSalvage {
       if (header.previous().equals(end)) {
         unsealed.clear();
       }
-      missUnsealedEnds();
+      reportUnsealedEnds();
       fold.begin(header, whole);
       if (header.kind() == BatchHeader.OPENING) {
         hasGapAtEnd = false;
@@ -263,7 +258,7 @@ public final class WalSalvage {
               || type == RecordFormat.CATALOGUE
               || type == RecordFormat.NEVER_USED;
       if (tellsHighest && hasGapAtEnd) {
-        heardOf.add(RecordFormat.persistenceId(bytes, at));
+        confirmedAfterGap.add(RecordFormat.persistenceId(bytes, at));
       }
     }
 
@@ -281,7 +276,7 @@ public final class WalSalvage {
     index.forEachEvent(
         (id, events) -> {
           boolean hasHole = events.size() < events.highest() - events.deletedTo();
-          if ((isAnythingMissing && hasHole) || (hasGapAtEnd && !heardOf.contains(id))) {
+          if ((isAnythingMissing && hasHole) || (hasGapAtEnd && !confirmedAfterGap.contains(id))) {
             index.lose(id);
           }
         });
@@ -292,7 +287,8 @@ public final class WalSalvage {
 
   private void cleanUp(List<String> files, long tail, SegmentSalvage.Result last)
       throws IOException {
-    // Also if the log goes on in the next segment: now it is known that the batch was the last one.
+    // Wipe even if writing continues in a new segment. Later, the torn batch would no longer be
+    // the last one, and would look like damage.
     boolean cutOff = last.endsTorn() || !damaged.contains(tail);
     if (cutOff && last.dirtyEnd() > last.end()) {
       WalRecovery.wipe(storage, tail, last.end(), last.dirtyEnd());
@@ -306,12 +302,12 @@ public final class WalSalvage {
     storage.syncDirectory();
   }
 
-  /** All the damage that was met, at least one, in the order in which the log was read. */
+  /** Returns all damage in scan order. The list is never empty. */
   public List<WalDamagedException> damage() {
     return damage.isEmpty() ? List.of(cause) : damage;
   }
 
-  /** Logs what was found, once it was read. */
+  /** Logs the result of the salvage. */
   void report(Set<Long> missing) {
     LOG.error(
         "Write-ahead log [{}] is damaged: {}. These may have lost events, and are refused: {}. All"

@@ -3,8 +3,7 @@ package io.pekkoraft.persistence.wal.store;
 import io.pekkoraft.persistence.wal.format.WalException;
 
 /**
- * An event with this or a higher sequence number was stored before: a second writer uses the same
- * persistence id. Nothing of the refused write was stored, and the store goes on.
+ * Thrown if an event with the same or a higher sequence number is already stored, which means that a second writer uses the persistence id. No part of the write is stored, and the store stays usable.
  */
 public final class DuplicateSequenceNumberException extends WalException {
   private static final long serialVersionUID = 1L;

@@ -3,9 +3,7 @@ package io.pekkoraft.persistence.wal.store;
 import io.pekkoraft.persistence.wal.format.WalException;
 
 /**
- * Acknowledged events of this persistence id may be lost to damage of the log. Other ids are
- * served. An event is one member's own batch, which no other copy has: a member comes back as a new
- * one, under another id.
+ * Thrown if damage to the log may have destroyed acknowledged events of this persistence id. Other ids stay usable. No other node has a copy of a member's events, so the member has to rejoin as a new member, with a new persistence id.
  */
 public final class EventsLostException extends WalException {
   private static final long serialVersionUID = 1L;

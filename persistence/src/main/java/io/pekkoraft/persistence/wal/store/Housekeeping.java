@@ -20,17 +20,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the directory small: drops segments in which nothing is alive, and copies the last live
- * events out of those that are mostly dead, so that a quiet group does not pin old segments.
+ * Reclaims disk space. It drops segments without live events, and copies the remaining live events out of sparse segments, so that a quiet group does not pin old segments.
  */
 final class Housekeeping {
   private static final Logger LOG = LoggerFactory.getLogger(Housekeeping.class);
 
-  /** Copied a little at a time, so that writes never wait long behind a copy. */
+  /** The size of one copy step, which is small so that copying does not delay writes. */
   private static final int COPY_BYTES = 256 << 10;
 
   private static final long MIN_PAUSE_NANOS = 100_000;
-  private static final Duration AGAIN_AFTER = Duration.ofSeconds(1);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   private final WalSettings settings;
   private final Storage storage;
@@ -48,10 +47,10 @@ final class Housekeeping {
   private long current;
   private long lastSegment;
 
-  /** The segment that is being copied out of. */
+  /** The source segment of the running copy. */
   private long copied;
 
-  /** Where there was no room for copies, on a full disk; they go on in the next one. */
+  /** The segment in which a copy failed on a full disk. Copying resumes in the next segment. */
   private long fullSegment;
 
   private boolean closed;
@@ -69,7 +68,7 @@ final class Housekeeping {
     return supply;
   }
 
-  /** Looks for something to do; one thing of a kind at a time. Called under the writer's lock. */
+  /** Starts any due work, with at most one drop and one copy at a time. Called under the writer's lock. */
   void afterBatch(long segment) {
     current = segment;
     Long dead = dropping ? null : index.deadSegment(current);
@@ -84,17 +83,17 @@ final class Housekeeping {
     if (!damaged.isEmpty()) {
       copyAll(damaged.remove());
     } else if (current != lastSegment) {
-      // Looked for once per segment: how much of old ones is still needed changes slowly.
+      // Check only once per segment, because the live share of old segments changes slowly.
       lastSegment = current;
       startCopying();
     }
   }
 
-  /** On a disk that is full to the last byte, it is tried again later. */
+  /** Completes a drop. If the disk was full, the next attempt is delayed. */
   private void dropped(@Nullable Throwable failure) {
     if (failure instanceof WalFullException) {
       Runnable again = () -> dropping = false;
-      writer.executors().timer().after(AGAIN_AFTER, () -> writer.tell(again));
+      writer.executors().timer().after(RETRY_DELAY, () -> writer.tell(again));
     } else {
       dropping = false;
     }
@@ -111,7 +110,7 @@ final class Housekeeping {
     }
   }
 
-  /** Begins to copy the live events out of one of these sealed segments, unless a copy runs. */
+  /** Starts to copy the live events of one sealed segment up to the given number, unless a copy is running. */
   void emptyOneThrough(long segment) {
     Long used = rewriting ? null : index.sparseSegment(segment + 1, Long.MAX_VALUE);
     if (used != null) {
@@ -126,7 +125,7 @@ final class Housekeeping {
     copyNext();
   }
 
-  /** Moves what is still needed of damaged segments to the end of the log; their files are kept. */
+  /** Schedules copying the live events out of damaged segments. Their files are kept. */
   void evacuate(Set<Long> segments) {
     toKeep.addAll(segments);
     damaged.addAll(segments);
@@ -147,15 +146,15 @@ final class Housekeeping {
             slice,
             failure -> {
               if (failure != null) {
-                refused();
+                abortCopy();
               } else {
                 copyLater(copiedBytes);
               }
             }));
   }
 
-  /** What was not copied yet stays where it is. */
-  private void refused() {
+  /** Aborts the copy. The remaining events stay in their old segment. */
+  private void abortCopy() {
     rewriting = false;
     copying.clear();
     fullSegment = current;
@@ -164,17 +163,17 @@ final class Housekeeping {
     }
   }
 
-  /** Goes on after as long a pause as the budget asks for what was copied. */
+  /** Continues after the pause that the rate limit requires. */
   private void copyLater(int bytes) {
     long nanos = (long) (bytes * 1e9 / settings.rewriteBytesPerSecond());
     if (nanos < MIN_PAUSE_NANOS) {
-      goOn();
+      continueCopy();
     } else {
-      writer.executors().timer().after(Duration.ofNanos(nanos), () -> writer.tell(this::goOn));
+      writer.executors().timer().after(Duration.ofNanos(nanos), () -> writer.tell(this::continueCopy));
     }
   }
 
-  private void goOn() {
+  private void continueCopy() {
     if (copying.isEmpty()) {
       rewriting = false;
     } else {
@@ -183,8 +182,7 @@ final class Housekeeping {
   }
 
   /**
-   * Gives up the file of a segment that the log has dropped and nobody reads any more. On any
-   * thread. One task at a time: the next segment is prepared between them, not after them all.
+   * Deletes or recycles the file of a dropped segment that has no readers. Thread-safe. Deletions are scheduled one at a time, so that preparing the next segment does not wait for all of them.
    */
   void deleteSegment(long segment) {
     unread.add(segment);
@@ -222,7 +220,7 @@ final class Housekeeping {
     }
   }
 
-  /** Runs a background task, so that closing waits for it, or not at all once closed. */
+  /** Runs a background task unless the store is closed. Closing waits for a running task. */
   void runUnlessClosed(Runnable task) {
     backgroundLock.lock();
     try {

@@ -8,12 +8,9 @@ import io.pekkoraft.persistence.wal.format.WalDamagedException;
 import java.io.IOException;
 
 /**
- * Makes the last batch of a log that was just read durable.
+ * Makes the last batch durable after recovery.
  *
- * <p>It may be in the system's memory only: the process that wrote it was killed before its flush,
- * or that flush had failed. After a failed flush the system takes what it holds for flushed, so
- * asking again proves nothing; the bytes are written once more. All batches before it are durable,
- * or it would not have been written.
+ * <p>That batch may exist only in the page cache, because the previous process was killed before its flush or the flush failed. After a failed flush the operating system marks the pages as clean, so the batch has to be rewritten, not just flushed again. All earlier batches were durable before the last one was written.
  */
 final class LastBatch {
   private static final int SECTOR = BatchHeader.SECTOR;

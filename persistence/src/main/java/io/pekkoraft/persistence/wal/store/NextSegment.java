@@ -8,14 +8,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The segment in which the log goes on when the current one is full: prepared in the background, or
- * the reason why there is none. Used under the writer's lock.
+ * Prepares the next segment in the background, before the current one is full. Used under the writer's lock.
  */
 final class NextSegment {
   private static final Logger LOG = LoggerFactory.getLogger(NextSegment.class);
   private static final Duration PREPARE_AGAIN_AFTER = Duration.ofSeconds(1);
 
-  /** A new file is filled while the current segment goes from this share to that one. */
+  /** A new file is zero-filled while the used share of the current segment grows from BEGIN to END. */
   private static final double BEGIN = 0.5;
 
   private static final double END = 0.75;
@@ -25,15 +24,15 @@ final class NextSegment {
   private final WalWriter writer;
   private final WalLog log;
 
-  /** Of the one that is prepared; 0 if there is none. */
+  /** The size of the prepared segment, or 0 if there is none. */
   private int size;
 
   private boolean preparing;
 
-  /** So many bytes of it were asked for. */
+  /** The number of bytes whose preallocation has been requested. */
   private int askedBytes;
 
-  /** Whether a larger one than that could not be had. */
+  /** Whether an attempt to prepare a larger segment has failed. */
   private boolean largest;
 
   private @Nullable Exception lack;
@@ -49,12 +48,12 @@ final class NextSegment {
     return size > 0;
   }
 
-  /** Why it cannot be had, or null. */
+  /** Returns the reason why the segment cannot be prepared, or null. */
   @Nullable Exception lack() {
     return lack;
   }
 
-  /** Whether it is there and takes a batch of {@code length} bytes behind its catalogue. */
+  /** Returns whether the segment is prepared and has room for its opening batch and {@code length} more bytes. */
   boolean takes(int length) {
     return size >= wanted(length) || (largest && log.wouldHold(length, size));
   }
@@ -63,7 +62,7 @@ final class NextSegment {
     return log.nextSegmentSize(length, settings.segmentSize());
   }
 
-  /** Prepares one that takes such a batch, unless one is being prepared. */
+  /** Starts to prepare a segment for a batch of this length, unless preparation is running. */
   void prepare(int length) {
     prepare(length, Integer.MAX_VALUE);
   }
@@ -89,8 +88,7 @@ final class NextSegment {
   }
 
   /**
-   * Prepares one in good time, at the pace of the log. All members need a new file at about the
-   * same moment: filled in one go, it would slow the flushes of a majority.
+   * Preallocates the segment gradually, as the log grows. All members need a new file at about the same time, so filling it in one step would slow the flushes of a majority.
    */
   void prepareAhead() {
     double share = Math.min(1, (log.usedShare() - BEGIN) / (END - BEGIN));
@@ -114,7 +112,7 @@ final class NextSegment {
       writer.fail(failed);
       return;
     }
-    // If only a larger one could not be had, that which was prepared before is there still.
+    // If only the larger segment failed, the previously prepared one is still usable.
     largest = size > 0;
     if (size == 0) {
       warnOnce(failed);
@@ -145,7 +143,7 @@ final class NextSegment {
     writer.executors().timer().after(PREPARE_AGAIN_AFTER, () -> writer.tell(again));
   }
 
-  /** The log has gone on to it. */
+  /** Resets the state after the log has switched to the prepared segment. */
   void used() {
     size = 0;
     askedBytes = 0;

@@ -25,9 +25,9 @@ final class Operations {
   private Operations() {}
 
   /**
-   * The bytes of events that are written together.
+   * Returns the total encoded size of the events.
    *
-   * @throws IllegalArgumentException if they are too many
+   * @throws IllegalArgumentException if it exceeds the limit for one write
    */
   private static int encodedLength(List<EventRecord> events) {
     long sum = 0;
@@ -71,7 +71,7 @@ final class Operations {
 
     @Override
     public void compose(PendingBatch batch) {
-      refusal = duplicate(batch);
+      refusal = validate(batch);
       if (refusal != null) {
         return;
       }
@@ -82,8 +82,8 @@ final class Operations {
       }
     }
 
-    /** Looks at all events before the first is added, as either all are written or none. */
-    private @Nullable WalException duplicate(PendingBatch batch) {
+    /** Returns the reason to reject the write, or null. Checks all events first, because the write is atomic. */
+    private @Nullable WalException validate(PendingBatch batch) {
       String id = "";
       long highest = 0;
       for (EventRecord event : events) {
@@ -164,9 +164,7 @@ final class Operations {
     }
   }
 
-  /**
-   * States who has lost something, and that segments which are not there are no part of the log.
-   */
+  /** Records the results of a salvage: marks the lost ids, and drops the missing segments. */
   record Findings(Set<Long> missing, WalCallback outcome) implements WalOperation {
     @Override
     public int bytes() {
@@ -190,7 +188,7 @@ final class Operations {
     }
   }
 
-  /** States that an id was never used, so that it can have lost nothing. */
+  /** Records that an id is new, and so has lost nothing. */
   @SuppressWarnings("ArrayRecordComponent") // carried, never compared
   record NeverUsed(String persistenceId, byte[] id, WalCallback outcome) implements WalOperation {
     @Override
@@ -229,12 +227,12 @@ final class Operations {
 
     @Override
     public void complete(@Nullable Throwable failure) {
-      // It needs no space.
+      // A barrier writes nothing, so a full disk does not fail it.
       outcome.done(failure instanceof WalFullException ? null : failure);
     }
   }
 
-  /** States that a segment is no part of the log any more. Its file goes afterwards. */
+  /** Records that a segment is no longer part of the log, and then deletes its file. */
   record Drop(long segment, LongConsumer deleteFile, WalCallback outcome) implements WalOperation {
     @Override
     public int bytes() {

@@ -8,28 +8,28 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The batch being put together: its operations, their records, the numbers that they take. */
+/** The batch that is being assembled, with its operations, records and sequence numbers. */
 final class PendingBatch {
   private final String directory;
   private final WalIndex index;
   private final BatchBuilder builder = new BatchBuilder();
   private final List<WalOperation> operations = new ArrayList<>();
 
-  /** Numbers taken by this batch: in the index they appear only when it is durable. */
+  /** The sequence numbers used in this batch. The index gets them only when the batch is durable. */
   private final Map<String, Taken> taken = new HashMap<>();
 
   private long number;
   private boolean refusedWhenFull;
   private int reserved;
 
-  /** The number that an id has reached in a batch. Kept, so that a batch makes no new one. */
+  /** An id's highest sequence number in a batch. Reused across batches to avoid allocation. */
   private static final class Taken {
     private long batch = -1;
     private long sequenceNr;
   }
 
   /**
-   * @param directory what to call the log's directory in messages
+   * @param directory the name of the log's directory, for messages
    */
   PendingBatch(String directory, WalIndex index) {
     this.directory = directory;
@@ -51,12 +51,12 @@ final class PendingBatch {
     operation.compose(this);
   }
 
-  /** Whether any of its operations {@link WalOperation#isRefusedWhenFull}. */
+  /** Returns whether {@link WalOperation#isRefusedWhenFull} is true for any operation. */
   boolean isRefusedWhenFull() {
     return refusedWhenFull;
   }
 
-  /** States how many bytes of the segment must be left behind the batch. */
+  /** Sets how many bytes of the segment must remain free after the batch. */
   void reserve(int bytes) {
     reserved = bytes;
   }
@@ -85,7 +85,7 @@ final class PendingBatch {
     return index;
   }
 
-  /** The highest sequence number of an id, those of this batch included. */
+  /** Returns the highest sequence number of an id, including this batch. */
   long highest(String persistenceId) {
     Taken own = taken.get(persistenceId);
     return own == null || own.batch != number ? index.highest(persistenceId) : own.sequenceNr;

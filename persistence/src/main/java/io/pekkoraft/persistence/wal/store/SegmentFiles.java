@@ -8,9 +8,9 @@ import java.io.IOException;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Creates the files of a store: each is complete and durable before it has its name. */
+/** Creates the files of a store. Each file is complete and durable before it gets its final name. */
 public final class SegmentFiles {
-  /** Filled and flushed piece by piece, so that a batch's flush never waits for the whole file. */
+  /** Segments are filled and flushed in slices, so that a batch's flush never waits for a whole file. */
   static final int SLICE = 1 << 20;
 
   private static final byte[] ZEROS = new byte[SLICE / 4];
@@ -18,15 +18,13 @@ public final class SegmentFiles {
   private SegmentFiles() {}
 
   /**
-   * Creates a segment of {@code size} zeros behind its header. The zeros are written, not left out:
-   * so a later flush has only data to write, and running out of space shows here; then nothing is
-   * left of it.
+   * Creates a zero-filled segment of {@code size} bytes. The file is not sparse, so later flushes write no metadata, and a full disk is detected here. On failure, the partial file is deleted.
    */
   static void create(Storage storage, UUID store, long segment, int size) throws IOException {
     create(storage, store, segment, size, 0, size);
   }
 
-  /** The same in steps: writes these of the zeros. With the last ones it gets header and name. */
+  /** Zero-fills one range of a new segment. The last range also writes the header and renames the file. */
   static void create(Storage storage, UUID store, long segment, int size, int from, int to)
       throws IOException {
     String temporary = temporary(segment);
@@ -57,7 +55,7 @@ public final class SegmentFiles {
     }
   }
 
-  /** Deletes a segment that was begun. */
+  /** Deletes a partially created segment. */
   static void abandon(Storage storage, long segment) throws IOException {
     storage.deleteGradually(temporary(segment));
   }
@@ -66,7 +64,7 @@ public final class SegmentFiles {
     return SegmentFormat.fileName(segment) + SegmentFormat.TEMPORARY_SUFFIX;
   }
 
-  /** Or what is free of a full disk would be taken by a part of a segment. */
+  /** Deletes the partial file, which would otherwise occupy the last free space. */
   private static void deleteUnfinished(Storage storage, String temporary, IOException failure) {
     try {
       storage.delete(temporary);
@@ -76,10 +74,9 @@ public final class SegmentFiles {
   }
 
   /**
-   * Makes a segment of a file that is no part of the log any more and has a name that a start
-   * deletes. Nothing is written but a header and the stamps of what the file holds.
+   * Turns the file of a dropped segment into a new segment. Only the header and the stamp table are written.
    *
-   * @param stamps if they are known
+   * @param stamps the stamps of the file's content, or null to compute them
    */
   public static void recycle(
       Storage storage,
@@ -116,7 +113,7 @@ public final class SegmentFiles {
     }
   }
 
-  /** The storage could not make something durable: nothing it says later can be believed. */
+  /** Thrown if a flush fails. Later successful flushes of the storage cannot be trusted. */
   static final class FlushFailedException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -126,8 +123,7 @@ public final class SegmentFiles {
   }
 
   /**
-   * Creates a store: its first segment, then the file that says that there is a store, so that a
-   * directory without that file never holds an event.
+   * Creates the first segment and then the store file. A directory without a store file therefore never contains events.
    */
   static UUID createStore(Storage storage, int segmentSize) throws IOException {
     UUID store = UUID.randomUUID();

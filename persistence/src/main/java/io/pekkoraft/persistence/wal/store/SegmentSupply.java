@@ -15,36 +15,35 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates segments: from the file of a dropped segment if there is a spare one, and otherwise
- * filled with zeros. Used by background tasks, one at a time.
+ * Creates segments. It recycles the file of a dropped segment if possible, because a new file has to be zero-filled, which writes every byte twice. Used by one background task at a time.
  */
 final class SegmentSupply {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentSupply.class);
 
-  /** Ids that delete at the same time empty two segments at once. */
-  private static final int MOST_SPARES = 2;
+  /** Simultaneous deletions by several ids can free two segments at once. */
+  private static final int MAX_SPARES = 2;
 
   private final WalSettings settings;
   private final Storage storage;
 
-  /** Of so many segments the stamps are kept, half a MiB each: few are used again soon. */
-  private static final int MOST_STAMPS = 4;
+  /** Limits the cached stamp tables (half a MiB each), because few segments are recycled soon. */
+  private static final int MAX_CACHED_STAMPS = 4;
 
-  /** The files that are spared. */
+  /** The files that are waiting to be recycled. */
   private final Deque<Spare> spares = new ArrayDeque<>();
 
-  /** What sealed segments hold: otherwise they would have to be read before they are used again. */
+  /** The stamps of sealed segments, cached so that recycling does not have to read the files. */
   private final Map<Long, byte[]> stamps = new ConcurrentHashMap<>();
 
-  /** So many bytes of the next segment are there, if it is not whole yet. */
+  /** The bytes preallocated so far for an incomplete next segment. */
   private int begunBytes;
 
-  /** The files of the segments up to this one hold bytes that have to leave the disk. */
+  /** Segments up to this number must not be recycled, because a scrub has to erase their content. */
   private volatile long unusableThrough;
 
   /**
-   * @param file under a name that a start deletes
-   * @param stamps of what it holds, if they are known
+   * @param file a temporary name, so that a restart deletes the file
+   * @param stamps the stamps of the file's content, or null if unknown
    */
   @SuppressWarnings("ArrayRecordComponent") // carried, never compared
   private record Spare(long segment, String file, byte @Nullable [] stamps) {}
@@ -54,28 +53,27 @@ final class SegmentSupply {
     this.storage = storage;
   }
 
-  /** Remembers the stamps of a sealed segment, if they are known. On any thread. */
+  /** Caches the stamps of a sealed segment, if they are known. Thread-safe. */
   void remember(long segment, byte @Nullable [] known) {
-    if (known != null && stamps.size() < MOST_STAMPS) {
+    if (known != null && stamps.size() < MAX_CACHED_STAMPS) {
       stamps.put(segment, known);
     }
   }
 
   /**
-   * Takes the file of a segment that the log has dropped and nobody reads any more: keeps it if it
-   * can be used and few are kept, or deletes it.
+   * Keeps the file of a dropped segment as a spare, or deletes it if it has the wrong size or there are enough spares. The segment must have no readers.
    */
   void takeBack(long segment) throws IOException {
     byte[] known = stamps.remove(segment);
     String name = SegmentFormat.fileName(segment);
-    if (spares.size() == MOST_SPARES || sizeOf(name) != settings.segmentSize()) {
+    if (spares.size() == MAX_SPARES || sizeOf(name) != settings.segmentSize()) {
       storage.deleteGradually(name);
       storage.syncDirectory();
       return;
     }
     String kept = name + SegmentFormat.TEMPORARY_SUFFIX;
     storage.rename(name, kept);
-    // Durable before it can be written to: under its old name it is read as what it was.
+    // The rename must be durable before any write, or recovery would read it as the old segment.
     storage.syncDirectory();
     spares.add(new Spare(segment, kept, known));
   }
@@ -104,12 +102,12 @@ final class SegmentSupply {
   }
 
   /**
-   * Makes a segment, or goes on with it.
+   * Creates a segment, or continues to preallocate it.
    *
-   * @param dueBytes a new file of the usual size is filled only so far
-   * @return whether it is whole, and durable
-   * @throws SegmentFiles.FlushFailedException if the storage can be trusted no more
-   * @throws IOException if there is no room for it
+   * @param dueBytes how far to fill a new file of the configured size in this step
+   * @return whether the segment is complete and durable
+   * @throws SegmentFiles.FlushFailedException if a flush failed, which is fatal for the store
+   * @throws IOException if there is not enough space
    */
   boolean make(UUID store, long segment, int size, int dueBytes) throws IOException {
     boolean isUsual = size == settings.segmentSize();
@@ -129,7 +127,7 @@ final class SegmentSupply {
     return to == size;
   }
 
-  /** Deletes the spares that it cannot use. */
+  /** Recycles the first usable spare, and deletes the unusable spares before it. */
   private boolean recycleAny(UUID store, long segment, int size) throws IOException {
     for (Spare spare = spares.poll(); spare != null; spare = spares.poll()) {
       if (size == settings.segmentSize()
@@ -159,7 +157,7 @@ final class SegmentSupply {
     }
   }
 
-  /** A begun file that cannot be finished gives its bytes back. */
+  /** Throws if the segment does not fit on the disk, after deleting its partial file. */
   private void requireSpace(long segment, int size, int begun) throws IOException {
     long usable = storage.usableBytes();
     if (usable - settings.freeSpaceReserve() < size - begun) {

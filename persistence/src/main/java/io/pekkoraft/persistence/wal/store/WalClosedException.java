@@ -4,8 +4,7 @@ import io.pekkoraft.persistence.wal.format.WalException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store was closed, because the actor system terminates or in order to open it again. If it had
- * failed before, that failure is the cause.
+ * Thrown if the store was closed for shutdown or for reopening. If the store had failed earlier, that failure is the cause.
  */
 public final class WalClosedException extends WalException {
   private static final long serialVersionUID = 1L;

@@ -1,14 +1,14 @@
 package io.pekkoraft.persistence.wal.store;
 
 /**
- * What a store has done since it was opened.
+ * The statistics of a store since it was opened.
  *
- * @param flushes how often a segment was flushed, for whatever reason
- * @param flushNanos how long they took, all together
- * @param batches how many of them carried operations of callers
- * @param events how many events were written
- * @param bytes how many bytes were written, padding included
- * @param queuedBytes how many wait to be written now
+ * @param flushes the number of segment flushes
+ * @param flushNanos the total duration of those flushes
+ * @param batches the number of data batches
+ * @param events the number of events written
+ * @param bytes the number of bytes written, including padding
+ * @param queuedBytes the number of bytes currently waiting to be written
  */
 public record WalCounters(
     long flushes, long flushNanos, long batches, long events, long bytes, long queuedBytes) {}

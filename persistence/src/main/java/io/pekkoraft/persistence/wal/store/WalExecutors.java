@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 
 /**
- * Where the store runs: it has no thread of its own.
+ * The executors of a store, which has no threads of its own.
  *
- * @param writer runs one short task after another that writes and flushes a batch
+ * @param writer runs the tasks that write and flush batches, one at a time
  * @param background prepares segments and deletes files; may block
- * @param timer delays the idle mark
+ * @param timer schedules delayed work, such as retries
  */
 public record WalExecutors(Executor writer, Executor background, Timer timer) {
 

@@ -4,9 +4,7 @@ import io.pekkoraft.persistence.wal.WalStores;
 import io.pekkoraft.persistence.wal.format.WalException;
 
 /**
- * The store has failed and stays so until it is opened again, by a restart of the actor system or
- * {@link WalStores#reopen}. After a failed flush nobody knows what is on disk until the files have
- * been read and verified again, so nothing is written or acknowledged any more.
+ * Thrown by a failed store until the actor system restarts or {@link WalStores#reopen} is called. After a failed flush, the content of the disk is unknown until the files are verified again, so the store accepts no more writes.
  */
 public final class WalFailedException extends WalException {
   private static final long serialVersionUID = 1L;

@@ -4,9 +4,7 @@ import io.pekkoraft.persistence.wal.format.WalException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The disk did not take the write, as a rule for want of space. Nothing of it was stored, and the
- * store is sound: it takes deletions as long as there is any space for them, and writes again when
- * there is enough.
+ * Thrown if a write is rejected, usually because the disk is full. Nothing was stored, and the store stays healthy. It accepts deletions while space for them remains, and accepts writes again when enough space is free.
  */
 public final class WalFullException extends WalException {
   private static final long serialVersionUID = 1L;

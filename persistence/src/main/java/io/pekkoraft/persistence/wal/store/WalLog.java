@@ -18,8 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The open end of the log: the current segment, and how to append a batch or go on to the next
- * segment. Used by one thread at a time, under the writer's lock.
+ * Appends batches to the current segment, and rolls over to the next segment. Used under the writer's lock.
  */
 final class WalLog implements AutoCloseable {
   private final Storage storage;
@@ -38,7 +37,7 @@ final class WalLog implements AutoCloseable {
   /** Whether the current segment has its first batch. */
   private boolean opened;
 
-  /** How far a batch that could not be written may have got; 0 if nothing is left of it. */
+  /** The end of the range that a failed write may have touched, or 0 if there is nothing to clean up. */
   private int unfinishedEnd;
 
   private final AtomicLong flushes = new AtomicLong();
@@ -58,7 +57,7 @@ final class WalLog implements AutoCloseable {
     this.marked = recovered.marked();
   }
 
-  /** Goes on where recovery ended. When this returns, all that recovery read is durable. */
+  /** Opens the log for appending, and makes all recovered data durable. */
   static WalLog open(Storage storage, RecoveredWal recovered) throws IOException {
     LogEnd end = recovered.end();
     if (end.segment() != 0 && end.segment() != recovered.segment()) {
@@ -81,8 +80,7 @@ final class WalLog implements AutoCloseable {
   }
 
   /**
-   * Flushes what recovery has read. A process that was killed may have left its last batch in the
-   * system's memory only; it was read, so it will be replayed, so it must not get lost any more.
+   * Flushes the recovered data. A killed process may have left its last batch only in the page cache, and that batch must be durable before it is replayed.
    */
   private void start() throws IOException {
     stamps.requireReadable();
@@ -95,20 +93,18 @@ final class WalLog implements AutoCloseable {
     mark();
   }
 
-  /** Whether a batch of {@code length} bytes fits, with a sector left for the seal. */
+  /** Returns whether a batch of {@code length} bytes fits, with a sector left for the seal. */
   boolean hasRoomFor(int length) {
     return length <= room();
   }
 
-  /** How many bytes of batches the current segment can still take. */
+  /** Returns the remaining capacity of the current segment in bytes. */
   long room() {
     return size - offset - BatchHeader.SECTOR;
   }
 
   /**
-   * The size that the next segment needs for its catalogue and a batch of {@code length} bytes. If
-   * they take much of a usual segment they come on top of it: otherwise the segment would be full
-   * at once, and so would be the next.
+   * Returns the size that the next segment needs for its opening batch and a batch of {@code length} bytes. If the two exceed half of the usual size, they are added to it, so that the new segment is not full immediately.
    */
   int nextSegmentSize(int length, int usual) {
     composeCatalogue(segment + 1);
@@ -127,7 +123,7 @@ final class WalLog implements AutoCloseable {
         (size + BatchHeader.SECTOR - 1) / BatchHeader.SECTOR * BatchHeader.SECTOR);
   }
 
-  /** Whether a segment of {@code size} bytes can hold its catalogue and such a batch, if barely. */
+  /** Returns whether a segment of {@code size} bytes can hold its opening batch, a batch of this length, and the seal. */
   boolean wouldHold(int length, int size) {
     composeCatalogue(segment + 1);
     long needed = (long) SectorStamps.firstBatch(size) + control.length() + length;
@@ -135,9 +131,9 @@ final class WalLog implements AutoCloseable {
   }
 
   /**
-   * Seals the current segment and goes on to the next, which must exist; {@link #open} follows.
+   * Seals the current segment and switches to the next, which must exist. Call {@link #open} next.
    *
-   * @return the stamps of what the sealed segment holds, or null if they are not known
+   * @return the stamps of the sealed segment, or null if they are unknown
    */
   byte @Nullable [] seal() throws IOException {
     control.reset();
@@ -156,7 +152,7 @@ final class WalLog implements AutoCloseable {
     return sealed;
   }
 
-  /** Writes the first batch of the current segment, unless it is there. */
+  /** Writes the opening batch of the current segment, unless it is already written. */
   void open() throws IOException {
     if (opened) {
       return;
@@ -168,7 +164,7 @@ final class WalLog implements AutoCloseable {
     opened = true;
   }
 
-  /** States what the log consists of and every id's numbers, so that older segments may go. */
+  /** Restates the live segments and each id's sequence numbers, so that older segments can be deleted. */
   private void addCatalogue() {
     for (long live : index.liveSegments()) {
       control.add(RecordFormat.LIVE_SEGMENT, RecordFormat.NO_BYTES, live, 0);
@@ -180,7 +176,7 @@ final class WalLog implements AutoCloseable {
     index.lost().forEach(control::addLost);
   }
 
-  /** Proves the last batch durable, unless that was done. */
+  /** Appends a mark, which proves that the last batch was durable, unless the log ends with one. */
   void mark() throws IOException {
     if (!marked && hasRoomFor(BatchHeader.SECTOR)) {
       control.reset();
@@ -191,7 +187,7 @@ final class WalLog implements AutoCloseable {
   /**
    * Writes a batch at the end of the log; when this returns it is durable.
    *
-   * @throws NotWrittenException if it was not written; another one can be
+   * @throws NotWrittenException if the write failed. The log stays usable
    */
   void append(BatchBuilder batch, int kind) throws IOException {
     removeUnfinished();
@@ -219,8 +215,7 @@ final class WalLog implements AutoCloseable {
   }
 
   /**
-   * Puts zeros over what is left of a batch that could not be written, as a start would. Without
-   * that its sectors could be taken for those of the next one, should the power go then.
+   * Zeroes the remains of a failed write. Otherwise, after a power loss, they could be mistaken for sectors of the next batch.
    */
   private void removeUnfinished() throws IOException {
     if (unfinishedEnd == 0) {
@@ -239,7 +234,7 @@ final class WalLog implements AutoCloseable {
     return marked;
   }
 
-  /** The share of the current segment that is used. */
+  /** Returns the used fraction of the current segment. */
   double usedShare() {
     return (double) offset / size;
   }

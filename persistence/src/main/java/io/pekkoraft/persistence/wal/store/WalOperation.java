@@ -5,28 +5,25 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something to be done at the end of the log. The writer calls {@link #compose}, makes the batch
- * durable, then calls {@link #apply} and {@link #complete}, for all operations of a batch in their
- * order. After {@code complete} with a failure nothing else is called.
+ * An operation that appends to the log. The writer calls {@link #compose}, flushes the batch, and then calls {@link #apply} and {@link #complete}. Each step visits the batch's operations in order. No call follows a {@code complete} with a failure.
  */
 interface WalOperation {
-  /** About how many bytes it adds to the batch. */
+  /** Returns an estimate of the bytes that the operation adds to the batch. */
   int bytes();
 
   /**
-   * Whether it is refused first while the disk is full, with {@link WalFullException}: what is left
-   * is kept for operations that give space back. These are refused when nothing is left.
+   * Returns whether the operation fails with {@link WalFullException} as soon as the disk is full. Other operations, such as deletions, may use the segment's reserve until that is exhausted.
    */
   default boolean isRefusedWhenFull() {
     return false;
   }
 
-  /** Adds its records to the batch, or none. */
+  /** Adds the operation's records, if any, to the batch. */
   void compose(PendingBatch batch) throws IOException;
 
-  /** Makes it visible: the batch is durable, at {@code batchOffset} of {@code segment}. */
+  /** Updates the index after the batch has become durable at the given position. */
   void apply(WalIndex index, long segment, int batchOffset);
 
-  /** Tells its caller how it ended. */
+  /** Reports the result to the caller. */
   void complete(@Nullable Throwable failure);
 }

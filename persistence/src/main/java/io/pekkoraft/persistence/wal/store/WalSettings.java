@@ -11,14 +11,14 @@ import java.time.Duration;
 /**
  * The settings of one store; {@code reference.conf} explains them.
  *
- * @param segmentSize bytes of a segment file
- * @param maxBatchBytes how many bytes of waiting writes go into one flush, one write at least
- * @param idleMarkDelay how long after the last batch it is proven durable by a mark
- * @param rewriteBelow the share of live bytes below which a segment is rewritten, 0 to 1
- * @param rewriteSegments how many segments there are at least before any is rewritten
- * @param rewriteBytesPerSecond how fast segments are rewritten at most
- * @param maxQueuedBytes from how many bytes of waiting writes on further ones are not serialized
- * @param freeSpaceReserve how much space of the disk the log leaves to others
+ * @param segmentSize the size of a segment file
+ * @param maxBatchBytes the maximum bytes per flush. A batch always takes at least one write
+ * @param idleMarkDelay the idle time after which a mark is appended to prove the last batch durable
+ * @param rewriteBelow the fraction of live bytes below which a segment is rewritten
+ * @param rewriteSegments the minimum number of segments before rewriting starts
+ * @param rewriteBytesPerSecond the rate limit for rewriting
+ * @param maxQueuedBytes the queue size at which further writes wait unserialized
+ * @param freeSpaceReserve the disk space that the log leaves free
  */
 public record WalSettings(
     Path directory,
@@ -33,14 +33,14 @@ public record WalSettings(
     long freeSpaceReserve) {
   private static final String SECTION = "pekko-raft.persistence.journal";
 
-  /** So that the largest event, too, is paid for in days and not in years. */
+  /** Keeps the pause after copying the largest possible event to days rather than years. */
   private static final long MIN_REWRITE_BYTES_PER_SECOND = 1000;
 
   public WalSettings {
     requireSegmentSize(segmentSize);
     requireBatchBytes(maxBatchBytes);
     if (idleMarkDelay.isNegative() || idleMarkDelay.isZero() || idleMarkDelay.toDays() > 0) {
-      // Pekko's scheduler takes no delay of many months, and would be asked with the first write.
+      // Pekko's scheduler rejects very long delays, which would otherwise fail the first write.
       throw new IllegalArgumentException("idle-mark-delay must be positive and less than a day");
     }
     if (rewriteBelow < 0 || rewriteBelow > 0.5) {
@@ -84,7 +84,7 @@ public record WalSettings(
     }
   }
 
-  /** With no limit on queues and rewriting, and no reserve. */
+  /** Creates settings without a queue limit, a rate limit or a free-space reserve. */
   public WalSettings(
       Path directory,
       String storageProvider,
@@ -106,7 +106,7 @@ public record WalSettings(
         0);
   }
 
-  /** What of a segment is kept for deletions when no further one can be had. */
+  /** Returns the bytes of a segment that are reserved for deletions when the disk is full. */
   int reservedBytes() {
     return segmentSize / 8 / BatchHeader.SECTOR * BatchHeader.SECTOR;
   }

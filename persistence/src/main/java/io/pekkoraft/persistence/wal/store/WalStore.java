@@ -33,18 +33,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The write-ahead log of one directory, without Pekko. Safe to use from several threads. After the
- * first error of the storage whatever would write ends with {@link WalFailedException}; what was
- * durable before can still be read.
+ * The write-ahead log of one directory, independent of Pekko. Thread-safe. After the first storage error, all writes fail with {@link WalFailedException}, but durable events remain readable.
  */
 public final class WalStore implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WalStore.class);
 
-  /** How many events a replay looks up and holds in their places at a time. */
+  /** The number of events that a replay looks up and pins at a time. */
   static final int REPLAY_STEP = 512;
 
   private static final int REPLAY_WINDOW = 128 << 10;
-  private static final Duration STATE_AGAIN_AFTER = Duration.ofSeconds(1);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   private final Storage storage;
   private final WalIndex index;
@@ -70,7 +68,7 @@ public final class WalStore implements AutoCloseable {
     return open(settings, provider, executors, new OpeningProgress());
   }
 
-  /** The same, telling {@code progress} how far it is. */
+  /** Opens the log, and reports its progress. */
   public static WalStore open(
       WalSettings settings,
       StorageProvider provider,
@@ -102,7 +100,7 @@ public final class WalStore implements AutoCloseable {
       opened = true;
       WalStore opening = new WalStore(storage, index, writer, writer.housekeeping());
       if (recovered.isSalvaged() || hasLostAll) {
-        opening.stateFindings(recovered);
+        opening.recordSalvage(recovered);
       }
       return opening;
     } finally {
@@ -124,59 +122,58 @@ public final class WalStore implements AutoCloseable {
     return RecordFormat.encodedLength(id.getBytes(UTF_8));
   }
 
-  /** Writes down who has lost something, so that the next start knows it by itself. */
-  private void stateFindings(RecoveredWal recovered) {
+  /** Persists the results of a salvage, so that they survive a restart. */
+  private void recordSalvage(RecoveredWal recovered) {
     deletions.evacuate(recovered.damaged());
-    state(recovered.missing());
+    writeFindings(recovered.missing());
   }
 
-  private void state(Set<Long> missing) {
+  private void writeFindings(Set<Long> missing) {
     WalCallback stated =
         failure -> {
           if (failure instanceof WalFullException) {
-            writer.executors().timer().after(STATE_AGAIN_AFTER, () -> state(missing));
+            writer.executors().timer().after(RETRY_DELAY, () -> writeFindings(missing));
           }
         };
     writer.submit(new Operations.Findings(missing, stated));
   }
 
-  /** The ids that may have lost events, sorted; the empty one stands for all that are not known. */
+  /** Returns the sorted ids that may have lost events. The empty id stands for all unknown ids. */
   public Set<String> lost() {
     return index.lost();
   }
 
-  /** Takes note that events of an id may be lost. */
+  /** Records that events of an id may be lost. */
   public void lose(String persistenceId, WalCallback outcome) {
     index.lose(persistenceId);
     writer.submit(new Operations.Findings(Set.of(), outcome));
   }
 
   /**
-   * Whether the log has no trace of an id, and refuses it because it cannot name all it has lost.
+   * Returns whether the id is rejected only because the log treats all unknown ids as lost.
    */
   public boolean isOnlySuspected(String persistenceId) {
     return index.isLost(persistenceId) && !index.lost().contains(persistenceId);
   }
 
-  /** Takes note that an id was never used, so that it can be written whatever was lost. */
+  /** Records that an id is new, so that it can be written even after damage. */
   public void neverUsed(String persistenceId, WalCallback outcome) {
     writer.submit(new Operations.NeverUsed(persistenceId, persistenceId.getBytes(UTF_8), outcome));
   }
 
   /**
-   * Runs a task that submits something to this store: at once, or when few enough bytes wait for
-   * the disk. Tasks run in their order, on the caller's thread or the writer's executor.
+   * Runs a task that submits operations, as soon as the write queue is below its limit. Tasks run in order, on the caller's thread or the writer's executor.
    */
   public void whenRoom(Runnable task) {
     writer.whenRoom(task);
   }
 
-  /** Writes events, all or none; {@code outcome} is told when they are durable. */
+  /** Writes events atomically, and calls {@code outcome} when they are durable. */
   public void write(List<EventRecord> events, WalCallback outcome) {
     writer.submit(new Operations.Write(events, outcome));
   }
 
-  /** Deletes events up to a sequence number; the highest sequence number stays what it is. */
+  /** Deletes events up to a sequence number. The highest sequence number is retained. */
   public void deleteTo(String persistenceId, long sequenceNr, WalCallback outcome) {
     writer.submit(Operations.Delete.of(persistenceId, sequenceNr, outcome));
   }
@@ -184,8 +181,7 @@ public final class WalStore implements AutoCloseable {
   /**
    * Replaces all files that can hold the bytes of events which were deleted before this call.
    *
-   * @return the files that were set aside after damage, which stay. The work ends when the caller
-   *     completes this future. It never completes if the store fails or the disk stays full
+   * @return a future with the files that were set aside after damage, which are not erased. The caller can cancel the scrub by completing the future. The future never completes if the store fails or the disk stays full
    */
   public CompletableFuture<List<String>> scrub() {
     CompletableFuture<List<String>> result = new CompletableFuture<>();
@@ -198,13 +194,13 @@ public final class WalStore implements AutoCloseable {
     index.forEachId(visitor);
   }
 
-  /** Tells {@code outcome} when all operations submitted before have ended. */
+  /** Calls {@code outcome} when all previously submitted operations have completed. */
   public void afterOutstanding(WalCallback outcome) {
     writer.submit(new Operations.Barrier(outcome));
   }
 
   /**
-   * The highest sequence number that is durable, 0 if there is none.
+   * Returns the highest durable sequence number, or 0 if there is none.
    *
    * @throws EventsLostException if events of the id may be lost
    */
@@ -221,12 +217,11 @@ public final class WalStore implements AutoCloseable {
   }
 
   /**
-   * Reads events in the order of their sequence numbers and tells them to {@code consumer}, on the
-   * caller's thread. Only a bounded number is in memory at a time.
+   * Passes events to {@code consumer} in sequence number order, on the caller's thread. Memory use is bounded.
    *
-   * @param to the last sequence number wanted, inclusive
-   * @param max how many events at most
-   * @throws EventsLostException if events of the id may be lost; none is told then
+   * @param to the last sequence number, inclusive
+   * @param max the maximum number of events
+   * @throws EventsLostException before any event is delivered, if events of the id may be lost
    */
   public void replay(
       String persistenceId, long from, long to, long max, Consumer<EventRecord> consumer)
@@ -241,7 +236,7 @@ public final class WalStore implements AutoCloseable {
         if (step.isEmpty()) {
           return;
         }
-        reader.forgetWhatWasReadAhead();
+        reader.discardReadAhead();
         try {
           for (RecordLocation location : step) {
             consumer.accept(reader.read(location));
@@ -255,7 +250,7 @@ public final class WalStore implements AutoCloseable {
     }
   }
 
-  /** Reads one id's records, keeping the file it is in open. */
+  /** Reads one id's records, and keeps the current segment open. */
   private final class Reader implements AutoCloseable {
     private final String persistenceId;
     private @Nullable StorageFile file;
@@ -284,11 +279,9 @@ public final class WalStore implements AutoCloseable {
     }
 
     /**
-     * To be called for each list of places, which are durable when they are looked up. What was
-     * read before may end in bytes that were written only since: where the log ended then, events
-     * may have been moved to.
+     * Must be called after each index lookup. The buffer may extend past the earlier end of the log, and is stale if events have since been written or copied there.
      */
-    void forgetWhatWasReadAhead() {
+    void discardReadAhead() {
       FileWindow open = window;
       if (open != null) {
         open.clear();
@@ -319,12 +312,12 @@ public final class WalStore implements AutoCloseable {
     }
   }
 
-  /** Why the store serves nothing any more, or null. */
+  /** Returns the exception of a failed or closed store, or null if the store is healthy. */
   public @Nullable WalException ended() {
     return writer.ended();
   }
 
-  /** Runs a task in the background once the store has met damage. The task may close the store. */
+  /** Runs a task in the background when damage is detected. The task may close the store. */
   public void afterDamage(Runnable task) {
     writer.afterDamage(task);
   }
@@ -333,7 +326,7 @@ public final class WalStore implements AutoCloseable {
     return writer.counters();
   }
 
-  /** The free space on the disk of this store. */
+  /** Returns the free space on the store's disk. */
   public long usableBytes() throws IOException {
     return storage.usableBytes();
   }

@@ -19,14 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one writer of a store: takes what has queued up, writes it as one batch, flushes once, and
- * completes all of it. While it flushes the next batch queues up, so batches grow with the load by
- * themselves.
+ * The single writer of a store, which implements group commit: it writes all queued operations as one batch, flushes once, and completes them. New operations queue up during the flush, so batches grow with the load.
  *
- * <p>It has no thread: it is a task on the writer's executor, at most one at a time, and one batch
- * per run so that others on the same executor, such as the journal actor, get their turn between.
- * For as long as their turns bring more to write, it goes to the end of the queue again before it
- * writes: a flush costs the same for few as for many.
+ * <p>The writer is a task on an executor, and never runs concurrently with itself. Each run writes one batch, so other tasks, such as the journal actor, can run in between. While those tasks keep adding operations, the writer yields again before it writes, because a larger batch costs the same single flush.
  */
 final class WalWriter {
   private static final Logger LOG = LoggerFactory.getLogger(WalWriter.class);
@@ -47,7 +42,7 @@ final class WalWriter {
   private final PendingBatch batch;
   private final WriteBacklog backlog;
 
-  /** How much waited when the writer last let others go first; 0 if it did not. */
+  /** The queued bytes when the writer last yielded, or 0 if it did not yield. */
   private long seenBytes;
 
   private boolean waitingForSegment;
@@ -75,14 +70,14 @@ final class WalWriter {
     this.nextSegment = new NextSegment(settings, storage, this, log);
   }
 
-  /** Queues an operation. It is completed on the writer's executor, or at once if that is over. */
+  /** Queues an operation. It completes on the writer's executor, or fails at once if that has shut down. */
   void submit(WalOperation operation) {
     backlog.added(operation.bytes());
     queue.add(operation);
     schedule();
   }
 
-  /** Runs a task that submits something, at once or when few enough bytes wait for the disk. */
+  /** See {@link WalStore#whenRoom}. */
   void whenRoom(Runnable task) {
     backlog.run(task);
     if (ended() != null) {
@@ -133,7 +128,7 @@ final class WalWriter {
   }
 
   private void pass() throws IOException {
-    hearNotices();
+    runNotices();
     WalException ended = ended();
     if (ended != null) {
       drain(ended);
@@ -160,7 +155,7 @@ final class WalWriter {
     nextSegment.prepareAhead();
   }
 
-  private void hearNotices() {
+  private void runNotices() {
     while (ended() == null) {
       Runnable notice = notices.poll();
       if (notice == null) {
@@ -187,7 +182,7 @@ final class WalWriter {
     batch.reserve(batch.isRefusedWhenFull() ? settings.reservedBytes() : 0);
   }
 
-  /** While there is no next segment, what is left of this one is kept for deletions. */
+  /** While no next segment can be prepared, the end of the current one is reserved for deletions. */
   private boolean isRefused(WalOperation operation) {
     int reserved = operation.isRefusedWhenFull() ? settings.reservedBytes() : 0;
     return nextSegment.lack() != null
@@ -219,9 +214,9 @@ final class WalWriter {
   }
 
   /**
-   * Makes room for a batch, in the next segment if need be; false if that is not prepared yet.
+   * Makes room for a batch, and rolls over if necessary. Returns false if the next segment is needed but not ready.
    *
-   * @param reserved what must be left behind it, unless the next segment exists
+   * @param reserved the bytes that must remain after the batch, unless the next segment exists
    */
   private boolean makeRoom(int length, int reserved) throws IOException {
     log.open();
@@ -231,7 +226,7 @@ final class WalWriter {
     return leaveSegment(length);
   }
 
-  /** Goes on to the next segment although this one has room, or else has that one prepared. */
+  /** Rolls over early if the next segment is ready, and otherwise starts to prepare it. */
   void tryToLeaveSegment() {
     try {
       log.open();
@@ -261,7 +256,7 @@ final class WalWriter {
     return true;
   }
 
-  /** What waits for a segment either goes into the one that is there, or is refused. */
+  /** Handles a failed preparation. A waiting batch uses the already prepared segment if it fits, and is rejected otherwise. */
   void noLargerSegment(Exception lack) {
     if (waitingForSegment) {
       waitingForSegment = false;
@@ -272,8 +267,7 @@ final class WalWriter {
   }
 
   /**
-   * Takes out of the batch that is to be written what makes the disk fuller; if that is nothing,
-   * all of it. The log is as it was.
+   * Rejects the pending operations that consume space, and keeps the others. If there are only others, it rejects those. The log is unchanged.
    */
   private void refuse(Exception lack) {
     if (!refusing) {
@@ -307,7 +301,7 @@ final class WalWriter {
     }
   }
 
-  /** Marks the log if nothing was written since the timer was set; else waits once more. */
+  /** Appends a mark if nothing was written since the timer was set, and otherwise restarts the timer. */
   private void idle(long batchWhenArmed) {
     idleTimerArmed = false;
     if (log.isMarked()) {
@@ -330,7 +324,7 @@ final class WalWriter {
     }
   }
 
-  /** Runs something under the writer's lock, on its executor. */
+  /** Runs a task on the writer's executor, under its lock. */
   void tell(Runnable notice) {
     if (!closed) {
       notices.add(notice);
@@ -347,7 +341,7 @@ final class WalWriter {
     }
   }
 
-  /** Latches the store: from now on everything fails, until the process restarts. */
+  /** Fails the store: all pending and future operations fail until it is reopened. */
   void fail(Throwable cause) {
     lock.lock();
     try {
@@ -366,7 +360,7 @@ final class WalWriter {
     }
   }
 
-  /** Runs a task in the background once the store has met damage. The task may close the store. */
+  /** See {@link WalStore#afterDamage}. */
   void afterDamage(Runnable task) {
     var unused = damageFound.thenRunAsync(task, executors.background());
   }
@@ -383,12 +377,12 @@ final class WalWriter {
     }
   }
 
-  /** Whether the files are given up, so that nothing can be read any more either. */
+  /** Returns whether the store is closed, in which case reads fail too. */
   boolean isClosed() {
     return closed;
   }
 
-  /** The answer of a closed store. It keeps an earlier failure, by which members decide. */
+  /** Returns the exception for a closed store. Its cause is any earlier failure, which members need to detect damage. */
   WalClosedException whyClosed() {
     return new WalClosedException(storage.describe(), failure);
   }
@@ -397,7 +391,7 @@ final class WalWriter {
     return executors;
   }
 
-  /** Why nothing is done any more, or null. */
+  /** Returns the exception of a failed or closed store, or null. */
   @Nullable WalException ended() {
     WalFailedException failed = failure;
     if (failed != null) {
@@ -415,7 +409,7 @@ final class WalWriter {
         log.flushes(), log.flushNanos(), batches.get(), events.get(), log.bytes(), backlog.bytes());
   }
 
-  /** Ends writing, with a mark if all is well; whatever still waits fails. */
+  /** Fails all pending operations, appends a mark if the store is healthy, and closes the log. */
   void close() throws IOException {
     closed = true;
     housekeeping.close();

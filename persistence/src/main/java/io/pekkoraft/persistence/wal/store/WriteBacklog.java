@@ -25,12 +25,12 @@ final class WriteBacklog {
     queued.addAndGet(-bytes);
   }
 
-  /** How many bytes wait for the disk, those of the batch that is being written included. */
+  /** Returns the queued bytes, including the batch that is being written. */
   long bytes() {
     return queued.get();
   }
 
-  /** Runs the task now, or after those before it when there is room. */
+  /** Runs the task now, or queues it if the limit is reached or other tasks are waiting. */
   synchronized void run(Runnable task) {
     if (waiting.isEmpty() && queued.get() < limit) {
       task.run();
@@ -39,14 +39,14 @@ final class WriteBacklog {
     }
   }
 
-  /** Lets in what there is room for. */
+  /** Runs waiting tasks until the limit is reached. */
   synchronized void open() {
     while (!waiting.isEmpty() && queued.get() < limit) {
       waiting.remove().run();
     }
   }
 
-  /** Lets everything in: it is refused behind. */
+  /** Runs all waiting tasks, so that a failed or closed store can reject their operations. */
   synchronized void openForAll() {
     while (!waiting.isEmpty()) {
       waiting.remove().run();

@@ -7,8 +7,7 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * For mutants of the log: runs the workload of a seed, and tells what is wrong after a power loss
- * at one of its calls, or null.
+ * The entry point for mutation tests of the write-ahead log. It checks all crash points of a seeded workload, and returns a description of the first violation, or null.
  */
 public final class CrashPointTrial implements LongFunction<@Nullable String> {
   @Override

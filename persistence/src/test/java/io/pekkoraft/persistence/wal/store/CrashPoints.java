@@ -14,31 +14,31 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The crash points of random workloads: every image that a power loss may leave is opened. */
+/** Runs random workloads, and opens and checks every disk image that a power loss could leave. */
 final class CrashPoints {
   private static final int STEPS = 90;
 
-  /** One image in so many is also shut down again while it is being opened. */
+  /** Every n-th image also gets a second power loss during recovery. */
   private static final int NESTED_EVERY = 100;
 
   private int shown;
   private int recycled;
   private int nested;
 
-  /** In how many images a segment is recycled. */
+  /** Returns the number of images with a recycled segment. */
   int recycled() {
     return recycled;
   }
 
-  /** How many images of a second power loss, while opening, were looked at. */
+  /** Returns the number of images from a second power loss during recovery. */
   int nested() {
     return nested;
   }
 
   /**
-   * Runs a workload and opens all that a power loss at any of its calls may leave.
+   * Runs a workload, and checks the images at all its crash points.
    *
-   * @throws AssertionError if what was confirmed is missing somewhere, or something was invented
+   * @throws AssertionError if an image lacks confirmed data, or has data that was never written
    */
   CrashImages imagesOf(long seed, Faults faults) throws IOException {
     TracedStorage storage = TracedStorage.empty().with(faults);
@@ -86,10 +86,10 @@ final class CrashPoints {
     }
   }
 
-  /** Opens, opens again, and goes on. */
+  /** Checks that the image recovers correctly, recovers identically a second time, and accepts writes. */
   private static void verifyOpened(TracedStorage first, WalHistory history, int crashPoint)
       throws IOException {
-    // A power loss is no damage: nothing had to be salvaged.
+    // A power loss must not look like damage, so recovery without salvage has to succeed.
     RecoveredWal unused = WalRecovery.recover(new ReadOnlyStorage(first));
     SteppedStore opened = SteppedStore.open(first.provider());
     history.verify(opened, crashPoint);

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A store in memory whose tasks and timers run when the test says so. */
+/** An in-memory store whose tasks and timers the test runs manually. */
 public final class LogFixture {
   static final int SEGMENT_SIZE = 32 << 10;
 
@@ -26,7 +26,7 @@ public final class LogFixture {
   private final List<Runnable> timers = new ArrayList<>();
   private final List<Duration> delays = new ArrayList<>();
 
-  /** What an operation's outcome was, once it is known. */
+  /** Records the outcome of an operation. */
   public static final class Result implements WalCallback {
     private boolean done;
     private @Nullable Throwable failure;
@@ -97,7 +97,7 @@ public final class LogFixture {
     }
   }
 
-  /** Gives the writer one turn. */
+  /** Runs one writer task. */
   void stepWriter() {
     writerTasks.remove().run();
   }
@@ -108,7 +108,7 @@ public final class LogFixture {
     }
   }
 
-  /** Lets all timers that are set fire. */
+  /** Fires all pending timers, and runs the resulting tasks. */
   void fireTimers() {
     List<Runnable> due = List.copyOf(timers);
     timers.clear();
@@ -116,7 +116,7 @@ public final class LogFixture {
     run();
   }
 
-  /** How long after which timers were set. */
+  /** Returns the delays of all timers scheduled so far. */
   List<Duration> delays() {
     return delays;
   }
@@ -145,7 +145,7 @@ public final class LogFixture {
         id, sequenceNr, 7, "m", "writer", Payload.of(42, "s", text.getBytes(UTF_8)), null);
   }
 
-  /** The texts of an id's events, each with its number. */
+  /** Returns an id's events as strings of sequence number and text. */
   public List<String> replay(String id) {
     return replay(id, 0, Long.MAX_VALUE, Long.MAX_VALUE);
   }

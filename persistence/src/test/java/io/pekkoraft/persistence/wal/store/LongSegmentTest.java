@@ -11,19 +11,19 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A file of the log that somebody has made longer than any offset of the log can say. */
+/** Tests a segment file that was extended beyond the 31-bit range of offsets. */
 class LongSegmentTest {
   @TempDir Path directory;
 
   @Test
-  void what_it_holds_is_found_and_the_log_goes_on() throws IOException {
+  void an_oversized_segment_file_stays_readable() throws IOException {
     SteppedStore store = open();
     store.store().write(List.of(LogFixture.event("a", 1, "one")), new LogFixture.Result());
     store.run();
     store.store().close();
     Path newest = directory.resolve(SegmentFormat.fileName(1));
     try (RandomAccessFile file = new RandomAccessFile(newest.toFile(), "rw")) {
-      file.setLength(3L << 30); // without content, so it takes no space
+      file.setLength(3L << 30); // sparse, so it takes no space
     }
     SteppedStore again = open();
     assertThat(again.replay("a")).containsExactly("1 one");

@@ -23,27 +23,26 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Log files that are not as they were written, half of them with checksums that are right. More
- * with {@code -Draft.mutations=100000}.
+ * Reads randomly mutated logs, half of them with recomputed checksums. Use {@code -Draft.mutations=100000} for a longer run.
  */
 @Tag("sweep")
 class MutatedLogTest {
   private static final int MUTATIONS = Integer.getInteger("raft.mutations", 8000);
 
-  /** Read before it counts, as loading classes costs memory too. */
+  /** The number of unmeasured reads, which exclude class loading from the allocation figures. */
   private static final int WARM_UP = 500;
 
-  /** What is allocated however small the files are: names, index, messages, stack traces. */
+  /** The allowance for fixed allocations, such as names, the index, messages and stack traces. */
   private static final long BASE = 256 << 10;
 
-  private boolean counts;
+  private boolean warmedUp;
   private int refused;
   private int beyondSalvage;
-  private long most;
+  private long maxAllocated;
 
   @Test
   @Timeout(value = 1, unit = TimeUnit.HOURS)
-  void a_mutated_log_is_read_or_refused_by_name_and_never_costs_more_than_twice_its_size()
+  void a_mutated_log_is_read_or_cleanly_rejected_with_bounded_allocation()
       throws IOException {
     TracedStorage storage = TracedStorage.empty();
     WalWorkload.run(storage, 7, 90);
@@ -56,8 +55,8 @@ class MutatedLogTest {
       if (i == 0) {
         refused = 0;
         beyondSalvage = 0;
-        most = 0;
-        counts = true;
+        maxAllocated = 0;
+        warmedUp = true;
       }
       read(i % 2 == 0 ? mutated : Seals.reseal(mutated));
     }
@@ -68,7 +67,7 @@ class MutatedLogTest {
         Figures.line(
             "bytes of one", files.values().stream().mapToLong(bytes -> bytes.length).sum()),
         Figures.line("of which nothing can be saved", beyondSalvage),
-        Figures.line("bytes allocated in all to read it or save what can be, at most", most));
+        Figures.line("bytes allocated in all to read it or save what can be, at most", maxAllocated));
     assertThat(refused).isBetween(MUTATIONS / 4, MUTATIONS - 1);
   }
 
@@ -93,12 +92,12 @@ class MutatedLogTest {
     return WalRecovery.recoverOrSalvage(storage, new OpeningProgress());
   }
 
-  /** Reads a log in one way or the other. */
+  /** Recovers a log, with or without salvage. */
   private interface Reading {
     @Nullable RecoveredWal of(Storage storage) throws IOException;
   }
 
-  /** All that a reading allocates, the dead with the living, is bounded. */
+  /** Runs the recovery, and checks that its total allocation is bounded. */
   private @Nullable RecoveredWal measured(Map<String, byte[]> files, Reading reading)
       throws IOException {
     ReadOnlyStorage storage = new ReadOnlyStorage(TracedStorage.of(files));
@@ -108,14 +107,14 @@ class MutatedLogTest {
       return reading.of(storage);
     } finally {
       long allocated = allocation.bytes();
-      most = Math.max(most, allocated);
-      if (counts) {
+      maxAllocated = Math.max(maxAllocated, allocated);
+      if (warmedUp) {
         assertThat(allocated).isLessThanOrEqualTo(2 * size + BASE);
       }
     }
   }
 
-  /** What is not refused can be read, and written to. */
+  /** Checks that a log that opens can be replayed and written. */
   private static void readAll(Map<String, byte[]> files) throws IOException {
     SteppedStore store = SteppedStore.open(TracedStorage.of(files).provider());
     try {
@@ -127,7 +126,7 @@ class MutatedLogTest {
       store.run();
       assertThat(result.isDone()).isTrue();
     } catch (WalException named) {
-      // A record that contradicts the index, or a number that cannot be raised.
+      // Acceptable: a record contradicts the index, or a sequence number cannot grow further.
       assertThat(named).isNotNull();
     }
   }

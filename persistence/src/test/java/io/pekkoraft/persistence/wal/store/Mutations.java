@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 
-/** Changes files as a bad disk, a bad cable or a bad copy might. */
+/** Applies random corruptions, such as a faulty disk or copy could cause. */
 public final class Mutations {
   private Mutations() {}
 
@@ -54,7 +54,7 @@ public final class Mutations {
     return bytes;
   }
 
-  /** A piece of another place or file: a misdirected write. */
+  /** Simulates a misdirected write, by copying bytes from another position or file. */
   private static void splice(
       byte[] bytes, int at, Random random, Map<String, byte[]> files, List<String> names) {
     byte[] other = Objects.requireNonNull(files.get(names.get(random.nextInt(names.size()))));
@@ -63,7 +63,7 @@ public final class Mutations {
     System.arraycopy(other, from, bytes, at, length);
   }
 
-  /** A whole sector moved to the place of another: intact in itself, but elsewhere. */
+  /** Overwrites one sector with an intact copy of another. */
   private static void sector(byte[] bytes, Random random) {
     int sectors = bytes.length / 512;
     if (sectors > 1) {

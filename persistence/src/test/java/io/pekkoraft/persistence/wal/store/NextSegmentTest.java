@@ -11,14 +11,14 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Files of several slices come and go without a burst that the log's flushes would wait for. */
+/** Large segments are allocated and freed gradually, so that they do not delay the log's flushes. */
 @Tag("slow")
 class NextSegmentTest {
   private static final int SLICE = SegmentFiles.SLICE;
   private static final int SIZE = 4 * SLICE;
   private static final int EVENT = SLICE / 8;
   private static final String NEXT = SegmentFormat.fileName(2);
-  private static final String BEGUN = NEXT + SegmentFormat.TEMPORARY_SUFFIX;
+  private static final String PARTIAL = NEXT + SegmentFormat.TEMPORARY_SUFFIX;
   private static final WalSettings SETTINGS =
       new WalSettings(Path.of("/memory"), "", SIZE, SLICE, Duration.ofMillis(100), 0.25, 4);
 
@@ -42,13 +42,13 @@ class NextSegmentTest {
   }
 
   @Test
-  void a_new_file_is_filled_while_the_third_quarter_of_the_current_one_is_used() {
-    writeUntilThereIs(BEGUN);
+  void the_next_segment_is_filled_during_the_third_quarter_of_the_current_one() {
+    writeUntilThereIs(PARTIAL);
     assertThat(events * EVENT).isEqualTo(SIZE / 2);
     List<Integer> slices = new ArrayList<>();
     while (!log.storage.list().contains(NEXT)) {
-      log.fireTimers(); // time alone adds nothing
-      slices.add(RecycledLog.bytes(log.storage.content(), BEGUN).length / SLICE);
+      log.fireTimers(); // only writes advance the preallocation
+      slices.add(RecycledLog.bytes(log.storage.content(), PARTIAL).length / SLICE);
       write(EVENT);
     }
     assertThat(slices).containsExactly(1, 1, 2, 2, 3, 3);
@@ -59,8 +59,8 @@ class NextSegmentTest {
   }
 
   @Test
-  void a_write_that_needs_a_begun_file_has_it_finished() {
-    writeUntilThereIs(BEGUN);
+  void a_write_that_needs_the_next_segment_completes_its_preallocation() {
+    writeUntilThereIs(PARTIAL);
     while (events * EVENT < SIZE * 5 / 8) {
       write(EVENT);
     }
@@ -70,12 +70,12 @@ class NextSegmentTest {
   }
 
   @Test
-  void a_write_that_needs_a_larger_file_gets_the_room_of_the_begun_one() {
-    writeUntilThereIs(BEGUN);
+  void a_write_that_needs_a_larger_segment_deletes_the_partial_file() {
+    writeUntilThereIs(PARTIAL);
     log.storage.limitSpace(0);
     assertThat(log.write("a", events + 1, "t".repeat(SIZE)).failure())
         .isInstanceOf(WalFullException.class);
-    assertThat(log.storage.list()).doesNotContain(BEGUN);
+    assertThat(log.storage.list()).doesNotContain(PARTIAL);
 
     log.storage.limitSpace(Long.MAX_VALUE);
     log.fireTimers();
@@ -84,11 +84,11 @@ class NextSegmentTest {
   }
 
   @Test
-  void a_disk_that_gets_too_full_for_the_rest_keeps_no_part_of_the_file() {
-    writeUntilThereIs(BEGUN);
+  void the_partial_file_is_deleted_when_the_rest_no_longer_fits_on_the_disk() {
+    writeUntilThereIs(PARTIAL);
     log.storage.limitSpace(SETTINGS.freeSpaceReserve() + 2 * SLICE);
     write(2 * EVENT);
-    assertThat(log.storage.list()).doesNotContain(BEGUN, NEXT);
+    assertThat(log.storage.list()).doesNotContain(PARTIAL, NEXT);
 
     log.storage.limitSpace(Long.MAX_VALUE);
     log.fireTimers();
@@ -96,15 +96,15 @@ class NextSegmentTest {
   }
 
   @Test
-  void a_start_does_without_a_begun_file() {
-    writeUntilThereIs(BEGUN);
+  void a_restart_tolerates_a_partially_allocated_segment() {
+    writeUntilThereIs(PARTIAL);
     reopen();
     writeUntilThereIs(SegmentFormat.fileName(3));
     reopen();
   }
 
   @Test
-  void files_beyond_the_spares_are_freed_gradually() {
+  void dropped_segments_that_are_not_kept_as_spares_are_freed_gradually() {
     while (!log.storage.list().contains(SegmentFormat.fileName(5))) {
       write(SLICE);
     }
@@ -113,7 +113,7 @@ class NextSegmentTest {
   }
 
   @Test
-  void the_next_segment_does_not_wait_for_all_files_that_are_to_be_freed() {
+  void preparing_the_next_segment_does_not_wait_for_all_pending_deletions() {
     log = new LogFixture();
     while (!log.storage.list().contains(SegmentFormat.fileName(8))) {
       write(1000);

@@ -19,8 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Groups that write one event and then nothing more, beside one that writes and deletes all the
- * time, on a real disk. Gigabytes with {@code -Draft.quiet.mib=4096}.
+ * Checks disk usage when several groups write one event each, while another keeps writing and deleting. Use {@code -Draft.quiet.mib=4096} for a larger run.
  */
 @Tag("slow")
 class QuietGroupTest {
@@ -48,9 +47,9 @@ class QuietGroupTest {
 
   @Test
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
-  void a_quiet_group_does_not_pin_what_a_busy_one_has_written() throws IOException {
+  void quiet_groups_do_not_pin_the_segments_of_a_busy_group() throws IOException {
     String payload = "x".repeat(EVENT);
-    long most = 0;
+    long peakBytes = 0;
     int events = (int) ((long) MIB * (1 << 20) / EVENT);
     try (WalStore store = open()) {
       for (int number = 1; number <= events; number++) {
@@ -61,7 +60,7 @@ class QuietGroupTest {
         if (number % KEPT == 0) {
           store.deleteTo("busy", number - KEPT, failure -> assertThat(failure).isNull());
           run();
-          most = Math.max(most, size());
+          peakBytes = Math.max(peakBytes, size());
         }
       }
     }
@@ -78,9 +77,9 @@ class QuietGroupTest {
         Figures.line("bytes written by a busy group", (long) events * EVENT),
         Figures.line("quiet groups with one event each", QUIET),
         Figures.line("bytes of a segment", SEGMENT),
-        Figures.line("bytes of the directory, at most", most),
+        Figures.line("bytes of the directory, at most", peakBytes),
         Figures.line("bytes of the directory at the end", end));
-    assertThat(most).isLessThan(9L * SEGMENT);
+    assertThat(peakBytes).isLessThan(9L * SEGMENT);
   }
 
   private void write(WalStore store, String id, long number, String text) {

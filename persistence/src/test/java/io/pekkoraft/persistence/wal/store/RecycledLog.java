@@ -18,8 +18,7 @@ import java.util.Objects;
 import java.util.function.IntFunction;
 
 /**
- * A log whose newest segment was used before, several times and all over, for batches of the same
- * size, so that an old header stands wherever a new one will.
+ * A log whose newest segment is recycled and full of old batches. All data batches have the same size, so new headers are written at the offsets of old ones.
  */
 final class RecycledLog {
   private static final int SECTOR = BatchHeader.SECTOR;
@@ -36,7 +35,7 @@ final class RecycledLog {
     this.perBatch = perBatch;
   }
 
-  /** With one event a batch; the text of each is that of its number. */
+  /** Creates a log with one event per batch. The function maps sequence numbers to payloads. */
   static RecycledLog of(IntFunction<String> texts) throws IOException {
     return of(texts, 1);
   }
@@ -66,7 +65,7 @@ final class RecycledLog {
     }
   }
 
-  /** Writes one batch, and deletes what is older than a few. */
+  /** Writes one batch, and periodically deletes all but the newest events. */
   void write() {
     LogFixture.Result written = new LogFixture.Result();
     EventRecord[] events = new EventRecord[perBatch];
@@ -115,7 +114,7 @@ final class RecycledLog {
     return SectorStamps.of(MemoryStorage.of(files).open(name), SegmentFormat.number(name));
   }
 
-  /** Where the batches of a sound segment end. */
+  /** Returns the offset at which the batches of an intact segment end. */
   static int end(Map<String, byte[]> files, String name) throws IOException {
     StorageFile file = MemoryStorage.of(files).open(name);
     SegmentScanner scanner =
@@ -123,7 +122,7 @@ final class RecycledLog {
     return SegmentVerifier.verify(scanner, null, (header, bytes, from, to) -> {}).offset();
   }
 
-  /** The log before and after one more batch, and where that stands. */
+  /** The files before and after the last batch was written, and that batch's position. */
   record Last(String name, Map<String, byte[]> without, Map<String, byte[]> with, int at, int end) {
     int sectors() {
       return (end - at) / SECTOR;
@@ -137,7 +136,7 @@ final class RecycledLog {
       return Arrays.copyOfRange(bytes(files, name), at + i * SECTOR, at + (i + 1) * SECTOR);
     }
 
-    /** Of the batch, only the sectors whose bit is set have arrived. */
+    /** Returns the files with only those sectors of the batch whose bit is set in {@code kept}. */
     Map<String, byte[]> withSectors(long kept) {
       Map<String, byte[]> files = new HashMap<>(without);
       byte[] segment = bytes(without, name).clone();
@@ -150,7 +149,7 @@ final class RecycledLog {
       return files;
     }
 
-    /** The whole log, with one sector changed. */
+    /** Returns the files with one sector of the batch replaced. */
     Map<String, byte[]> withSector(int i, byte[] content) {
       Map<String, byte[]> files = new HashMap<>(with);
       byte[] segment = bytes(with, name).clone();

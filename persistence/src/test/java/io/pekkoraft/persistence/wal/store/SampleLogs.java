@@ -12,13 +12,13 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 
-/** Small logs as files, in good order and not. */
+/** The files of small logs, both intact and defective. */
 public final class SampleLogs {
   public static final String SEGMENT = SegmentFormat.fileName(1);
 
   private SampleLogs() {}
 
-  /** Two ids, one deletion, a mark, and a large last event. */
+  /** Returns a log with two ids, one deletion, a mark, and a large last event. */
   public static Map<String, byte[]> intact() {
     LogFixture log = new LogFixture(new MemoryStorage());
     log.write("a", 1, "one");
@@ -37,24 +37,24 @@ public final class SampleLogs {
     }
   }
 
-  /** The same with a last batch of which a sector in the middle is missing. */
+  /** Returns a log whose last batch lacks a sector in the middle. */
   public static Map<String, byte[]> torn() {
     return changed((bytes, end) -> Arrays.fill(bytes, end - 1536, end - 1024, (byte) 0));
   }
 
-  /** The same with a flipped bit in an acknowledged event. */
+  /** Returns a log with a flipped bit in an acknowledged event. */
   public static Map<String, byte[]> damaged() {
     return changed((bytes, end) -> bytes[SegmentFormat.HEADER_BYTES + 1024 + 90] ^= 1);
   }
 
-  /** The same damaged, after a start that wrote down what is lost. */
+  /** Returns the damaged log after a salvage has recorded the lost ids. */
   public static Map<String, byte[]> salvaged() {
     LogFixture log = LogFixture.reopened(damaged());
     log.run();
     return new HashMap<>(log.storage.durable());
   }
 
-  /** The same with a batch of a later version. */
+  /** Returns a log with a batch in a newer format. */
   public static Map<String, byte[]> newer() {
     return changed(
         (bytes, end) -> {
@@ -64,7 +64,6 @@ public final class SampleLogs {
         });
   }
 
-  /** Changes the segment. */
   private interface Change {
     void apply(byte[] segment, int end);
   }

@@ -20,7 +20,7 @@ class ScrubTest {
 
   private final TracedStorage storage = TracedStorage.empty();
 
-  /** The more events there are, the more segments have been spared or used again. */
+  /** Writes, deletes and scrubs events. More events lead to more spare and recycled segments. */
   private SteppedStore scrubbed(int events) throws IOException {
     SteppedStore log = SteppedStore.open(storage.provider());
     log.store().write(List.of(LogFixture.event("quiet", 1, "kept")), failure -> {});
@@ -51,7 +51,7 @@ class ScrubTest {
 
   @ParameterizedTest
   @MethodSource("lengths")
-  void no_file_has_a_deleted_event_afterwards(int events) throws IOException {
+  void no_file_contains_a_deleted_event_after_a_scrub(int events) throws IOException {
     assertThat(scrubbed(events).replay("quiet")).containsExactly("1 kept");
     assertThat(hasSecret()).isFalse();
   }

@@ -11,8 +11,7 @@ import java.util.Map;
 import java.util.zip.CRC32;
 
 /**
- * Puts right all checksums of mutated files, so that a reader sees what the checksums would have
- * kept from it: what somebody wrote on purpose, or an error of the writer.
+ * Recomputes all checksums of mutated files, so that the mutations reach the parser. This simulates crafted input or a bug in the writer.
  */
 final class Seals {
   private static final int SECTOR = BatchHeader.SECTOR;

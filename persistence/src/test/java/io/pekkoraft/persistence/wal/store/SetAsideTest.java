@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** An empty log is started where another one cannot be opened. */
+/** Tests replacing a log that cannot be opened with an empty one. */
 class SetAsideTest {
   private static MemoryStorage withoutStoreFile() {
     LogFixture log = new LogFixture();
@@ -23,7 +23,7 @@ class SetAsideTest {
   }
 
   @Test
-  void what_is_left_is_kept_and_whatever_the_new_log_does_not_know_is_lost() throws IOException {
+  void the_old_files_are_kept_and_the_new_log_treats_unknown_ids_as_lost() throws IOException {
     MemoryStorage storage = withoutStoreFile();
     Map<String, byte[]> before = storage.durable();
 
@@ -40,14 +40,14 @@ class SetAsideTest {
     assertThat(fresh.write("b", 1, "new").succeeded()).isTrue();
 
     Map<String, byte[]> files = new HashMap<>(storage.durable());
-    files.keySet().removeIf(SetAsideFiles::isOne); // as somebody does who has looked
+    files.keySet().removeIf(SetAsideFiles::isOne); // an operator deletes the old files
     LogFixture later = LogFixture.reopened(files);
     assertThat(later.replay("b")).isEqualTo(List.of("1 new"));
     assertThatThrownBy(() -> later.replay("a")).isInstanceOf(EventsLostException.class);
   }
 
   @Test
-  void a_crash_before_the_new_log_has_said_what_is_lost_changes_nothing() throws IOException {
+  void unknown_ids_stay_lost_after_a_crash_right_after_the_replacement() throws IOException {
     MemoryStorage storage = withoutStoreFile();
     SetAsideFiles.all(storage);
     LogFixture crashed = new LogFixture(storage); // none of its tasks has run
@@ -56,7 +56,7 @@ class SetAsideTest {
   }
 
   @Test
-  void the_fourth_loss_is_for_a_person() throws IOException {
+  void at_most_three_logs_are_set_aside() throws IOException {
     MemoryStorage storage = withoutStoreFile();
     for (int i = 1; i <= 3; i++) {
       assertThat(SetAsideFiles.all(storage)).isEqualTo(".set-aside-" + i);

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/** A store on any storage, whose tasks and timers run when the test says so. */
+/** A store on any storage, whose tasks and timers the test runs manually. */
 public final class SteppedStore {
   static final int SEGMENT_SIZE = SegmentFormat.MIN_SEGMENT_SIZE;
 
@@ -41,7 +41,7 @@ public final class SteppedStore {
     return store;
   }
 
-  /** Runs what waits for the writer, and nothing else. */
+  /** Runs only the writer's tasks. */
   void runWriter() {
     while (!writerTasks.isEmpty()) {
       writerTasks.remove().run();
@@ -55,7 +55,7 @@ public final class SteppedStore {
     }
   }
 
-  /** Lets all timers that are set fire. */
+  /** Fires all pending timers, and runs the resulting tasks. */
   void fireTimers() {
     List<Runnable> due = List.copyOf(timers);
     timers.clear();
@@ -63,7 +63,7 @@ public final class SteppedStore {
     run();
   }
 
-  /** The events of an id, as number and text. */
+  /** Returns an id's events as strings of sequence number and text. */
   List<String> replay(String id) throws IOException {
     List<String> events = new ArrayList<>();
     store.replay(

@@ -20,20 +20,19 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the writer leaves to the garbage collector, measured on its thread, with real files. */
+/** Measures the writer's heap allocation, with real files. */
 class WalAllocationTest {
   private static final int IDS = 64;
   private static final int EVENTS = 1000;
 
-  /** So many batches at most, until the code is compiled as well as it gets. */
+  /** The maximum number of batches, which gives the JIT compiler time to optimize. */
   private static final int BATCHES = 1000;
 
-  /** No object is left of an event. */
+  /** Less than one object per event. The test ends early when it reaches this. */
   private static final long GOAL = 16L * EVENTS;
 
   /**
-   * A small object is, of each: how much the compiler takes away depends on what it has seen. A
-   * copy of an event, or of its id, would be far more.
+   * Allows one small object per event, because escape analysis varies between runs. Copying an event or its id would allocate much more.
    */
   private static final long LIMIT = 48L * EVENTS;
 
@@ -45,7 +44,7 @@ class WalAllocationTest {
   private int confirmed;
 
   @Test
-  void an_event_costs_the_writer_no_memory_beside_its_place_in_the_index() throws IOException {
+  void the_writer_allocates_almost_nothing_per_event() throws IOException {
     long least = Long.MAX_VALUE;
     try (WalStore store =
         WalStore.open(

@@ -18,12 +18,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * One bit flips, in every region of a log of several segments. Up to the end of what was written it
- * is named with its file; behind that it changes nothing, or stands where the next batch would.
+ * Flips single bits throughout a log of several segments. Each flip must be reported as damage, or must leave all events intact.
  */
 @Tag("sweep")
 class WalBitFlipTest {
-  /** Not every byte of payloads and of zeros is tried; every byte of headers is. */
+  /** The sampling interval for payloads and unused space. Every header byte is tested. */
   private static final int STEP = 29;
 
   private static final int HEADER = BatchHeader.BYTES + RecordFormat.HEADER_BYTES;
@@ -31,7 +30,7 @@ class WalBitFlipTest {
   private final Map<String, Integer> counts = new TreeMap<>();
 
   @Test
-  void a_flipped_bit_is_named_or_changes_nothing() throws IOException {
+  void a_flipped_bit_is_reported_or_harmless() throws IOException {
     TracedStorage storage = TracedStorage.empty();
     WalHistory history = WalWorkload.run(storage, 7, 90);
     Map<String, byte[]> files = storage.durable();
@@ -95,7 +94,7 @@ class WalBitFlipTest {
     try {
       SteppedStore opened = SteppedStore.open(TracedStorage.of(changed).provider());
       String found = history.describe(opened);
-      // A deletion that is lost is undone: what was deleted is there again, and nothing else.
+      // If a deletion record is lost, its events reappear, but no other event may be missing.
       assertThat(found.lines()).as("%s %s", name, at).containsAll(whole.lines().toList());
       counts.merge(
           region + (found.equals(whole) ? "nothing changed" : "a deletion undone"),

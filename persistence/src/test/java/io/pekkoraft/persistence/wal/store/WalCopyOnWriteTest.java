@@ -11,8 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A full disk with a file system, such as btrfs, that takes new space for each write, also to a
- * file that was filled before.
+ * Tests a full disk on a copy-on-write file system such as btrfs, where even overwriting a preallocated file needs free space.
  */
 @Tag("slow")
 class WalCopyOnWriteTest {
@@ -21,7 +20,7 @@ class WalCopyOnWriteTest {
   private final LogFixture log = new LogFixture(new MemoryStorage().copyOnWrite());
 
   @Test
-  void it_refuses_writes_and_deletions_by_what_helps_and_goes_on_when_there_is_space() {
+  void writes_and_deletions_fail_with_advice_and_resume_when_space_is_freed() {
     assertThat(log.write("a", 1, "one").succeeded()).isTrue();
     log.storage.limitSpace(0);
     for (int i = 0; i < 3; i++) {
@@ -45,9 +44,9 @@ class WalCopyOnWriteTest {
     assertThat(LogFixture.reopened(log.storage.durable()).replay("a")).containsExactly("2 again");
   }
 
-  /** What the first write has left behind the second must not be taken for the next batch. */
+  /** The remains of a long failed write extend past a short retry, and must not be read as a batch. */
   @Test
-  void what_a_refused_write_has_left_is_gone_wherever_it_was_cut_off() {
+  void a_partial_write_is_cleaned_up_wherever_it_stopped() {
     for (int sectors = 0; sectors < 12; sectors++) {
       LogFixture cut = new LogFixture(new MemoryStorage().copyOnWrite());
       cut.storage.limitSpace(512L * sectors);
@@ -64,15 +63,15 @@ class WalCopyOnWriteTest {
     }
   }
 
-  /** The disk is full now and then, for seals, catalogues and marks too, and the power goes. */
+  /** The disk becomes full at random times, which also affects seals, opening batches and marks. */
   @Test
-  void it_is_survived_at_every_write_of_a_long_run() {
+  void confirmed_writes_survive_a_randomly_full_disk_and_power_losses() {
     for (long seed = 1; seed <= 20; seed++) {
-      liveLong(new SplittableRandom(seed));
+      runWorkload(new SplittableRandom(seed));
     }
   }
 
-  private static void liveLong(SplittableRandom random) {
+  private static void runWorkload(SplittableRandom random) {
     LogFixture running = new LogFixture(new MemoryStorage().copyOnWrite());
     List<String> confirmed = new ArrayList<>();
     int refused = 0;

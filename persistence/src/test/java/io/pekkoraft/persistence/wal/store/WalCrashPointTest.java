@@ -17,8 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * The power goes at every single call to the disk, and leaves everything that it may leave. Run
- * more with {@code -Draft.crash.images=25000}.
+ * Simulates a power loss at every disk call, and checks each possible disk image. Use {@code -Draft.crash.images=25000} for a longer run.
  */
 class WalCrashPointTest {
   private static final int IMAGES = Integer.getInteger("raft.crash.images", 3000);
@@ -35,7 +34,7 @@ class WalCrashPointTest {
   @Test
   @Tag("sweep")
   @Timeout(value = 1, unit = TimeUnit.HOURS)
-  void whatever_a_power_loss_leaves_opens_with_all_that_was_confirmed() throws IOException {
+  void every_crash_image_recovers_all_confirmed_writes() throws IOException {
     int distinct = 0;
     Map<CrashImages.Kind, Integer> counts = new EnumMap<>(CrashImages.Kind.class);
     long seed = 0;
@@ -61,13 +60,13 @@ class WalCrashPointTest {
   }
 
   @Test
-  void a_disk_that_does_not_flush_is_noticed_by_this_very_test() {
+  void the_check_detects_a_disk_that_ignores_flushes() {
     assertThatThrownBy(() -> points.imagesOf(1, without(Call.FLUSH)))
         .isInstanceOf(AssertionError.class);
   }
 
   @Test
-  void a_directory_that_is_not_synced_is_noticed_by_this_very_test() {
+  void the_check_detects_a_disk_that_ignores_directory_syncs() {
     assertThatThrownBy(() -> points.imagesOf(1, without(Call.SYNC_DIRECTORY)))
         .isInstanceOf(AssertionError.class);
   }

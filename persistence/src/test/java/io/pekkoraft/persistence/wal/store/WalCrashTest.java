@@ -15,8 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Random work with a power loss before any flush, in which any sectors that were not flushed may be
- * lost. What was confirmed is there afterwards; what was not is there whole or not at all.
+ * Runs a random workload, and simulates power losses that drop random unflushed sectors. Confirmed events must survive, and unconfirmed events must be intact or absent.
  */
 @Tag("sweep")
 class WalCrashTest {
@@ -26,7 +25,7 @@ class WalCrashTest {
   private final Map<String, Model> models = new TreeMap<>();
   private int images;
 
-  /** What one id's callers know. */
+  /** The submitted and confirmed operations of one id. */
   private static final class Model {
     private final TreeMap<Long, String> confirmed = new TreeMap<>();
     private final TreeMap<Long, String> submitted = new TreeMap<>();
@@ -38,7 +37,7 @@ class WalCrashTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
-  void a_power_loss_takes_nothing_that_was_confirmed(long seed) {
+  void confirmed_events_survive_a_power_loss(long seed) {
     Random random = new Random(seed);
     IDS.forEach(id -> models.put(id, new Model()));
     LogFixture log = watched(new MemoryStorage(), random);
@@ -123,7 +122,7 @@ class WalCrashTest {
   private void verify(Map<String, byte[]> files) {
     LogFixture recovered = LogFixture.reopened(files);
     models.forEach((id, model) -> verify(id, model, recovered));
-    // It is a log to go on with, and to open again.
+    // The recovered log must accept writes and survive another restart.
     assertThat(recovered.write("new", 1, "x").succeeded()).isTrue();
     assertThat(LogFixture.reopened(recovered.storage.durable()).replay("new"))
         .containsExactly("1 x");

@@ -21,7 +21,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Damage of what was acknowledged is named and refused, never cut off. */
+/** Damage to acknowledged data is reported, and never silently truncated. */
 class WalDamageTest {
   private static final String SEGMENT = SegmentFormat.fileName(1);
 
@@ -56,7 +56,7 @@ class WalDamageTest {
     return changed;
   }
 
-  /** Opens it, and returns how many of both ids are served: all of an id's events, or none. */
+  /** Opens the log, and returns how many of its two ids are usable. Each must be complete or rejected. */
   private static int served(Map<String, byte[]> files, String what) {
     LogFixture log;
     try {
@@ -90,7 +90,7 @@ class WalDamageTest {
 
   @Test
   @Tag("sweep")
-  void with_any_bit_flipped_an_id_is_served_whole_or_refused() {
+  void after_any_bit_flip_an_id_is_either_complete_or_rejected() {
     Map<String, byte[]> files = someLog(false);
     int end = end(file(files, SEGMENT));
     int[] served = new int[3];
@@ -105,24 +105,24 @@ class WalDamageTest {
 
   @Test
   @Tag("sweep")
-  void a_flipped_bit_behind_the_end_harms_nothing() {
+  void a_flipped_bit_after_the_end_of_the_log_is_harmless() {
     Map<String, byte[]> files = someLog(false);
     int end = end(file(files, SEGMENT));
     for (int at = end; at < end + 2048; at++) {
       byte[] damaged = file(files, SEGMENT).clone();
       damaged[at] ^= (byte) (1 << (at % 8));
       if (served(with(files, SEGMENT, damaged), "bit flipped in byte " + at) < 2) {
-        // A sector without a header but with content was never written like that.
+        // Except in the next header's sector, where stray content looks like a damaged header.
         assertThat(at).isLessThan(end + 512);
       }
     }
   }
 
   @Test
-  void lost_sectors_are_damage_where_a_later_batch_proves_that_they_were_written() {
+  void a_zeroed_sector_is_damage_if_a_later_batch_proves_it_was_durable() {
     Map<String, byte[]> files = someLog(true);
     int end = end(file(files, SEGMENT));
-    // The last sector is that of the mark, which acknowledges nothing.
+    // Skip the last sector: it holds the mark, which has no acknowledged data.
     for (int at = SegmentFormat.HEADER_BYTES; at + 512 < end; at += 512) {
       byte[] damaged = file(files, SEGMENT).clone();
       Arrays.fill(damaged, at, at + 512, (byte) 0);
@@ -152,10 +152,10 @@ class WalDamageTest {
     }
   }
 
-  /** As if creating the log had been interrupted: then it would be deleted. */
+  /** Otherwise the segment would be deleted as a leftover of an interrupted log creation. */
   @Test
   void
-      a_segment_whose_store_file_is_missing_is_not_taken_for_unused_because_it_starts_with_zeros() {
+      a_segment_with_a_zeroed_start_and_no_store_file_is_not_treated_as_unused() {
     Map<String, byte[]> files = new HashMap<>(someLog(true));
     files.remove(SegmentFormat.STORE_FILE);
     byte[] segment = file(files, SEGMENT).clone();
@@ -178,7 +178,7 @@ class WalDamageTest {
   }
 
   @Test
-  void a_batch_of_another_history_at_the_same_place_is_refused() {
+  void a_batch_from_a_diverged_copy_of_the_log_is_refused() {
     Map<String, byte[]> start = someLog(true);
     LogFixture one = LogFixture.reopened(start);
     one.write("a", 3, "this");
@@ -187,7 +187,7 @@ class WalDamageTest {
     other.write("a", 3, "that");
     other.write("a", 4, "and on");
 
-    // Whole in itself and with the right number, but the batch behind it was written after another.
+    // The inserted batch is valid on its own, but the next batch names a different predecessor.
     byte[] mixed = file(other.storage.durable(), SEGMENT);
     System.arraycopy(file(one.storage.durable(), SEGMENT), at, mixed, at, BatchHeader.SECTOR);
     assertThatThrownBy(() -> LogFixture.reopened(with(start, SEGMENT, mixed)))
@@ -196,14 +196,14 @@ class WalDamageTest {
   }
 
   @Test
-  void files_of_somebody_else_are_left_alone() {
+  void a_directory_with_unrelated_files_is_refused() {
     assertThatThrownBy(() -> LogFixture.reopened(Map.of("letter.txt", new byte[] {1})))
         .isInstanceOf(ForeignDirectoryException.class)
         .hasMessageContaining("letter.txt");
   }
 
   @Test
-  void a_later_format_is_refused_by_its_version() {
+  void a_newer_format_is_refused_with_its_version() {
     Map<String, byte[]> files = someLog(true);
     byte[] segment = file(files, SEGMENT).clone();
     int at = SegmentFormat.HEADER_BYTES;

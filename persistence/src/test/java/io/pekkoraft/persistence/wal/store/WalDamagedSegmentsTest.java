@@ -25,9 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * A log is damaged in any way before its last batch, and again when the damaged files are replaced:
- * an event that was confirmed is there as it was, or it is named as lost. More with {@code
- * -Draft.damages=1000}, for each of the logs.
+ * Damages a log at random before its last batch, and again after the salvage. Each confirmed event must be intact or reported as lost. Use {@code -Draft.damages=1000} for more rounds per log.
  */
 @Tag("sweep")
 class WalDamagedSegmentsTest {
@@ -40,8 +38,8 @@ class WalDamagedSegmentsTest {
   private int refused;
 
   @Test
-  @Timeout(value = 1, unit = TimeUnit.HOURS) // as many as one asks for
-  void what_is_not_there_any_more_is_named() throws IOException {
+  @Timeout(value = 1, unit = TimeUnit.HOURS) // allows for a large raft.damages
+  void every_missing_event_is_reported_as_lost() throws IOException {
     for (int seed = 1; seed <= LOGS; seed++) {
       TracedStorage storage = TracedStorage.empty();
       WalHistory history = WalWorkload.run(storage, seed, STEPS);
@@ -53,9 +51,9 @@ class WalDamagedSegmentsTest {
       }
       Random random = new Random(seed);
       for (int i = 0; i < DAMAGES; i++) {
-        Map<String, byte[]> replaced = look(damaged(files, random), whole, seed + "." + i);
+        Map<String, byte[]> replaced = salvageAndCheck(damaged(files, random), whole, seed + "." + i);
         if (replaced != null) {
-          look(damaged(replaced, random), whole, seed + "." + i + ", damaged again,");
+          salvageAndCheck(damaged(replaced, random), whole, seed + "." + i + ", damaged again,");
         }
       }
     }
@@ -70,11 +68,11 @@ class WalDamagedSegmentsTest {
   }
 
   /**
-   * Also after a crash: as soon as the log was opened, and when the damaged files are replaced.
+   * Checks the log after opening it, after an immediate crash, and after the damaged files are replaced.
    *
-   * @return the files then; null if the log is refused
+   * @return the resulting files, or null if the log cannot be opened
    */
-  private @Nullable Map<String, byte[]> look(
+  private @Nullable Map<String, byte[]> salvageAndCheck(
       Map<String, byte[]> files, Map<String, Map<Long, String>> whole, String description)
       throws IOException {
     TracedStorage storage = TracedStorage.of(files);
@@ -149,7 +147,7 @@ class WalDamagedSegmentsTest {
     return damaged;
   }
 
-  /** What the last batch proves durable it proves only if it is there. */
+  /** Restores the last batch, without which damage could look like a torn write. */
   private static byte[] withLastBatch(byte[] whole, byte @Nullable [] changed) {
     if (changed == null || changed.length < whole.length) {
       return whole;
@@ -180,7 +178,7 @@ class WalDamagedSegmentsTest {
         && BatchHeader.decode(segment, at).segment() == ByteFields.getLong(segment, 32);
   }
 
-  /** All of it behind some sector is gone: cut off, or zeros. */
+  /** Truncates or zeroes the segment from a random sector on. */
   private static byte[] emptied(byte[] segment, Random random) {
     int sectors = segment.length / BatchHeader.SECTOR;
     int from = random.nextBoolean() ? random.nextInt(3) : random.nextInt(sectors);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** A disk that is full for so long that the log comes to the last byte of its own files. */
+/** Tests a disk that stays full until the log has used all its preallocated space. */
 class WalFullDiskTest {
   private static final String TEXT = "x".repeat(1000);
   private static final int IDS = 45;
@@ -21,7 +21,7 @@ class WalFullDiskTest {
   }
 
   @Test
-  void deletions_that_have_used_up_what_was_kept_for_them_are_refused_until_there_is_space() {
+  void deletions_fail_while_their_reserve_is_used_up() {
     log.storage.limitSpace(0);
     int last = fill("a", 1);
     int deleted = 0;
@@ -44,9 +44,9 @@ class WalFullDiskTest {
         .containsExactly((last + 1) + " new");
   }
 
-  /** A segment is made larger if its catalogue takes half of it; the usual one has to do here. */
+  /** With these long ids the opening batch fills half a segment, so the log asks for a larger one. */
   @Test
-  void the_segment_that_is_prepared_is_used_though_a_larger_one_would_be_made() {
+  void the_prepared_segment_is_used_if_a_larger_one_cannot_be_created() {
     for (int id = 1; id <= IDS; id++) {
       assertThat(log.write(name(id), 1, "").succeeded()).isTrue();
     }

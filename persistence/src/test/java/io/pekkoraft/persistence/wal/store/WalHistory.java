@@ -16,9 +16,7 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What has been asked of a log, and when it was confirmed. The writer takes requests in order, so
- * whatever a power loss leaves must be the log after some first part of them, one that holds all
- * that were confirmed, and none that were not yet asked.
+ * Records when each request was submitted and confirmed. The writer handles requests in order, so a recovered log must equal a prefix of the submitted requests that includes all confirmed ones.
  */
 final class WalHistory {
   private final IntSupplier clock;
@@ -27,7 +25,7 @@ final class WalHistory {
   private boolean latched;
   private boolean failed;
 
-  /** One request: a write of events, or a deletion if there are none. */
+  /** A write, or a deletion if {@code texts} is empty. */
   private static final class Request {
     private final String id;
     private final List<String> texts;
@@ -43,7 +41,7 @@ final class WalHistory {
     }
   }
 
-  /** What a log holds of one id. */
+  /** The expected state of one id. */
   private static final class Model {
     private long highest;
     private final TreeMap<Long, String> events = new TreeMap<>();
@@ -67,13 +65,13 @@ final class WalHistory {
   }
 
   /**
-   * @param clock where on the disk's list of changes we are
+   * @param clock returns the current position in the trace of disk calls
    */
   WalHistory(IntSupplier clock) {
     this.clock = clock;
   }
 
-  /** Asks for a write of consecutive events; a duplicate is to be refused. */
+  /** Submits a write of consecutive events. The store must reject a duplicate. */
   void write(WalStore store, String id, long first, List<String> texts) {
     List<EventRecord> events = new ArrayList<>();
     for (String text : texts) {
@@ -86,7 +84,6 @@ final class WalHistory {
     store.write(events, failure -> confirm(request, failure));
   }
 
-  /** Asks for a deletion. */
   void deleteTo(WalStore store, String id, long sequenceNr) {
     Request request = add(id, List.of(), sequenceNr);
     store.deleteTo(id, sequenceNr, failure -> confirm(request, failure));
@@ -111,20 +108,19 @@ final class WalHistory {
     }
   }
 
-  /** From now on nothing may be confirmed. */
+  /** Records that the store has failed, after which it must not confirm any request. */
   void latch() {
     latched = true;
     failed = true;
   }
 
-  /** Whether the store has failed at some time. */
+  /** Returns whether the store has ever failed. */
   boolean hasFailed() {
     return failed;
   }
 
   /**
-   * The log was opened again, and what it shows has been seen: from now on it counts as confirmed.
-   * Requests that are not in it had failed, and will not take effect any more.
+   * Records a restart. Recovered requests count as confirmed from now on, and all others are discarded.
    */
   void restarted(SteppedStore opened) throws IOException {
     int taken = verify(opened, clock.getAsInt());
@@ -133,12 +129,12 @@ final class WalHistory {
     latched = false;
   }
 
-  /** The highest number that was asked for. */
+  /** Returns the highest submitted sequence number. */
   long highestAsked(String id) {
     return after(requests).getOrDefault(id, new Model()).highest;
   }
 
-  /** How many requests had been confirmed at a crash point. */
+  /** Returns the number of requests that were confirmed before a crash point. */
   int confirmedAt(int crashPoint) {
     return (int) requests.stream().filter(request -> request.confirmed <= crashPoint).count();
   }
@@ -155,7 +151,7 @@ final class WalHistory {
   }
 
   /**
-   * Checks an opened log against what may be left at a crash point.
+   * Checks that a recovered log is in one of the states that are valid at the crash point.
    *
    * @return how many requests have taken effect
    */
@@ -174,7 +170,7 @@ final class WalHistory {
     return submitted;
   }
 
-  /** All that can be seen of an opened log. */
+  /** Returns the observable state of a log as text. */
   String describe(SteppedStore opened) throws IOException {
     StringBuilder text = new StringBuilder();
     for (String id : ids) {

@@ -16,7 +16,7 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What the store does when there is too much of something, and after an error. */
+/** Tests the store's queue limit, the validation of its settings, and its behaviour after an error. */
 class WalLimitsTest {
   private static final String TEXT = "x".repeat(1000);
 
@@ -56,7 +56,7 @@ class WalLimitsTest {
   }
 
   @Test
-  void what_waits_for_room_is_told_when_the_store_fails() {
+  void writes_that_wait_for_the_queue_fail_when_the_store_fails() {
     LogFixture log = new LogFixture(new MemoryStorage(), queueing(2_000));
     List<LogFixture.Result> results = new ArrayList<>();
     for (int i = 1; i <= 9; i++) {
@@ -75,12 +75,12 @@ class WalLimitsTest {
     assertThat(later.failure()).isInstanceOf(WalFailedException.class);
   }
 
-  /** With a limit that the bytes of any one write reach: none of them may stay in the account. */
+  /** One write fills the queue, so a rejected write that was still counted would block all others. */
   @Test
-  void writes_that_a_full_disk_refused_take_no_room() {
+  void rejected_writes_no_longer_count_towards_the_queue_limit() {
     LogFixture log = new LogFixture(new MemoryStorage(), queueing(TEXT.length()));
     log.storage.limitSpace(0);
-    // It waits for a segment of its size, which cannot be had; the others are refused at once.
+    // This write fails after waiting for a larger segment. The later rejections are immediate.
     LogFixture.Result last = log.write("large", 1, TEXT.repeat(40));
     assertThat(last.failure()).isInstanceOf(WalFullException.class);
     int refused = 1;
@@ -107,7 +107,7 @@ class WalLimitsTest {
   }
 
   @Test
-  void a_segment_has_a_size_with_which_one_can_reckon() {
+  void the_segment_size_is_limited() {
     assertThat(settings("segment-size", 1L << 30).segmentSize()).isEqualTo(1 << 30);
     for (long tooLarge : new long[] {(1L << 30) + 512, (1L << 31) - 512, 1L << 31, 1L << 40}) {
       assertThatThrownBy(() -> settings("segment-size", tooLarge))
@@ -118,7 +118,7 @@ class WalLimitsTest {
   }
 
   @Test
-  void a_batch_has_a_size_with_which_one_can_reckon() {
+  void the_batch_size_is_limited() {
     assertThat(settings("max-batch-bytes", 1L << 28).maxBatchBytes()).isEqualTo(1 << 28);
     for (long wrong : new long[] {0, (1L << 28) + 1, Integer.MAX_VALUE, 1L << 31, 1L << 40}) {
       assertThatThrownBy(() -> settings("max-batch-bytes", wrong))
@@ -128,9 +128,9 @@ class WalLimitsTest {
     }
   }
 
-  /** The timer that is set with the first write takes no more. */
+  /** Pekko's scheduler rejects very long delays. */
   @Test
-  void no_delay_is_longer_than_a_timer_takes() {
+  void settings_that_would_need_overlong_timers_are_rejected() {
     for (Object wrong : List.of("0 s", "24 h", "300 days")) {
       assertThatThrownBy(() -> settings("idle-mark-delay", wrong))
           .isInstanceOf(IllegalArgumentException.class)
@@ -143,7 +143,7 @@ class WalLimitsTest {
   }
 
   @Test
-  void events_written_together_have_a_limit_too() {
+  void the_total_size_of_one_write_is_limited() {
     LogFixture log = new LogFixture();
     EventRecord large = LogFixture.event("a", 1, "x".repeat(64 << 20));
     List<EventRecord> events = Collections.nCopies(40, large); // a sum beyond 31 bits
@@ -166,7 +166,7 @@ class WalLimitsTest {
   }
 
   @Test
-  void what_was_durable_before_an_error_can_be_read_and_nothing_else() throws IOException {
+  void only_durable_events_are_readable_after_an_error() throws IOException {
     LogFixture log = new LogFixture();
     log.write("a", 1, "one");
     log.storage.failFlushAfter(0);
@@ -184,7 +184,7 @@ class WalLimitsTest {
   }
 
   @Test
-  void a_failed_store_is_opened_again_with_all_of_it_verified() {
+  void a_failed_store_can_be_reopened() {
     MemoryStorage storage = new MemoryStorage();
     List<LogFixture> runs = new ArrayList<>();
     WalHandle handle =
@@ -202,7 +202,7 @@ class WalLimitsTest {
     assertThat(runs.get(0).write("a", 2, "two").succeeded()).isFalse();
     assertThat(handle.reopen()).isSameAs(runs.get(1).store);
     assertThat(handle.store()).isSameAs(runs.get(1).store);
-    // Its flush had failed, yet it was read: then it is durable, or it may not be replayed.
+    // The second event's flush failed, but recovery has found the event and made it durable.
     assertThat(runs.get(1).replay("a")).containsExactly("1 one", "2 two");
     assertThat(runs.get(1).write("a", 3, "three").succeeded()).isTrue();
   }

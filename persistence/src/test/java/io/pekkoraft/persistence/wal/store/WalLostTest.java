@@ -19,11 +19,11 @@ import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Who has lost something stays known through all restarts. */
+/** The set of ids that have lost events survives restarts. */
 class WalLostTest {
   private static final String TEXT = "t".repeat(1000);
 
-  /** Of three ids, of which the last one is damaged: nobody knows what else has followed. */
+  /** Returns a log of three ids whose last batch is damaged, so any id may have lost events. */
   private static Map<String, byte[]> damaged() {
     LogFixture log = new LogFixture();
     for (int i = 1; i <= 3; i++) {
@@ -34,7 +34,7 @@ class WalLostTest {
     return withDamage(log.storage.durable(), "event c3");
   }
 
-  /** Flips a bit of the text, wherever it stands. */
+  /** Flips a bit in the first occurrence of the text. */
   private static Map<String, byte[]> withDamage(Map<String, byte[]> files, String text) {
     Map<String, byte[]> changed = new HashMap<>(files);
     String name =
@@ -68,14 +68,14 @@ class WalLostTest {
     return number;
   }
 
-  /** Whether there is a batch in a segment that was made of zeros. */
+  /** Returns whether a non-recycled segment contains a batch. */
   private static boolean isUsed(LogFixture log, long segment) {
     byte[] bytes = log.storage.content().get(SegmentFormat.fileName(segment));
     return bytes != null && BatchHeader.isIntact(bytes, SegmentFormat.HEADER_BYTES);
   }
 
   @Test
-  void only_an_id_of_which_the_log_has_no_trace_is_only_suspected() {
+  void an_id_is_suspected_only_if_the_log_has_no_record_of_it() {
     LogFixture log = new LogFixture(MemoryStorage.of(damaged()));
     log.run();
     neverUsed(log, "d");
@@ -86,9 +86,9 @@ class WalLostTest {
     assertThat(log.store.isOnlySuspected("new")).isTrue();
   }
 
-  /** The segment that says so may go before the one that says who has lost something. */
+  /** The segment with the NEVER_USED record may be dropped before the segment with the LOST record. */
   @Test
-  void an_id_that_was_never_used_stays_usable_when_the_segment_that_says_so_is_dropped() {
+  void an_id_declared_as_new_stays_usable_after_segments_are_dropped() {
     WalSettings keeping =
         new WalSettings(
             Path.of("/memory"), "", LogFixture.SEGMENT_SIZE, 1 << 20, Duration.ofMillis(100), 0, 4);
@@ -108,9 +108,9 @@ class WalLostTest {
     assertThat(reopened.write("new", 1, "x").failure()).isInstanceOf(EventsLostException.class);
   }
 
-  /** Of one that is damaged, the part that names it may be. */
+  /** A damaged opening batch may have lost some of its LOST records. */
   @Test
-  void only_a_whole_opening_takes_the_place_of_what_was_said_to_be_lost_before() {
+  void only_an_intact_opening_batch_replaces_the_set_of_lost_ids() {
     LogFold fold = new LogFold(false);
     fold.index().lose("a");
     BatchHeader opening =
@@ -121,9 +121,9 @@ class WalLostTest {
     assertThat(fold.index().lost()).isEmpty();
   }
 
-  /** Then nothing of it is left, and the log goes on behind the segment before. */
+  /** No batch of that segment is readable, so the log continues from the end of the previous one. */
   @Test
-  void a_newest_segment_that_is_cut_in_its_first_batch_is_damaged_once() {
+  void a_newest_segment_truncated_in_its_first_batch_is_salvaged_only_once() {
     LogFixture log = new LogFixture();
     for (int i = 0; i < 40; i++) {
       log.write("id-" + i, 1, "x");

@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Whatever fails, and whenever: a store that is closed, or could not be opened, holds no file. */
+/** A store leaks no file handles when it is closed or fails to open, whichever disk call fails. */
 @Tag("sweep")
 class WalOpenFilesTest {
   private static final int WRITES = 40;
   private static final String TEXT = "x".repeat(900);
 
   @Test
-  void no_file_stays_open_behind_an_error_of_any_call() throws IOException {
+  void no_file_stays_open_after_an_error_in_any_call() throws IOException {
     int calls = 0;
     boolean failed = true;
     while (failed) {
@@ -38,7 +38,7 @@ class WalOpenFilesTest {
       for (int run = 0; run < 2; run++) {
         work(storage, run);
         assertThat(storage.open).as("files open after call %s failed", nth).isEmpty();
-        assertThat(storage.isGivenUp).as("call %s", nth).isTrue();
+        assertThat(storage.isClosed).as("call %s", nth).isTrue();
       }
       failed = seen.get() > nth;
     }
@@ -47,7 +47,7 @@ class WalOpenFilesTest {
 
   private static void work(CountedStorage storage, int run) throws IOException {
     SteppedStore log;
-    storage.isGivenUp = false;
+    storage.isClosed = false;
     try {
       log = SteppedStore.open(directory -> storage);
     } catch (IOException | WalException cannotOpen) {
@@ -73,7 +73,7 @@ class WalOpenFilesTest {
     try {
       log.store().close();
     } catch (IOException | WalException failed) {
-      assertThat(storage.isGivenUp).isTrue();
+      assertThat(storage.isClosed).isTrue();
     }
     log.run();
   }
@@ -85,11 +85,11 @@ class WalOpenFilesTest {
     log.run();
   }
 
-  /** Knows which files are open. */
+  /** Tracks the open files. */
   private static final class CountedStorage implements Storage {
     private final TracedStorage storage;
     private final List<String> open = new ArrayList<>();
-    private boolean isGivenUp;
+    private boolean isClosed;
 
     CountedStorage(TracedStorage storage) {
       this.storage = storage;
@@ -173,7 +173,7 @@ class WalOpenFilesTest {
 
     @Override
     public void close() throws IOException {
-      isGivenUp = true;
+      isClosed = true;
       storage.close();
     }
   }

@@ -30,23 +30,23 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Segments whose file was one before: torn is told from damaged over old content too. */
+/** Tests recycled segments, in which old content must not blur the difference between torn writes and damage. */
 @Tag("slow")
 class WalRecycleTest {
   private static final int SECTOR = BatchHeader.SECTOR;
   private static final int EMPTY_RECORD = RecordFormat.encodedLength(LogFixture.event("a", 1, ""));
 
-  /** What the events of a log look like. */
+  /** The payload patterns of the events. */
   enum Filling {
     /** No two sectors are equal. */
     DIFFERENT,
-    /** Most sectors are as those of the event before at this place. */
+    /** Most new sectors equal the old sectors that they overwrite. */
     CONSTANT,
     ZEROS,
-    /** Of all these kinds, over each other. */
+    /** A random mix of the three patterns above. */
     MIXED,
-    /** The last sector of a batch holds nothing but its last byte. */
-    TO_THE_BRIM;
+    /** The last sector of each batch contains only padding and the end marker. */
+    SECTOR_ALIGNED;
 
     String text(int number) {
       return switch (this) {
@@ -55,7 +55,7 @@ class WalRecycleTest {
         case ZEROS -> "\0".repeat(3000);
         case MIXED ->
             List.of(DIFFERENT, CONSTANT, ZEROS).get(new Random(number).nextInt(3)).text(number);
-        case TO_THE_BRIM -> "x".repeat(5 * SECTOR - BatchHeader.BYTES - EMPTY_RECORD);
+        case SECTOR_ALIGNED -> "x".repeat(5 * SECTOR - BatchHeader.BYTES - EMPTY_RECORD);
       };
     }
 
@@ -67,7 +67,7 @@ class WalRecycleTest {
   }
 
   @Test
-  void a_dropped_segment_is_used_again() throws IOException {
+  void a_dropped_segment_is_recycled() throws IOException {
     RecycledLog recycled = RecycledLog.of(Filling.DIFFERENT::text);
     recycled.log.storage.calls().clear();
     for (int i = 0; i < 100; i++) {
@@ -86,7 +86,7 @@ class WalRecycleTest {
   }
 
   @Test
-  void the_name_of_a_spared_file_is_durable_before_it_is_written_to() throws IOException {
+  void a_spare_file_is_durably_renamed_before_it_is_overwritten() throws IOException {
     List<String> calls = RecycledLog.of(Filling.DIFFERENT::text).log.storage.calls();
     int spared = 0;
     for (int i = 0; i < calls.size(); i++) {
@@ -99,7 +99,7 @@ class WalRecycleTest {
   }
 
   @Test
-  void a_batch_of_the_former_use_where_the_next_would_start_is_the_end_of_the_log()
+  void a_stale_batch_after_the_last_one_is_treated_as_the_end_of_the_log()
       throws IOException {
     RecycledLog recycled = RecycledLog.of(Filling.DIFFERENT::text);
     byte[] segment = RecycledLog.bytes(recycled.files(), recycled.newest());
@@ -121,7 +121,7 @@ class WalRecycleTest {
       RecycledLog.Last last = recycled.writeLast();
       String text = filling.text(recycled.highest());
       int whole = assertCutOffOrWhole(last, recycled.highest() + " " + text);
-      // Losing a sector that is as what stood there before loses nothing.
+      // Losing a write has no effect if the sector already had the same content.
       int alike = last.header().zeroSectors() + last.header().stampedSectors();
       if (filling != Filling.MIXED) {
         assertThat(whole).isEqualTo(1 << alike);
@@ -130,7 +130,7 @@ class WalRecycleTest {
     }
   }
 
-  /** Loses any sectors of the last batch; returns in how many cases it is whole nevertheless. */
+  /** Tries every subset of the last batch's sectors, and returns how many leave the batch intact. */
   private static int assertCutOffOrWhole(RecycledLog.Last last, String newest) {
     List<String> without = LogFixture.reopened(last.without()).replay("a");
     List<String> with = new ArrayList<>(without);
@@ -151,10 +151,10 @@ class WalRecycleTest {
     return whole;
   }
 
-  /** What is wiped is zeros, in the midst of old content. */
+  /** Wiping a torn batch leaves zeros in the middle of the old content. */
   @ParameterizedTest
   @EnumSource
-  void so_may_those_of_a_batch_where_a_torn_one_was_wiped(Filling filling) throws IOException {
+  void any_sectors_may_be_lost_from_a_batch_that_overwrites_a_wiped_one(Filling filling) throws IOException {
     RecycledLog recycled = RecycledLog.of(filling::text);
     RecycledLog.Last torn = recycled.writeLast();
     Map<String, byte[]> wiped = LogFixture.reopened(torn.withSectors(0b1011)).storage.durable();
@@ -184,7 +184,7 @@ class WalRecycleTest {
 
   @ParameterizedTest
   @EnumSource
-  void a_damaged_sector_of_the_last_batch_is_never_taken_for_a_torn_one(Filling filling)
+  void a_damaged_sector_of_the_last_batch_is_not_mistaken_for_a_torn_write(Filling filling)
       throws IOException {
     RecycledLog recycled = RecycledLog.of(filling::text);
     RecycledLog.Last last = recycled.writeLast();
@@ -205,7 +205,7 @@ class WalRecycleTest {
   }
 
   @Test
-  void noise_behind_the_end_is_no_end() throws IOException {
+  void a_corrupt_sector_directly_after_the_last_batch_is_damage() throws IOException {
     RecycledLog recycled = RecycledLog.of(Filling.DIFFERENT::text);
     Map<String, byte[]> files = new HashMap<>(recycled.files());
     byte[] segment = RecycledLog.bytes(files, recycled.newest()).clone();
@@ -215,11 +215,10 @@ class WalRecycleTest {
   }
 
   /**
-   * The lost sector and the old one hold as many records, and no part of any: nothing but the stamp
-   * tells them from those of the batch.
+   * The old and the new sector hold the same number of complete records, so only the stamp shows that the old records are stale.
    */
   @Test
-  void a_record_of_the_former_use_is_never_salvaged() throws IOException {
+  void stale_records_are_never_salvaged() throws IOException {
     int perBatch = 20;
     int inSector = 4;
     int overhead = RecordFormat.encodedLength(LogFixture.event("a", 1, ""));
@@ -235,7 +234,7 @@ class WalRecycleTest {
     RecycledLog.Last last = recycled.writeLast();
     recycled.write();
     assertThat(recycled.newest()).isEqualTo(last.name());
-    // The disk has lost one sector, long after it was confirmed: the old one shows, whole records.
+    // The disk loses an acknowledged write, which exposes the old sector with its valid records.
     Map<String, byte[]> files = new HashMap<>(recycled.files());
     byte[] segment = RecycledLog.bytes(files, last.name()).clone();
     System.arraycopy(last.sector(last.without(), 2), 0, segment, last.at() + 2 * SECTOR, SECTOR);
@@ -249,7 +248,7 @@ class WalRecycleTest {
     assertThat(LogFixture.reopened(files).store.lost()).containsExactly("", "a");
   }
 
-  /** The numbers of the events that a salvage finds in a segment. */
+  /** Returns the sequence numbers that a salvage finds in a segment. */
   private static List<Long> salvagedEvents(Map<String, byte[]> files, String name)
       throws IOException {
     List<Long> numbers = new ArrayList<>();
@@ -289,16 +288,16 @@ class WalRecycleTest {
     return found;
   }
 
-  /** The old sector and the new one are equal under any checksum of the polynomial of CRC-32C. */
+  /** Each sector ends with its own CRC-32C, so the old and new sectors have the same CRC-32C. */
   @Test
-  void data_that_carries_checksums_of_its_own_is_not_mixed_with_older_data() throws IOException {
+  void payloads_with_embedded_checksums_are_not_mixed_with_stale_data() throws IOException {
     RecycledLog recycled = RecycledLog.of(WalRecycleTest::withChecksums);
     List<String> before = recycled.log.replay("a");
     RecycledLog.Last last = recycled.writeLast();
     assertThat(last.header().stampedSectors()).isEqualTo(2);
     for (long kept = 0; kept < (1L << last.sectors()) - 1; kept++) {
       LogFixture reopened = LogFixture.reopened(last.withSectors(kept));
-      // Not acknowledged, so it may go, or be named as lost.
+      // The batch was not acknowledged, so it may be discarded or reported as lost.
       if (reopened.store.lost().isEmpty()) {
         assertThat(reopened.replay("a")).as("kept %s", kept).isEqualTo(before);
       }
@@ -318,7 +317,7 @@ class WalRecycleTest {
     return new String(text, ISO_8859_1);
   }
 
-  /** Ends a sector in its own checksum; tries until that consists of characters of one byte. */
+  /** Ends a sector with its own checksum, and varies the content until that checksum is ASCII. */
   private static void sealWithAscii(byte[] text, int at) {
     for (int attempt = 0; ; attempt++) {
       text[at] = (byte) (attempt & 127);
@@ -336,7 +335,7 @@ class WalRecycleTest {
   }
 
   @Test
-  void damaged_stamps_matter_only_where_the_log_ends() throws IOException {
+  void damaged_stamps_matter_only_in_the_newest_segment() throws IOException {
     RecycledLog recycled = RecycledLog.of(Filling.DIFFERENT::text);
     for (String name : recycled.segments()) {
       if (!SegmentFormat.isRecycled(RecycledLog.bytes(recycled.files(), name))) {
@@ -359,7 +358,7 @@ class WalRecycleTest {
   }
 
   @Test
-  void damaged_stamps_are_damage_where_zeros_follow_too() throws IOException {
+  void damaged_stamps_are_detected_even_if_zeros_follow_the_last_batch() throws IOException {
     RecycledLog.Last torn = RecycledLog.of(Filling.DIFFERENT::text).writeLast();
     Map<String, byte[]> wiped =
         new HashMap<>(LogFixture.reopened(torn.withSectors(0b1011)).storage.durable());
@@ -376,7 +375,7 @@ class WalRecycleTest {
   }
 
   @Test
-  void the_header_of_a_recycled_segment_alone_costs_nothing() throws IOException {
+  void a_damaged_header_of_a_recycled_segment_loses_no_events() throws IOException {
     RecycledLog recycled = RecycledLog.of(Filling.DIFFERENT::text);
     Map<String, byte[]> files = new HashMap<>(recycled.files());
     byte[] segment = RecycledLog.bytes(files, recycled.newest()).clone();
@@ -387,7 +386,7 @@ class WalRecycleTest {
     assertThat(reopened.replay("a")).isEqualTo(recycled.log.replay("a"));
   }
 
-  /** Makes one kind of call fail in the background until a segment is made. */
+  /** Injects a fault into the background tasks until the next segment exists, and returns whether it is recycled. */
   private static boolean nextIsRecycled(RecycledLog recycled, Runnable arm, Runnable disarm)
       throws IOException {
     String newest = recycled.newest();
@@ -404,7 +403,7 @@ class WalRecycleTest {
   }
 
   @Test
-  void a_file_that_cannot_be_used_again_is_replaced_by_a_new_one() throws IOException {
+  void an_unwritable_spare_is_replaced_by_a_new_file() throws IOException {
     RecycledLog writes = RecycledLog.of(Filling.DIFFERENT::text);
     assertThat(
             nextIsRecycled(
@@ -420,7 +419,7 @@ class WalRecycleTest {
   }
 
   @Test
-  void so_is_one_that_has_to_be_read_and_cannot() throws IOException {
+  void an_unreadable_spare_is_replaced_by_a_new_file() throws IOException {
     WalSettings settings = LogFixture.settings();
     UUID store = new UUID(1, 2);
     for (boolean fails : new boolean[] {true, false}) {
@@ -436,15 +435,15 @@ class WalRecycleTest {
     }
   }
 
-  /** Of what was written to it, or read where that is not known because a write had failed. */
+  /** Stamps are tracked during writes, or read from the file after a failed write. */
   @ParameterizedTest
   @EnumSource
-  void the_stamps_are_those_of_what_the_file_holds(Filling filling) throws IOException {
+  void the_stamps_match_the_content_of_the_file(Filling filling) throws IOException {
     RecycledLog recycled = RecycledLog.of(filling::text);
     Set<String> compared = new HashSet<>();
     for (int i = 0; i < 150; i++) {
       if (i % 50 < 25) {
-        // Short, so that where a segment ends it may stand where the next one finds no room.
+        // A short write can fail at the end of a segment, where no later batch overwrites it.
         recycled.log.storage.failWriteAfter(0);
         String text = filling.text(i).substring(0, 1000);
         assertThat(recycled.log.write("b", i + 1, text).succeeded()).isFalse();

@@ -17,17 +17,17 @@ import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Old segments are rewritten while others write and delete. */
+/** Tests rewriting old segments concurrently with writes, deletions and replays. */
 @Tag("slow")
 class WalRewriteTest {
   private static final String TEXT = "x".repeat(900);
   private static final int WRITES = 160;
   private static final int KEPT = 5;
 
-  /** So often that each segment holds something that is still needed. */
+  /** Frequent enough that every segment has a live event. */
   private static final int QUIET_EVERY = 20;
 
-  /** With a pause of minutes behind each slice that is copied. */
+  /** Returns settings whose rate limit pauses for minutes after each copied slice. */
   private static WalSettings slow(int segmentSize) {
     return new WalSettings(
         Path.of("/memory"),
@@ -54,7 +54,7 @@ class WalRewriteTest {
   }
 
   @Test
-  void a_segment_that_is_dropped_in_the_middle_of_its_rewrite_is_no_failure() {
+  void a_segment_can_be_dropped_during_its_rewrite() {
     LogFixture log = new LogFixture(new MemoryStorage(), slow(2 << 20));
     for (int number = 1; number <= 3; number++) {
       log.write("quiet", number, "q".repeat(150_000));
@@ -69,11 +69,10 @@ class WalRewriteTest {
   }
 
   /**
-   * The first events that are read stand at the end of the log already. When the others come behind
-   * them, the reader has that place in its buffer, as it was before.
+   * The first events are already copied to the end of the log, so the reader buffers the unwritten space after them. The remaining events are then copied into that space.
    */
   @Test
-  void what_is_moved_during_a_replay_is_found_where_it_was_moved_to() throws IOException {
+  void a_replay_finds_events_that_are_moved_while_it_runs() throws IOException {
     LogFixture log = new LogFixture(new MemoryStorage(), slow(8 << 20));
     int quiet = 2000;
     for (int number = 1; number <= quiet; number++) {
@@ -117,7 +116,7 @@ class WalRewriteTest {
             0));
   }
 
-  /** Whether there is a batch in a segment that was made of zeros. */
+  /** Returns whether a non-recycled segment contains a batch. */
   private static boolean isUsed(LogFixture log, long segment) {
     byte[] bytes = log.storage.content().get(SegmentFormat.fileName(segment));
     return bytes != null && BatchHeader.isIntact(bytes, SegmentFormat.HEADER_BYTES);
@@ -127,9 +126,9 @@ class WalRewriteTest {
     log.write(id, log.store.highest(id) + 1, TEXT);
   }
 
-  /** What is left of the last segment is kept for deletions, not for copies. */
+  /** The end of the last segment is reserved for deletions, so copies must not use it. */
   @Test
-  void a_full_disk_puts_a_rewrite_off() {
+  void a_full_disk_postpones_a_rewrite() {
     LogFixture log = withSmallBatches(new MemoryStorage());
     for (int number = 1; number <= 7; number++) {
       log.write("quiet", number, TEXT);
@@ -166,7 +165,7 @@ class WalRewriteTest {
   }
 
   @Test
-  void a_full_disk_puts_the_replacement_of_damaged_segments_off() throws IOException {
+  void a_full_disk_postpones_the_replacement_of_damaged_segments() throws IOException {
     LogFixture before = withSmallBatches(new MemoryStorage());
     int number = 0;
     while (!isUsed(before, 3)) {
@@ -200,9 +199,9 @@ class WalRewriteTest {
     assertThat(moved).containsExactly((long) number);
   }
 
-  /** So that the deletion and the copy of what it deletes may come into one batch. */
+  /** Includes the case in which an event is deleted and copied in the same batch. */
   @Test
-  void a_deletion_at_any_moment_of_a_rewrite_stays() {
+  void a_rewrite_never_undoes_a_concurrent_deletion() {
     int moved = 0;
     for (int moment = 1; moment <= WRITES; moment++) {
       LogFixture log = new LogFixture();

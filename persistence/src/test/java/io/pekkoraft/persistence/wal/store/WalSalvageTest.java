@@ -25,12 +25,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Of a damaged log it is said who may have lost something, and all others are served. */
+/** A damaged log rejects the ids that may have lost events, and serves all others. */
 class WalSalvageTest {
   private static final String SEGMENT = SegmentFormat.fileName(1);
 
-  /** Damage in the newest segment may have hit the only event of an id. */
-  private static final String OF_UNKNOWN_IDS = "";
+  /** Stands for all unknown ids, whose only events may have been in the damaged part. */
+  private static final String UNKNOWN_IDS = "";
 
   private static byte[] segment(Map<String, byte[]> files) {
     return segment(files, SEGMENT);
@@ -40,7 +40,7 @@ class WalSalvageTest {
     return Objects.requireNonNull(files.get(name));
   }
 
-  /** Flips a bit of the first place where the text stands. */
+  /** Flips a bit in the first occurrence of the text. */
   private static Map<String, byte[]> damaged(Map<String, byte[]> files, String name, String text) {
     byte[] bytes = Objects.requireNonNull(files.get(name)).clone();
     int at = new String(bytes, ISO_8859_1).indexOf(text);
@@ -51,7 +51,7 @@ class WalSalvageTest {
     return changed;
   }
 
-  private static LogFixture three() {
+  private static LogFixture logOfThreeIds() {
     LogFixture log = new LogFixture();
     for (int i = 1; i <= 3; i++) {
       log.write("a", i, "event a" + i);
@@ -62,9 +62,9 @@ class WalSalvageTest {
   }
 
   @Test
-  void who_has_lost_an_event_is_refused_and_all_others_are_served() {
-    LogFixture log = LogFixture.reopened(damaged(three().storage.durable(), SEGMENT, "event b2"));
-    assertThat(log.store.lost()).containsExactly(OF_UNKNOWN_IDS, "b");
+  void an_id_that_lost_an_event_is_rejected_and_all_others_are_served() {
+    LogFixture log = LogFixture.reopened(damaged(logOfThreeIds().storage.durable(), SEGMENT, "event b2"));
+    assertThat(log.store.lost()).containsExactly(UNKNOWN_IDS, "b");
     assertThat(log.replay("a")).hasSize(3);
     assertThat(log.replay("c")).hasSize(3);
     assertThat(log.write("a", 4, "event a4").succeeded()).isTrue();
@@ -76,11 +76,10 @@ class WalSalvageTest {
   }
 
   /**
-   * A number may be missing because its event was rejected alone. So as many numbers may be missing
-   * as records were lost, and the records be those of others.
+   * A rejected event leaves a legitimate gap in an id's sequence numbers. The salvage must not assume that the lost record belongs in that gap.
    */
   @Test
-  void a_number_that_was_never_written_does_not_account_for_an_event_that_is_lost() {
+  void a_gap_in_one_id_does_not_hide_the_lost_event_of_another() {
     LogFixture log = new LogFixture();
     log.write("a", 1, "event a1");
     log.write("b", 1, "event b1");
@@ -91,9 +90,9 @@ class WalSalvageTest {
     assertThat(reopened.write("b", 1, "another").failure()).isInstanceOf(EventsLostException.class);
   }
 
-  /** Rewriting moves events to the end of the log, so behind later ones of their id. */
+  /** A rewrite moves old events to the end of the log, after newer events of the same id. */
   @Test
-  void an_event_that_was_moved_behind_the_next_one_of_its_id_is_missed_too() {
+  void the_loss_of_a_rewritten_event_is_detected() {
     LogFixture log = new LogFixture();
     log.write("quiet", 1, "event q1");
     int busy = 0;
@@ -121,9 +120,9 @@ class WalSalvageTest {
     assertThatThrownBy(() -> reopened.replay("quiet")).isInstanceOf(EventsLostException.class);
   }
 
-  /** As the tool for a lost majority shows them, which joins what several members have. */
+  /** Recovery from a lost majority needs these records, to merge the logs of several members. */
   @Test
-  void the_whole_records_of_the_last_batch_can_be_read_in_a_large_segment_too() throws IOException {
+  void intact_records_of_a_damaged_last_batch_are_readable_in_a_large_segment() throws IOException {
     WalSettings large =
         new WalSettings(Path.of("/memory"), "", 4 << 20, 1 << 20, Duration.ofMillis(100), 0.25, 4);
     LogFixture log = new LogFixture(new MemoryStorage(), large);
@@ -143,10 +142,10 @@ class WalSalvageTest {
     assertThat(found).containsExactly(1L);
   }
 
-  /** The search for a later batch reads a large segment to its end, far from the damaged header. */
+  /** In a large segment, the search for a later batch moves the read window away from the damaged header. */
   @ParameterizedTest
   @ValueSource(ints = {32 << 10, 4 << 20})
-  void a_damaged_header_of_the_last_batch_is_never_taken_for_a_torn_one(int segmentSize) {
+  void a_damaged_header_of_the_last_batch_is_not_mistaken_for_a_torn_write(int segmentSize) {
     WalSettings settings =
         new WalSettings(
             Path.of("/memory"), "", segmentSize, 1 << 20, Duration.ofMillis(100), 0.25, 4);
@@ -160,15 +159,15 @@ class WalSalvageTest {
     files.put(SEGMENT, bytes);
 
     LogFixture reopened = new LogFixture(MemoryStorage.of(files), settings);
-    assertThat(reopened.store.lost()).containsExactly(OF_UNKNOWN_IDS, "a");
+    assertThat(reopened.store.lost()).containsExactly(UNKNOWN_IDS, "a");
     assertThatThrownBy(() -> reopened.replay("a")).isInstanceOf(EventsLostException.class);
   }
 
   @Test
-  void ids_that_may_have_lost_their_newest_events_are_refused_and_so_are_unknown_ones() {
-    Map<String, byte[]> files = damaged(three().storage.durable(), SEGMENT, "event c3");
+  void damage_in_the_last_batch_rejects_all_known_and_unknown_ids() {
+    Map<String, byte[]> files = damaged(logOfThreeIds().storage.durable(), SEGMENT, "event c3");
     LogFixture log = LogFixture.reopened(files);
-    assertThat(log.store.lost()).containsExactly(OF_UNKNOWN_IDS, "a", "b", "c");
+    assertThat(log.store.lost()).containsExactly(UNKNOWN_IDS, "a", "b", "c");
     assertThatThrownBy(() -> log.store.highest("c")).isInstanceOf(EventsLostException.class);
     assertThatThrownBy(() -> log.store.highest("unknown")).isInstanceOf(EventsLostException.class);
     assertThat(log.write("a", 4, "x").failure()).isInstanceOf(EventsLostException.class);
@@ -182,22 +181,22 @@ class WalSalvageTest {
   }
 
   @Test
-  void the_damaged_file_is_replaced_and_kept_and_the_findings_outlive_it() {
-    LogFixture log = LogFixture.reopened(damaged(three().storage.durable(), SEGMENT, "event b2"));
+  void the_damaged_file_is_set_aside_and_the_lost_ids_survive_a_restart() {
+    LogFixture log = LogFixture.reopened(damaged(logOfThreeIds().storage.durable(), SEGMENT, "event b2"));
     log.run();
     log.write("a", 4, "event a4");
     assertThat(log.storage.list()).contains(SEGMENT + ".damaged").doesNotContain(SEGMENT);
 
     MemoryStorage storage = MemoryStorage.of(log.storage.durable());
     LogFixture reopened = new LogFixture(storage);
-    assertThat(reopened.store.lost()).containsExactly(OF_UNKNOWN_IDS, "b");
+    assertThat(reopened.store.lost()).containsExactly(UNKNOWN_IDS, "b");
     assertThat(reopened.replay("a")).hasSize(4);
     assertThat(reopened.replay("c")).hasSize(3);
   }
 
   @Test
-  void a_crash_at_any_flush_of_the_replacement_loses_no_more() {
-    Map<String, byte[]> files = damaged(three().storage.durable(), SEGMENT, "event b2");
+  void a_crash_during_the_replacement_loses_no_further_events() {
+    Map<String, byte[]> files = damaged(logOfThreeIds().storage.durable(), SEGMENT, "event b2");
     for (int crash = 0; crash < 12; crash++) {
       MemoryStorage storage = MemoryStorage.of(files);
       storage.failFlushAfter(crash);
@@ -215,10 +214,10 @@ class WalSalvageTest {
     }
   }
 
-  /** Nobody was told of it, so it must not count at the next start, when others follow. */
+  /** The torn batch was never acknowledged, so it must not count as damage once later batches exist. */
   @Test
-  void a_torn_batch_in_a_damaged_segment_is_cut_off_before_the_log_goes_on_in_the_next() {
-    LogFixture log = three();
+  void a_torn_batch_in_a_damaged_segment_is_wiped_before_the_next_segment_is_used() {
+    LogFixture log = logOfThreeIds();
     log.write("a", 4, "p".repeat(3000));
     Map<String, byte[]> files = damaged(log.storage.durable(), SEGMENT, "event b2");
     byte[] bytes = segment(files);
@@ -236,7 +235,7 @@ class WalSalvageTest {
   }
 
   @Test
-  void of_a_missing_segment_those_are_refused_who_had_events_in_it() {
+  void a_missing_segment_affects_only_the_ids_that_had_events_in_it() {
     LogFixture log = new LogFixture();
     log.write("b", 1, "x");
     for (int i = 1; i <= 150; i++) {
@@ -254,10 +253,10 @@ class WalSalvageTest {
     assertThat(again.store.lost()).containsExactly("a");
   }
 
-  /** As after a file system has lost what was in it: all of it, or all but the header. */
+  /** Simulates a file system that has lost a file's content, with or without its header. */
   @ParameterizedTest
   @CsvSource({"1, 0", "1, 100", "1, 512", "3, 0", "3, 100", "3, 512"})
-  void of_a_segment_that_is_cut_or_became_zeros_all_events_are_lost(long segment, int kept) {
+  void a_truncated_or_zeroed_segment_is_treated_like_a_missing_one(long segment, int kept) {
     LogFixture log = new LogFixture();
     log.write("b", 1, "x");
     for (int i = 1; i <= 150; i++) {
@@ -287,8 +286,8 @@ class WalSalvageTest {
   }
 
   @Test
-  void the_segment_header_alone_costs_nothing() {
-    Map<String, byte[]> files = new HashMap<>(three().storage.durable());
+  void a_damaged_segment_header_loses_no_events() {
+    Map<String, byte[]> files = new HashMap<>(logOfThreeIds().storage.durable());
     byte[] segment = segment(files).clone();
     segment[40] ^= 1;
     files.put(SEGMENT, segment);

@@ -22,7 +22,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** Going on to a next segment, and getting rid of old ones. */
+/** Tests segment rollover and the removal of old segments. */
 class WalSegmentsTest {
   private static final String TEXT = "t".repeat(1000);
 
@@ -39,7 +39,7 @@ class WalSegmentsTest {
   }
 
   @Test
-  void the_log_goes_on_over_many_segments() {
+  void the_log_spans_many_segments() {
     fill("a", 1, 200);
     assertThat(segments()).hasSizeGreaterThan(6);
     assertThat(log.replay("a")).hasSize(200);
@@ -76,7 +76,7 @@ class WalSegmentsTest {
   }
 
   @Test
-  void a_full_disk_refuses_writes_takes_deletions_and_is_over_when_there_is_space() {
+  void a_full_disk_rejects_writes_but_accepts_deletions_until_space_is_freed() {
     log.storage.limitSpace(0);
     LogFixture.Result refused = new LogFixture.Result();
     int confirmed = 0;
@@ -101,7 +101,7 @@ class WalSegmentsTest {
   }
 
   @Test
-  void a_write_that_is_too_large_for_a_full_disk_leaves_the_segment_that_is_prepared_to_others() {
+  void rejecting_an_oversized_write_leaves_the_prepared_segment_usable() {
     int number = 0;
     while (segments().size() < 2) {
       log.write("a", ++number, TEXT);
@@ -131,7 +131,7 @@ class WalSegmentsTest {
     logger.setLevel(Level.WARN);
     logger.setAdditive(false);
     try {
-      // Enough for a segment that is larger than usual, for a large write, and for no other.
+      // There is space for the large write's oversized segment, but not for another segment.
       log.storage.limitSpace(5L * LogFixture.SEGMENT_SIZE);
       log.write("large", 1, "x".repeat(4 * LogFixture.SEGMENT_SIZE - 5000));
       assertThat(warnings.list).hasSize(1);
@@ -152,7 +152,7 @@ class WalSegmentsTest {
   }
 
   @Test
-  void the_reserve_of_the_disk_is_left_to_others() {
+  void the_free_space_reserve_is_not_used() {
     MemoryStorage storage = new MemoryStorage();
     LogFixture reserving =
         new LogFixture(
@@ -176,9 +176,9 @@ class WalSegmentsTest {
     assertThat(storage.list()).doesNotContain(SegmentFormat.fileName(2));
   }
 
-  /** Others have taken the space while it was being filled. */
+  /** Another process takes the free space during the preallocation. */
   @Test
-  void of_a_segment_that_could_not_be_filled_nothing_is_left_on_the_full_disk() {
+  void a_failed_preallocation_leaves_no_partial_file() {
     int size = 4 << 20;
     MemoryStorage storage = new MemoryStorage();
     log =
@@ -204,7 +204,7 @@ class WalSegmentsTest {
   }
 
   @Test
-  void rewriting_keeps_to_its_budget() {
+  void rewriting_respects_its_rate_limit() {
     log = new LogFixture(new MemoryStorage(), withBudget(1000));
     log.write("quiet", 1, "x".repeat(5000));
     log.write("quiet", 2, "y".repeat(800));
@@ -262,7 +262,7 @@ class WalSegmentsTest {
   }
 
   @Test
-  void two_files_are_kept_of_segments_that_go_at_once_and_both_are_used_again() {
+  void two_dropped_segments_are_kept_as_spares_and_recycled() {
     fill("a", 1, 60);
     log.deleteTo("a", 60);
     assertThat(spares()).hasSize(2);
@@ -322,7 +322,7 @@ class WalSegmentsTest {
   }
 
   @Test
-  void a_replay_keeps_the_segments_that_it_reads() throws IOException {
+  void a_replay_pins_the_segments_that_it_reads() throws IOException {
     fill("a", 1, 60);
     List<Long> read = new ArrayList<>();
     log.store.replay(
@@ -342,7 +342,7 @@ class WalSegmentsTest {
   }
 
   @Test
-  void losing_any_segment_that_is_in_use_is_noticed() {
+  void the_loss_of_any_live_segment_is_detected() {
     log.write("b", 1, TEXT);
     fill("a", 1, 150);
     Map<String, byte[]> files = log.storage.durable();
@@ -365,7 +365,7 @@ class WalSegmentsTest {
   }
 
   @Test
-  void files_left_over_from_a_deletion_or_a_preparation_go_at_the_next_start() {
+  void leftover_files_are_deleted_at_the_next_start() {
     fill("a", 1, 60);
     Map<String, byte[]> before = log.storage.durable();
     log.deleteTo("a", 60);
@@ -381,7 +381,7 @@ class WalSegmentsTest {
   }
 
   @Test
-  void a_catalogue_larger_than_a_segment_gets_one_of_its_own_size() {
+  void an_oversized_opening_batch_gets_a_larger_segment() {
     for (int i = 0; i < 2000; i++) {
       log.submit("id-" + i, 1, "x");
     }

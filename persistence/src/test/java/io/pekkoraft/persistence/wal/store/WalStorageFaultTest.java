@@ -15,9 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/**
- * The storage fails at every call in turn. Whatever was confirmed is there after the next start.
- */
+/** Fails each storage call in turn, and checks that all confirmed writes survive a restart. */
 class WalStorageFaultTest {
   private static final int STEPS = 60;
   private static final Set<Call> NEED_SPACE =
@@ -26,25 +24,25 @@ class WalStorageFaultTest {
   private int runs;
   private int latched;
 
-  /** Fails the {@code nth} call of the given kinds, and all later ones if it is for good. */
-  private static Faults fail(Set<Call> kinds, int nth, boolean forGood) {
+  /** Fails the {@code nth} call of the given kinds, and optionally all later ones. */
+  private static Faults fail(Set<Call> kinds, int nth, boolean permanently) {
     AtomicInteger seen = new AtomicInteger();
     return (call, number) -> {
       if (!kinds.contains(call)) {
         return Fate.DONE;
       }
       int count = seen.getAndIncrement();
-      return count == nth || (forGood && count > nth) ? Fate.FAILED : Fate.DONE;
+      return count == nth || (permanently && count > nth) ? Fate.FAILED : Fate.DONE;
     };
   }
 
-  /** One flush fails; all behind it say that they have flushed, until the next start. */
-  private static Faults flushFailsAndLiesThen(int nth) {
+  /** Fails one flush. Until the next start, later flushes report success but do nothing. */
+  private static Faults failFlushThenIgnoreFlushes(int nth) {
     AtomicInteger seen = new AtomicInteger();
     AtomicBoolean lies = new AtomicBoolean();
     return (call, number) -> {
       if (call == Call.LIST) {
-        lies.set(false); // a store that is opened looks what is there
+        lies.set(false); // listing the directory means that the store is being reopened
       }
       if (call != Call.FLUSH) {
         return Fate.DONE;
@@ -72,7 +70,7 @@ class WalStorageFaultTest {
     return seen.get();
   }
 
-  /** Works with the faults, and then looks at what a kill and what a power loss leaves. */
+  /** Runs a workload with faults, and checks recovery after both a kill and a power loss. */
   private void verify(Faults faults, long seed, String what) {
     runs++;
     TracedStorage storage = TracedStorage.empty().with(faults);
@@ -80,7 +78,7 @@ class WalStorageFaultTest {
     try {
       WalWorkload.run(storage, history, seed, STEPS);
     } catch (IOException | WalException named) {
-      // The store could not be opened or closed, and says so.
+      // An injected fault made opening or closing the store fail.
       history.latch();
     } catch (RuntimeException | AssertionError failure) {
       throw new AssertionError(what, failure);
@@ -102,12 +100,12 @@ class WalStorageFaultTest {
   }
 
   @Test
-  void a_failed_flush_latches_the_store_also_if_the_next_ones_say_they_worked() throws IOException {
+  void a_failed_flush_fails_the_store_even_if_later_flushes_report_success() throws IOException {
     Set<Call> flush = EnumSet.of(Call.FLUSH);
     for (long seed = 1; seed <= 2; seed++) {
       int flushes = callsOf(flush, seed);
       for (int nth = 0; nth < flushes; nth++) {
-        verify(flushFailsAndLiesThen(nth), seed, "flush " + nth + " of workload " + seed);
+        verify(failFlushThenIgnoreFlushes(nth), seed, "flush " + nth + " of workload " + seed);
       }
     }
     print("a flush that fails once and lies then");
@@ -115,18 +113,18 @@ class WalStorageFaultTest {
   }
 
   @Test
-  void a_full_disk_is_survived_at_every_call() throws IOException {
-    for (boolean forGood : new boolean[] {false, true}) {
+  void confirmed_writes_survive_a_full_disk_at_any_call() throws IOException {
+    for (boolean permanently : new boolean[] {false, true}) {
       int calls = callsOf(NEED_SPACE, 3);
       for (int nth = 0; nth < calls; nth++) {
-        verify(fail(NEED_SPACE, nth, forGood), 3, "call " + nth + ", for good: " + forGood);
+        verify(fail(NEED_SPACE, nth, permanently), 3, "call " + nth + ", for good: " + permanently);
       }
     }
     print("no space left, at every call, once and for good");
   }
 
   @Test
-  void an_error_of_any_call_is_survived() throws IOException {
+  void confirmed_writes_survive_an_error_in_any_call() throws IOException {
     Set<Call> all = EnumSet.allOf(Call.class);
     int calls = callsOf(all, 4);
     for (int nth = 0; nth < calls; nth++) {

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What a journal promises to Pekko Persistence and to Raft. */
+/** Tests the store's guarantees: durability, group commit, unique sequence numbers and failure handling. */
 class WalStoreTest {
   private final LogFixture log = new LogFixture();
 
@@ -35,7 +35,7 @@ class WalStoreTest {
   }
 
   @Test
-  void everything_of_an_event_comes_back() {
+  void all_fields_of_an_event_are_replayed() {
     EventRecord event =
         EventRecord.of(
             "a/ä",
@@ -58,7 +58,7 @@ class WalStoreTest {
   }
 
   @Test
-  void what_queues_up_during_a_flush_shares_the_next_one() {
+  void queued_writes_share_one_flush() {
     List<LogFixture.Result> results = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
       results.add(log.submit("id-" + i, 1, "x"));
@@ -71,7 +71,7 @@ class WalStoreTest {
   }
 
   @Test
-  void what_comes_while_others_take_their_turn_shares_the_flush() {
+  void writes_that_arrive_while_the_writer_yields_share_its_flush() {
     long before = log.store.counters().flushes();
     LogFixture.Result first = log.submit("a", 1, "one");
     log.stepWriter();
@@ -107,7 +107,7 @@ class WalStoreTest {
   }
 
   @Test
-  void a_sequence_number_is_taken_once() {
+  void a_duplicate_sequence_number_is_rejected() {
     log.write("a", 5, "first");
 
     assertThat(log.write("a", 5, "second").failure())
@@ -121,7 +121,7 @@ class WalStoreTest {
   }
 
   @Test
-  void a_sequence_number_is_taken_once_within_a_batch_too() {
+  void a_duplicate_within_one_batch_is_rejected() {
     LogFixture.Result first = log.submit("a", 1, "first");
     LogFixture.Result second = log.submit("a", 1, "second");
     log.run();
@@ -131,9 +131,9 @@ class WalStoreTest {
     assertThat(LogFixture.reopened(log.storage.durable()).replay("a")).containsExactly("1 first");
   }
 
-  /** It would be stored as another, and at the first replay the store would seem damaged. */
+  /** Such an id would change when it is encoded, and its replay would then report damage. */
   @Test
-  void an_id_that_has_no_utf_8_is_refused() {
+  void an_id_with_an_unpaired_surrogate_is_rejected() {
     LogFixture log = new LogFixture();
     assertThatThrownBy(() -> log.write("half a pair \ud83d", 1, "x"))
         .isInstanceOf(IllegalArgumentException.class)
@@ -142,9 +142,9 @@ class WalStoreTest {
     assertThat(log.replay("a pair \ud83d\ude00")).containsExactly("1 x");
   }
 
-  /** The empty one would be no id to look for duplicates of; behind the last number is none. */
+  /** The empty id would bypass the duplicate check, and the largest long has no successor. */
   @Test
-  void an_empty_id_and_the_last_of_all_numbers_are_refused() {
+  void an_empty_id_and_the_largest_sequence_number_are_rejected() {
     assertThatThrownBy(() -> log.write("", 1, "x"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("persistence id is empty");
@@ -156,7 +156,7 @@ class WalStoreTest {
   }
 
   @Test
-  void nothing_of_a_refused_write_is_stored() {
+  void a_rejected_write_stores_none_of_its_events() {
     log.write("a", 2, "two");
     LogFixture.Result mixed = new LogFixture.Result();
     log.store.write(
@@ -169,7 +169,7 @@ class WalStoreTest {
   }
 
   @Test
-  void the_highest_number_is_read_after_the_writes_before_it() {
+  void reading_the_highest_number_waits_for_earlier_writes() {
     log.submit("a", 1, "one");
     List<Long> read = new ArrayList<>();
     log.store.afterOutstanding(failure -> read.add(log.store.highest("a")));
@@ -180,7 +180,7 @@ class WalStoreTest {
   }
 
   @Test
-  void replay_keeps_to_its_bounds() {
+  void a_replay_respects_its_bounds() {
     for (int i = 1; i <= 5; i++) {
       log.write("a", i, "x");
       log.write("b", i, "other");
@@ -218,7 +218,7 @@ class WalStoreTest {
   }
 
   @Test
-  void deleting_spares_what_is_written_behind_it_in_the_same_batch() {
+  void a_deletion_does_not_affect_later_writes_in_the_same_batch() {
     log.write("a", 1, "x");
     LogFixture.Result deletion = new LogFixture.Result();
     log.store.deleteTo("a", Long.MAX_VALUE, deletion);
@@ -230,7 +230,7 @@ class WalStoreTest {
   }
 
   @Test
-  void a_failed_flush_fails_the_store_for_good() {
+  void a_failed_flush_fails_the_store_permanently() {
     log.write("a", 1, "x");
     log.storage.failFlushAfter(0);
     LogFixture.Result failed = log.write("a", 2, "y");
@@ -247,9 +247,9 @@ class WalStoreTest {
     assertThat(log.store.counters().flushes()).isEqualTo(flushes);
   }
 
-  /** Nothing of it was to be flushed yet, so it says nothing about what was. */
+  /** Unlike a failed flush, a failed write casts no doubt on the data that is already durable. */
   @Test
-  void a_failed_write_is_refused_and_the_store_goes_on() {
+  void a_failed_write_is_rejected_and_the_store_stays_usable() {
     log.storage.failWriteAfter(0);
     assertThat(log.write("a", 1, "x").failure())
         .isInstanceOf(WalFullException.class)
@@ -259,14 +259,14 @@ class WalStoreTest {
   }
 
   @Test
-  void a_failed_read_fails_the_store_for_good() {
+  void a_failed_read_fails_the_store_permanently() {
     log.write("a", 1, "x");
     log.storage.failReadAfter(0);
     assertThatThrownBy(() -> log.replay("a")).hasMessageContaining("injected");
     assertThat(log.write("a", 2, "y").failure()).isInstanceOf(WalFailedException.class);
   }
 
-  /** A store whose only event of the id "a" is damaged after it was opened. */
+  /** Returns an open store in which the only event of id "a" has just been corrupted. */
   private LogFixture damagedWhileOpen() {
     log.write("a", 1, "needle");
     log.write("b", 1, "sound");
@@ -281,9 +281,9 @@ class WalStoreTest {
     return reopened;
   }
 
-  /** The store is closed in order to be opened again, while others still use it. */
+  /** Reopening closes the old store while other members may still be using it. */
   @Test
-  void a_store_that_is_closed_after_damage_names_the_damage_to_late_writers_and_readers() {
+  void a_store_closed_after_damage_reports_the_damage_to_late_writers_and_readers() {
     LogFixture damaged = damagedWhileOpen();
     assertThatThrownBy(() -> damaged.replay("a")).isInstanceOf(WalDamagedException.class);
     LogFixture.Result waiting = damaged.submit("b", 2, "late");
@@ -295,7 +295,7 @@ class WalStoreTest {
   }
 
   @Test
-  void damage_met_while_replaying_fails_the_store() {
+  void damage_found_during_a_replay_fails_the_store() {
     LogFixture reopened = damagedWhileOpen();
     assertThatThrownBy(() -> reopened.replay("a"))
         .isInstanceOf(WalDamagedException.class)
@@ -304,7 +304,7 @@ class WalStoreTest {
   }
 
   @Test
-  void quiet_is_marked_once() {
+  void an_idle_log_writes_one_mark() {
     log.write("a", 1, "x");
     long before = log.store.counters().flushes();
     log.fireTimers();
@@ -314,7 +314,7 @@ class WalStoreTest {
   }
 
   @Test
-  void no_mark_is_written_while_writes_go_on() {
+  void no_mark_is_written_while_writes_continue() {
     log.write("a", 1, "x");
     log.write("a", 2, "y");
     long before = log.store.counters().flushes();
@@ -325,7 +325,7 @@ class WalStoreTest {
   }
 
   @Test
-  void a_write_larger_than_a_segment_gets_a_segment_of_its_own_size() {
+  void an_oversized_write_gets_a_larger_segment() {
     String large = "L".repeat(3 * LogFixture.SEGMENT_SIZE);
     log.write("a", 1, "small");
     assertThat(log.write("a", 2, large).succeeded()).isTrue();
@@ -336,7 +336,7 @@ class WalStoreTest {
   }
 
   @Test
-  void a_closed_store_answers_with_that() {
+  void a_closed_store_fails_pending_and_new_writes() {
     LogFixture.Result waiting = log.submit("a", 1, "x");
     log.close();
     log.run();

@@ -18,12 +18,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A power loss while the last batch was on its way: it goes, and nothing else does. */
+/** A power loss during a write discards only the incomplete last batch. */
 class WalTornBatchTest {
   private static final int SECTOR = BatchHeader.SECTOR;
   private static final String SEGMENT = SegmentFormat.fileName(1);
 
-  /** The same log without and with its last batch. */
+  /** The files before and after the last batch was written, and that batch's position. */
   private record LastBatch(Map<String, byte[]> without, Map<String, byte[]> with, int at, int end) {
     static LastBatch of(String payload) {
       LogFixture log = new LogFixture();
@@ -58,7 +58,7 @@ class WalTornBatchTest {
       return (end - at) / SECTOR;
     }
 
-    /** Only the sectors whose bit is set in {@code kept} arrived. */
+    /** Returns the files with only those sectors of the batch whose bit is set in {@code kept}. */
     Map<String, byte[]> withSectors(long kept) {
       Map<String, byte[]> files = new HashMap<>(without);
       byte[] segment = segment(without).clone();
@@ -77,7 +77,7 @@ class WalTornBatchTest {
   }
 
   @Test
-  void the_last_batch_may_be_cut_at_every_byte() {
+  void the_last_batch_may_be_torn_at_any_byte() {
     String payload = "p".repeat(1200);
     LastBatch batch = LastBatch.of(payload);
     assertThat(batch.sectors()).isGreaterThanOrEqualTo(3);
@@ -101,7 +101,7 @@ class WalTornBatchTest {
     for (long kept = 0; kept < all; kept++) {
       LogFixture reopened = LogFixture.reopened(batch.withSectors(kept));
       int zeros = filling.equals("\0") ? reopened.replay("a").size() : 2;
-      // Losing sectors of zeros loses nothing: then the batch is whole.
+      // If only all-zero sectors are lost, the batch is still intact.
       assertThat(reopened.replay("a")).startsWith("1 one", "2 two").hasSize(zeros);
       if (zeros == 3) {
         assertThat(reopened.replay("a")).last().isEqualTo("3 " + payload);
@@ -112,7 +112,7 @@ class WalTornBatchTest {
   @Test
   void a_torn_batch_is_wiped_so_that_its_remains_never_come_back() {
     LastBatch batch = LastBatch.of("p".repeat(3000));
-    // What is left of it stands behind the next batch, or begins where the one after that would.
+    // The torn sectors lie after the next batch, either with a gap or directly adjacent.
     for (long kept : new long[] {~1L & ~4L, ~1L}) {
       LogFixture first = LogFixture.reopened(batch.withSectors(kept));
       assertThat(first.write("a", 3, "another three").succeeded()).isTrue();
@@ -123,25 +123,24 @@ class WalTornBatchTest {
   }
 
   @Test
-  void a_batch_that_was_read_at_a_start_is_durable_from_then_on() {
+  void recovery_makes_an_unflushed_last_batch_durable() {
     LogFixture log = new LogFixture();
     log.write("a", 1, "one");
     Map<String, byte[]> killed = new HashMap<>();
     log.storage.beforeFlush(() -> killed.putAll(log.storage.content()));
     log.write("a", 2, "in memory only");
 
-    // The process was killed, not the machine: the next one reads what was not flushed.
+    // Only the process was killed, so the next process still reads the unflushed data.
     LogFixture next = LogFixture.reopened(killed);
     assertThat(next.storage.calls()).contains("flush " + SEGMENT);
     assertThat(next.replay("a")).containsExactly("1 one", "2 in memory only");
   }
 
   /**
-   * A seal was written and not flushed when the process was killed. The next one goes on behind it,
-   * in the next segment, and what it confirms there proves that the seal was durable.
+   * The process is killed between writing a seal and flushing it. Batches in the next segment imply that the seal was durable, so recovery has to flush it first.
    */
   @Test
-  void so_is_a_seal_behind_which_the_next_segment_is_empty() throws IOException {
+  void recovery_makes_an_unflushed_seal_durable() throws IOException {
     MemoryStorage storage = new MemoryStorage();
     LogFixture killed = new LogFixture(storage);
     storage.beforeFlush(

@@ -7,10 +7,7 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Work on a log in which everything happens that the writer does: batches of one and of several
- * requests, events of several sectors and of zeros, deletions, refused duplicates, idle marks,
- * segments that follow each other, are rewritten and dropped, a full disk on which each write takes
- * space, and clean restarts.
+ * A random workload that covers all paths of the writer: small and large batches, multi-sector and all-zero events, deletions, duplicates and idle marks. It also causes rollovers, rewrites, dropped segments, a full copy-on-write disk and clean restarts.
  */
 final class WalWorkload {
   private static final List<String> IDS = List.of("a", "b", "quiet", "large");
@@ -27,7 +24,7 @@ final class WalWorkload {
     this.log = SteppedStore.open(storage.provider());
   }
 
-  /** Works {@code steps} steps on {@code storage} and returns what was asked and confirmed. */
+  /** Runs the workload, and returns the history of its requests. */
   static WalHistory run(TracedStorage storage, long seed, int steps) throws IOException {
     WalHistory history = new WalHistory(storage::position);
     run(storage, history, seed, steps);
@@ -35,8 +32,7 @@ final class WalWorkload {
   }
 
   /**
-   * The same, adding to a history, so that it is known also if this throws. Work goes on after the
-   * store has failed, as its callers would.
+   * Runs the workload with the caller's history, which stays available if this method throws. Like real callers, the workload continues after the store has failed.
    */
   static void run(TracedStorage storage, WalHistory history, long seed, int steps)
       throws IOException {
