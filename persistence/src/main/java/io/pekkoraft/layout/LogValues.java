@@ -60,7 +60,7 @@ public final class LogValues {
    * The short layout, for full voters only, is the list of voters. The extended layout is a zero byte and three lists: voters, old voters, learners. A list is a count followed by each member's name, incarnation (8 bytes) and address. The extended layout adds a flags byte to each member: 1 for a witness, 2 for a permanent learner.
    */
   public static void writeConfiguration(Output output, Configuration configuration) {
-    if (!hasFullVotersAlone(configuration)) {
+    if (!hasOnlyFullVoters(configuration)) {
       output.writeByte(EXTENDED_LAYOUT);
       writeMembers(output, configuration.voters(), true);
       writeMembers(output, configuration.outgoing(), true);
@@ -71,7 +71,7 @@ public final class LogValues {
   }
 
   /** Returns whether the short layout, which every format version supports, is sufficient. */
-  public static boolean hasFullVotersAlone(Configuration configuration) {
+  public static boolean hasOnlyFullVoters(Configuration configuration) {
     return configuration.outgoing().isEmpty()
         && configuration.learners().isEmpty()
         && configuration.voters().stream().noneMatch(Member::witness);

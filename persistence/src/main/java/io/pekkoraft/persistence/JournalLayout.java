@@ -121,11 +121,11 @@ final class JournalLayout {
     return value instanceof StoredSnapshot stored
         ? needsVersion3(stored.founded()) || needsVersion3(stored.snapshot())
         : value instanceof Founded founded
-            && !LogValues.hasFullVotersAlone(founded.configuration());
+            && !LogValues.hasOnlyFullVoters(founded.configuration());
   }
 
   private static boolean needsVersion3(@Nullable SnapshotDescriptor snapshot) {
-    return snapshot != null && !LogValues.hasFullVotersAlone(snapshot.configuration());
+    return snapshot != null && !LogValues.hasOnlyFullVoters(snapshot.configuration());
   }
 
   /**

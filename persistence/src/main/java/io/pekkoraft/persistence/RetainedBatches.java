@@ -18,7 +18,7 @@ final class RetainedBatches {
   private static final int MAX_BATCHES_PER_READ = 1024;
 
   /** At most this many batches stay for absent members, because each takes some heap. */
-  static final int MOST_KEPT = 500_000;
+  static final int MAX_KEPT_BATCHES = 500_000;
 
   // Estimates of the bytes that are stored beside the payloads.
   private static final int BATCH_OVERHEAD = 128;
@@ -167,7 +167,7 @@ final class RetainedBatches {
     long used = batches.subList(0, end).stream().mapToLong(Retained::storedBytes).sum();
     long room = kept.allowedBytes(Math.min(freeBytes, Long.MAX_VALUE - used) + used);
     long wanted = Math.max(kept.firstIndex() - 1, replacedIndex);
-    int oldest = Math.max(firstBeyond(wanted), end - MOST_KEPT);
+    int oldest = Math.max(firstBeyond(wanted), end - MAX_KEPT_BATCHES);
     while (end > oldest && room >= batches.get(end - 1).storedBytes()) {
       end--;
       room -= batches.get(end).storedBytes();

@@ -30,7 +30,7 @@ class DamagedJournalTest {
     List<LogBatch> batches =
         List.of(journal.next(), journal.next(), journal.next(), journal.next());
     ActorSystem first = OurStores.system(directory);
-    HearingNode writing = new HearingNode();
+    RecordingListener writing = new RecordingListener();
     PersistentJournal opened = open(first, writing);
     assertThat(writing.next()).isInstanceOf(RecoveredLog.class);
     for (int i = 0; i < batches.size(); i++) {
@@ -42,7 +42,7 @@ class DamagedJournalTest {
 
     ActorSystem second = OurStores.system(directory);
     try {
-      HearingNode refused = new HearingNode();
+      RecordingListener refused = new RecordingListener();
       PersistentJournal unused = open(second, refused);
       assertThat(unused).isNotNull();
       assertThat(refused.next())
@@ -61,7 +61,7 @@ class DamagedJournalTest {
   void damage_found_during_a_read_fails_the_journal() throws Exception {
     ActorSystem system = OurStores.system(directory);
     try {
-      HearingNode node = new HearingNode();
+      RecordingListener node = new RecordingListener();
       PersistentJournal opened = open(system, node);
       assertThat(node.next()).isInstanceOf(RecoveredLog.class);
       LogEntry entry =
@@ -97,7 +97,7 @@ class DamagedJournalTest {
     }
   }
 
-  private static PersistentJournal open(ActorSystem system, HearingNode node) {
+  private static PersistentJournal open(ActorSystem system, RecordingListener node) {
     return PersistentJournal.open(
         system, "journal", "pekko.actor.default-dispatcher", OurStores.settings(true), node);
   }

@@ -157,7 +157,7 @@ abstract class JournalActorFixture {
 
   /** An open journal with its recorded callbacks. */
   static final class Opened {
-    private final HearingNode node = new HearingNode();
+    private final RecordingListener node = new RecordingListener();
     private final TestKit probe;
     private final ActorRef actor;
     final PersistentJournal journal;
@@ -173,8 +173,8 @@ abstract class JournalActorFixture {
       return node.next();
     }
 
-    boolean hasHeardAll() {
-      return node.hasHeardAll();
+    boolean isDrained() {
+      return node.isDrained();
     }
 
     void write(long ticket, LogBatch batch) throws InterruptedException {

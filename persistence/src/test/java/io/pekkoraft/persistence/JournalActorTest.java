@@ -60,7 +60,7 @@ class JournalActorTest extends JournalActorFixture {
     assertThat(opened.next()).isEqualTo(cause);
     opened.awaitStopped();
     opened.journal.write(2, new LogBatch(new HardState(1, null), null, 0, List.of()));
-    assertThat(opened.hasHeardAll()).isTrue();
+    assertThat(opened.isDrained()).isTrue();
   }
 
   @Test

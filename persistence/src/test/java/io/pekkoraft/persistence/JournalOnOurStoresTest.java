@@ -30,7 +30,7 @@ class JournalOnOurStoresTest {
     for (int run = 0; run < 4; run++) {
       ActorSystem system = OurStores.system(directory);
       try {
-        HearingNode node = new HearingNode();
+        RecordingListener node = new RecordingListener();
         PersistentJournal opened =
             PersistentJournal.open(
                 system,
@@ -65,7 +65,7 @@ class JournalOnOurStoresTest {
   }
 
   /** Waits until a batch is durable, and returns the index of the last acknowledged compaction. */
-  private long awaitPersisted(HearingNode node, long ticket, long keptBefore)
+  private long awaitPersisted(RecordingListener node, long ticket, long keptBefore)
       throws InterruptedException {
     long kept = keptBefore;
     Object next = node.next();

@@ -40,7 +40,7 @@ class KeptBatchesTest {
 
   @Test
   void the_number_of_kept_batches_is_limited() {
-    int count = RetainedBatches.MOST_KEPT + 10;
+    int count = RetainedBatches.MAX_KEPT_BATCHES + 10;
     assertThat(batches(count, 1).lastUnneeded(count, new KeptLog(0, ANY, 1L << 40), ANY))
         .isEqualTo(9);
   }

@@ -71,7 +71,7 @@ public final class SampleMember {
     ActorSystem system = system(data);
     try (SnapshotFiles files =
         SnapshotFiles.open(DirectoryStorage.open(group.resolve("snapshots")))) {
-      HearingNode node = new HearingNode();
+      RecordingListener node = new RecordingListener();
       JournalSettings settings =
           new JournalSettings(
               founded,
@@ -103,7 +103,7 @@ public final class SampleMember {
     }
   }
 
-  private static void told(HearingNode node, Class<?> expected) throws InterruptedException {
+  private static void told(RecordingListener node, Class<?> expected) throws InterruptedException {
     Object told = node.next();
     if (!expected.isInstance(told)) {
       throw new AssertionError("the journal said " + told);

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 @InternalApi
 public final class DirectoryStorage implements Storage {
   /** Large files are freed in steps of this size, because other flushes stall while the file system frees blocks. */
-  static final long FREED_AT_ONCE = 2 << 20;
+  static final long TRUNCATE_STEP_BYTES = 2 << 20;
 
   private final Path directory;
   private final @Nullable DirectoryLock lock;
@@ -198,7 +198,7 @@ public final class DirectoryStorage implements Storage {
   public void deleteGradually(String name) throws IOException {
     Path file = resolve(name);
     if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
-        || Files.size(file) <= FREED_AT_ONCE
+        || Files.size(file) <= TRUNCATE_STEP_BYTES
         || !Files.isWritable(file)
         || !PosixSupport.isPresent(file)
         || !Files.getAttribute(file, "unix:nlink").equals(1)) {
@@ -209,7 +209,7 @@ public final class DirectoryStorage implements Storage {
       delete(name);
       if (!readers.containsKey(name)) {
         syncDirectory(); // otherwise a crash could bring back a truncated file
-        for (long left = unlinked.length() - FREED_AT_ONCE; left > 0; left -= FREED_AT_ONCE) {
+        for (long left = unlinked.length() - TRUNCATE_STEP_BYTES; left > 0; left -= TRUNCATE_STEP_BYTES) {
           unlinked.setLength(left);
           unlinked.getFD().sync();
         }

@@ -121,7 +121,7 @@ public final class BackupFile {
   private static void write(InputStream backup, Path file) throws IOException {
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE);
         OutputStream out = Channels.newOutputStream(channel)) {
-      byte[] piece = new byte[SnapshotWriter.MOST_UNFLUSHED];
+      byte[] piece = new byte[SnapshotWriter.MAX_UNFLUSHED_BYTES];
       for (int count; (count = backup.readNBytes(piece, 0, piece.length)) > 0; ) {
         out.write(piece, 0, count);
         channel.force(false);

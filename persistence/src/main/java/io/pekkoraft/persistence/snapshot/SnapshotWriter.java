@@ -20,7 +20,7 @@ public final class SnapshotWriter implements Closeable {
   /**
    * The file is flushed each time it has grown by this many bytes. A single large flush would stall the log's flushes for seconds.
    */
-  static final int MOST_UNFLUSHED = 1 << 20;
+  static final int MAX_UNFLUSHED_BYTES = 1 << 20;
 
   private final SnapshotFiles files;
   private final long index;
@@ -182,12 +182,12 @@ public final class SnapshotWriter implements Closeable {
     @Override
     public void write(byte[] bytes, int offset, int count) throws IOException {
       for (int done = 0; done < count; ) {
-        int piece = Math.min(count - done, MOST_UNFLUSHED - unflushed);
+        int piece = Math.min(count - done, MAX_UNFLUSHED_BYTES - unflushed);
         file.write(position, bytes, offset + done, piece);
         position += piece;
         done += piece;
         unflushed += piece;
-        if (unflushed == MOST_UNFLUSHED) {
+        if (unflushed == MAX_UNFLUSHED_BYTES) {
           file.flush();
           unflushed = 0;
         }

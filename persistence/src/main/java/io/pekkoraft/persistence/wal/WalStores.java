@@ -156,7 +156,7 @@ public final class WalStores implements Extension {
 
   private void setAside(WalSettings settings) {
     try (Storage files = provider(settings).open(settings.directory())) {
-      String suffix = SetAsideFiles.all(files);
+      String suffix = SetAsideFiles.renameAll(files);
       LOG.warn(
           "Write-ahead log [{}] starts empty: the files of the old one are kept, and end in {}",
           settings.directory(),

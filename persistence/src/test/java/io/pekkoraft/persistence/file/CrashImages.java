@@ -23,7 +23,7 @@ import java.util.zip.CRC32C;
  * images.forEach(image -> check(image.files(), image.crashPoint()));
  * }</pre>
  *
- * <p>An image is skipped if it was already visited with the same expectations (see {@link #sameFacts}).
+ * <p>An image is skipped if it was already visited with the same expectations (see {@link #expectations}).
  */
 public final class CrashImages {
   /** With at most this many unflushed pieces, all subsets are tried. */
@@ -82,7 +82,7 @@ public final class CrashImages {
   /**
    * Sets a function that maps each crash point to an id of the test's expectations there. Identical files are visited again only if that id differs.
    */
-  public CrashImages sameFacts(IntUnaryOperator factsAtCrashPoint) {
+  public CrashImages expectations(IntUnaryOperator factsAtCrashPoint) {
     facts = factsAtCrashPoint;
     return this;
   }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A large file is truncated in steps, unless it has a reader or another hard link. */
 class GradualDeletionTest {
-  private static final long SIZE = 3 * DirectoryStorage.FREED_AT_ONCE;
+  private static final long SIZE = 3 * DirectoryStorage.TRUNCATE_STEP_BYTES;
 
   @TempDir Path directory;
   private Storage storage;
@@ -37,7 +37,7 @@ class GradualDeletionTest {
     try (RandomAccessFile untracked =
         new RandomAccessFile(directory.resolve("large").toFile(), "r")) {
       storage.deleteGradually("large");
-      assertThat(untracked.length()).isEqualTo(DirectoryStorage.FREED_AT_ONCE);
+      assertThat(untracked.length()).isEqualTo(DirectoryStorage.TRUNCATE_STEP_BYTES);
     }
     assertThat(storage.list()).isEmpty();
     storage.deleteGradually("large");

@@ -260,7 +260,7 @@ class FileListTest {
     int confirmed = disk.position();
 
     CrashImages images =
-        CrashImages.of(disk).randomSubsets(8).seed(1).sameFacts(at -> at >= confirmed ? 1 : 0);
+        CrashImages.of(disk).randomSubsets(8).seed(1).expectations(at -> at >= confirmed ? 1 : 0);
     images.forEach(
         image -> {
           try (SnapshotFiles after = SnapshotFiles.open(TracedStorage.of(image.files()))) {

@@ -81,7 +81,7 @@ class SnapshotCrashPointTest {
   @Test
   void a_confirmed_snapshot_survives_any_power_loss() throws IOException {
     TracedStorage storage = runWorkload(Faults.NONE);
-    CrashImages images = CrashImages.of(storage).randomSubsets(8).seed(1).sameFacts(this::knownAt);
+    CrashImages images = CrashImages.of(storage).randomSubsets(8).seed(1).expectations(this::knownAt);
     images.forEach(this::verify);
     Figures.write(
         "Crash points of stored snapshots",
@@ -97,7 +97,7 @@ class SnapshotCrashPointTest {
       TracedStorage storage = runWorkload((call, number) -> call == missing ? Fate.CLAIMED : Fate.DONE);
       List<Throwable> noticed = new ArrayList<>();
       CrashImages.of(storage)
-          .sameFacts(this::knownAt)
+          .expectations(this::knownAt)
           .forEach(
               image -> {
                 try {

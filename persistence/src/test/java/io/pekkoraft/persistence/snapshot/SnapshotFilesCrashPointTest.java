@@ -73,7 +73,7 @@ class SnapshotFilesCrashPointTest {
   }
 
   private CrashImages images(TracedStorage storage) {
-    return CrashImages.of(storage).randomSubsets(8).seed(1).sameFacts(this::knownAt);
+    return CrashImages.of(storage).randomSubsets(8).seed(1).expectations(this::knownAt);
   }
 
   private int knownAt(int crashPoint) {

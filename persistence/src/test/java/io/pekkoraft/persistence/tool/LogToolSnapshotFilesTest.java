@@ -258,7 +258,7 @@ class LogToolSnapshotFilesTest {
         Files.delete(file);
       }
     }
-    SampleLogs.lay(data.resolve("journal"));
+    SampleLogs.writeTo(data.resolve("journal"));
     Result result = run("verify", data);
     assertThat(result.code()).isEqualTo(LogTool.DAMAGED);
     assertThat(result.err())
@@ -280,7 +280,7 @@ class LogToolSnapshotFilesTest {
       assertThat(lost.err())
           .contains("holds no log of a group in which this node takes part (group-orders/snapshots")
           .contains("NEEDS_READMISSION");
-      SampleLogs.lay(Files.createDirectories(log));
+      SampleLogs.writeTo(Files.createDirectories(log));
     }
   }
 

@@ -13,7 +13,7 @@ public final class BatchBuilder {
   private byte[] bytes = new byte[64 << 10];
   private int end = BatchHeader.BYTES;
   private int records;
-  private int version = BatchHeader.USUAL_VERSION;
+  private int version = BatchHeader.DEFAULT_VERSION;
 
   public void reset() {
     if (bytes.length > KEPT_BYTES) {
@@ -21,7 +21,7 @@ public final class BatchBuilder {
     }
     end = BatchHeader.BYTES;
     records = 0;
-    version = BatchHeader.USUAL_VERSION;
+    version = BatchHeader.DEFAULT_VERSION;
   }
 
   public boolean isEmpty() {
@@ -97,11 +97,11 @@ public final class BatchBuilder {
             bodyLength,
             records,
             SectorStamps.zeroSectors(bytes, SECTOR, length),
-            Math.min(BatchHeader.MANY, stamps.writing(bytes, SECTOR, length, offset + SECTOR)),
+            Math.min(BatchHeader.MAX_STAMPED_SECTORS, stamps.trackWrite(bytes, SECTOR, length, offset + SECTOR)),
             stamps.bodyChecksum(bytes, BatchHeader.BYTES, bodyLength),
             previous);
     int hash = header.encode(version, bytes, 0);
-    stamps.writing(bytes, 0, SECTOR, offset);
+    stamps.trackWrite(bytes, 0, SECTOR, offset);
     return new LogEnd(segment, offset + length, hash, previous.batchNumber() + 1);
   }
 }

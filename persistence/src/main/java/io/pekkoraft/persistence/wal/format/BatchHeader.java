@@ -7,7 +7,7 @@ import java.util.Arrays;
  *
  * @param length the size of the whole batch, a multiple of {@link #SECTOR}
  * @param zeroSectors the number of sectors after the first that were written as all zeros
- * @param stampedSectors the number of non-zero sectors whose new content happens to match their stamp (see {@link SectorStamps}), capped at {@link #MANY}
+ * @param stampedSectors the number of non-zero sectors whose new content happens to match their stamp (see {@link SectorStamps}), capped at {@link #MAX_STAMPED_SECTORS}
  */
 public record BatchHeader(
     int kind,
@@ -38,7 +38,7 @@ public record BatchHeader(
   public static final int VERSION = 3;
 
   /** Used unless a batch needs the newest version, so that older builds can read it. */
-  static final int USUAL_VERSION = 2;
+  static final int DEFAULT_VERSION = 2;
 
   static final int OLDEST_VERSION = 1;
   public static final int MAGIC = 0x50525742; // "PRWB"
@@ -49,7 +49,7 @@ public record BatchHeader(
   public static final byte BATCH_END = (byte) 0xA5;
 
   /** The cap for the count of stamped sectors. */
-  public static final int MANY = 0xFFFF;
+  public static final int MAX_STAMPED_SECTORS = 0xFFFF;
 
   private static final int CRC_AT = 72;
 
@@ -122,7 +122,7 @@ public record BatchHeader(
   }
 
   /** Returns whether the header was written for this store, segment and offset. */
-  public boolean standsAt(long expectedStoreTag, long expectedSegment, long expectedOffset) {
+  public boolean belongsAt(long expectedStoreTag, long expectedSegment, long expectedOffset) {
     return storeTag == expectedStoreTag && segment == expectedSegment && offset == expectedOffset;
   }
 

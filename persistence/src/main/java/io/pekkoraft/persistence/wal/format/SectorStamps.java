@@ -94,13 +94,13 @@ public final class SectorStamps {
   /**
    * Starts to track the stamps of written sectors, so that the file can later be recycled without being read. Must be called before the first write to the segment.
    */
-  public void follow() throws IOException {
+  public void startTracking() throws IOException {
     byte[] stamps = recycled ? table() : null;
     present = stamps == null ? null : stamps.clone();
   }
 
   /** Stops tracking, because the file's content is unknown after a failed write. */
-  public void lose() {
+  public void stopTracking() {
     present = null;
   }
 
@@ -194,7 +194,7 @@ public final class SectorStamps {
   }
 
   /** Counts the matching sectors among those about to be written, and tracks their new stamps. */
-  int writing(byte[] bytes, int from, int to, int offset) throws IOException {
+  int trackWrite(byte[] bytes, int from, int to, int offset) throws IOException {
     return stampedSectors(bytes, from, to, offset, present);
   }
 
@@ -223,7 +223,7 @@ public final class SectorStamps {
    * @param batchAt the index of the batch in {@code bytes}
    * @param batchOffset the offset of the batch in the segment
    */
-  public boolean mayBeOfFormerUse(byte[] bytes, int from, int to, int batchAt, int batchOffset)
+  public boolean mayBeStale(byte[] bytes, int from, int to, int batchAt, int batchOffset)
       throws IOException {
     if (!recycled) {
       return false;

@@ -142,7 +142,7 @@ public final class SegmentSalvage implements SegmentScanner.Policy {
       boolean whole = RecordFormat.defect(bytes, at, to) == null;
       if (whole && damaged) {
         int next = at + RecordFormat.length(bytes, at);
-        whole = !scanner.stamps().mayBeOfFormerUse(bytes, at, next, batchAt, header.offset());
+        whole = !scanner.stamps().mayBeStale(bytes, at, next, batchAt, header.offset());
       }
       if (whole) {
         found++;

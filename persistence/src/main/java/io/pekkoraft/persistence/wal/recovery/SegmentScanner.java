@@ -131,7 +131,7 @@ public final class SegmentScanner {
 
   private @Nullable BatchHeader usableHeader(int offset) throws IOException {
     BatchHeader header = intactHeader(offset);
-    if (header == null || !header.standsAt(storeTag, segment, offset)) {
+    if (header == null || !header.belongsAt(storeTag, segment, offset)) {
       return null;
     }
     requireSupported(offset);
@@ -161,7 +161,7 @@ public final class SegmentScanner {
     if (header == null) {
       return null;
     }
-    if (header.standsAt(storeTag, segment, offset)) {
+    if (header.belongsAt(storeTag, segment, offset)) {
       return "the batch header contradicts itself";
     }
     if (isUnwritten(offset)) {
@@ -219,7 +219,7 @@ public final class SegmentScanner {
     int zero = SectorStamps.zeroSectors(bytes, at + SECTOR, batchEnd);
     int stamped = stamps.stampedSectors(bytes, at + SECTOR, batchEnd, header.offset() + SECTOR);
     return zero > header.zeroSectors()
-        || (stamped > header.stampedSectors() && header.stampedSectors() < BatchHeader.MANY)
+        || (stamped > header.stampedSectors() && header.stampedSectors() < BatchHeader.MAX_STAMPED_SECTORS)
         || bytes[batchEnd - 1] == 0;
   }
 
@@ -233,7 +233,7 @@ public final class SegmentScanner {
   int nextHeader(int from) throws IOException {
     for (int offset = from; offset + SECTOR <= size; offset += SECTOR) {
       BatchHeader header = intactHeader(offset);
-      if (header != null && header.standsAt(storeTag, segment, offset)) {
+      if (header != null && header.belongsAt(storeTag, segment, offset)) {
         return offset;
       }
     }

@@ -22,7 +22,7 @@ public final class SetAsideFiles {
   private SetAsideFiles() {}
 
   /** Returns whether the file belongs to a log that was set aside, or is a damaged segment. */
-  public static boolean isOne(String name) {
+  public static boolean isSetAside(String name) {
     return name.endsWith(SegmentFormat.DAMAGED_SUFFIX) || NAME.matcher(name).matches();
   }
 
@@ -32,7 +32,7 @@ public final class SetAsideFiles {
    * @return the suffix of the new names
    * @throws IllegalStateException if too many logs have already been set aside
    */
-  public static String all(Storage storage) throws IOException {
+  public static String renameAll(Storage storage) throws IOException {
     List<String> files = storage.list();
     Set<Integer> before =
         files.stream()

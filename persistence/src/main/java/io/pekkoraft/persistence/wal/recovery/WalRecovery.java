@@ -95,7 +95,7 @@ public final class WalRecovery {
         files.stream()
             .filter(name -> !SegmentFormat.isSegment(name))
             .filter(name -> !SegmentFormat.isTemporary(name))
-            .filter(name -> !SetAsideFiles.isOne(name))
+            .filter(name -> !SetAsideFiles.isSetAside(name))
             .toList();
     if (!foreign.isEmpty()) {
       throw new ForeignDirectoryException(storage.describe(), foreign);
@@ -123,7 +123,7 @@ public final class WalRecovery {
 
   private void deleteAll(List<String> files) throws IOException {
     for (String name : files) {
-      if (!SetAsideFiles.isOne(name)) {
+      if (!SetAsideFiles.isSetAside(name)) {
         storage.delete(name);
       }
     }

@@ -208,7 +208,7 @@ final class Housekeeping {
         storage.rename(name, name + SegmentFormat.DAMAGED_SUFFIX);
         storage.syncDirectory();
       } else {
-        supply.takeBack(segment);
+        supply.reclaim(segment);
       }
     } catch (IOException failed) {
       LOG.warn(

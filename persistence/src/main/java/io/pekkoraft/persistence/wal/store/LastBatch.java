@@ -24,7 +24,7 @@ final class LastBatch {
       if (file.read(offset, sector, 0, SECTOR) == SECTOR
           && BatchHeader.isIntact(sector, 0)
           && BatchHeader.hash(sector, 0) == end.hash()
-          && BatchHeader.decode(sector, 0).standsAt(storeTag, end.segment(), offset)) {
+          && BatchHeader.decode(sector, 0).belongsAt(storeTag, end.segment(), offset)) {
         byte[] batch = new byte[end.offset() - offset];
         if (file.read(offset, batch, 0, batch.length) == batch.length) {
           file.write(offset, batch, 0, batch.length);

@@ -35,7 +35,7 @@ final class NextSegment {
   /** Whether an attempt to prepare a larger segment has failed. */
   private boolean largest;
 
-  private @Nullable Exception lack;
+  private @Nullable Exception failure;
 
   NextSegment(WalSettings settings, Storage storage, WalWriter writer, WalLog log) {
     this.settings = settings;
@@ -44,17 +44,17 @@ final class NextSegment {
     this.log = log;
   }
 
-  boolean isThere() {
+  boolean isPrepared() {
     return size > 0;
   }
 
   /** Returns the reason why the segment cannot be prepared, or null. */
-  @Nullable Exception lack() {
-    return lack;
+  @Nullable Exception failure() {
+    return failure;
   }
 
   /** Returns whether the segment is prepared and has room for its opening batch and {@code length} more bytes. */
-  boolean takes(int length) {
+  boolean hasRoomFor(int length) {
     return size >= wanted(length) || (largest && log.wouldHold(length, size));
   }
 
@@ -103,7 +103,7 @@ final class NextSegment {
     preparing = false;
     size = made;
     largest = false;
-    lack = null;
+    failure = null;
   }
 
   private void notPrepared(Exception failed) {
@@ -116,14 +116,14 @@ final class NextSegment {
     largest = size > 0;
     if (size == 0) {
       warnOnce(failed);
-      lack = failed;
+      failure = failed;
       prepareAgainLater();
     }
-    writer.noLargerSegment(failed);
+    writer.onPreparationFailed(failed);
   }
 
   private void warnOnce(Exception failed) {
-    if (lack == null) {
+    if (failure == null) {
       LOG.warn(
           "Write-ahead log [{}]: the next segment cannot be prepared; there is room for {} more"
               + " bytes, then writes are refused. Free some space.",

@@ -35,7 +35,7 @@ final class Scrub {
       return;
     }
     if (writer.segment() <= lastOldSegment) {
-      writer.tryToLeaveSegment();
+      writer.tryRollOver();
     } else {
       writer.housekeeping().emptyOneThrough(lastOldSegment);
       writer.background(this::finishIfGone);
@@ -49,7 +49,7 @@ final class Scrub {
       if (files.stream()
           .filter(SegmentFormat::isSegment)
           .allMatch(name -> SegmentFormat.number(name) > lastOldSegment)) {
-        result.complete(files.stream().filter(SetAsideFiles::isOne).toList());
+        result.complete(files.stream().filter(SetAsideFiles::isSetAside).toList());
       }
     } catch (IOException failed) {
       result.completeExceptionally(failed);

@@ -63,7 +63,7 @@ final class SegmentSupply {
   /**
    * Keeps the file of a dropped segment as a spare, or deletes it if it has the wrong size or there are enough spares. The segment must have no readers.
    */
-  void takeBack(long segment) throws IOException {
+  void reclaim(long segment) throws IOException {
     byte[] known = stamps.remove(segment);
     String name = SegmentFormat.fileName(segment);
     if (spares.size() == MAX_SPARES || sizeOf(name) != settings.segmentSize()) {

@@ -146,7 +146,7 @@ final class WalLog implements AutoCloseable {
     size = file.size();
     stamps = SectorStamps.of(file, segment);
     stamps.requireReadable();
-    stamps.follow();
+    stamps.startTracking();
     offset = stamps.firstBatch();
     opened = false;
     return sealed;
@@ -209,7 +209,7 @@ final class WalLog implements AutoCloseable {
       file.write(offset, batch, 0, length);
     } catch (IOException failed) {
       unfinishedEnd = offset + length;
-      stamps.lose();
+      stamps.stopTracking();
       throw new NotWrittenException(failed);
     }
   }

@@ -91,7 +91,7 @@ public final class WalStore implements AutoCloseable {
       WalIndex index = recovered.index();
       boolean hasLostAll =
           recovered.end().equals(LogEnd.NONE)
-              && storage.list().stream().anyMatch(SetAsideFiles::isOne);
+              && storage.list().stream().anyMatch(SetAsideFiles::isSetAside);
       if (hasLostAll) {
         index.lose("");
       }
@@ -263,7 +263,7 @@ public final class WalStore implements AutoCloseable {
 
     EventRecord read(RecordLocation location) throws IOException {
       if (writer.isClosed()) {
-        throw writer.whyClosed();
+        throw writer.closedException();
       }
       try {
         FileWindow open = windowOf(location.segment());
@@ -271,7 +271,7 @@ public final class WalStore implements AutoCloseable {
         return RecordFormat.decode(open.bytes(), at);
       } catch (IOException | WalDamagedException failed) {
         if (writer.isClosed()) {
-          throw writer.whyClosed(); // the file was closed during the read
+          throw writer.closedException(); // the file was closed during the read
         }
         writer.fail(failed);
         throw failed;

@@ -97,7 +97,7 @@ final class WalWriter {
     } catch (RejectedExecutionException executorIsGone) {
       scheduled.set(false);
       closed = true;
-      drain(whyClosed());
+      drain(closedException());
     }
   }
 
@@ -147,10 +147,10 @@ final class WalWriter {
     } catch (NotWrittenException full) {
       waitingForSegment = false;
       refuse(full);
-      backlog.open();
+      backlog.release();
       return;
     }
-    backlog.open();
+    backlog.release();
     housekeeping.afterBatch(log.segment());
     nextSegment.prepareAhead();
   }
@@ -172,7 +172,7 @@ final class WalWriter {
       queue.remove();
       if (isRefused(next)) {
         backlog.removed(next.bytes());
-        next.complete(new WalFullException(storage.describe(), nextSegment.lack()));
+        next.complete(new WalFullException(storage.describe(), nextSegment.failure()));
       } else {
         bytes += next.bytes();
         batch.add(next);
@@ -185,7 +185,7 @@ final class WalWriter {
   /** While no next segment can be prepared, the end of the current one is reserved for deletions. */
   private boolean isRefused(WalOperation operation) {
     int reserved = operation.isRefusedWhenFull() ? settings.reservedBytes() : 0;
-    return nextSegment.lack() != null
+    return nextSegment.failure() != null
         && !log.hasRoomFor(batch.builder().length() + operation.bytes() + reserved);
   }
 
@@ -220,17 +220,17 @@ final class WalWriter {
    */
   private boolean makeRoom(int length, int reserved) throws IOException {
     log.open();
-    if (log.hasRoomFor(length + (nextSegment.isThere() ? 0 : reserved))) {
+    if (log.hasRoomFor(length + (nextSegment.isPrepared() ? 0 : reserved))) {
       return true;
     }
-    return leaveSegment(length);
+    return rollOver(length);
   }
 
   /** Rolls over early if the next segment is ready, and otherwise starts to prepare it. */
-  void tryToLeaveSegment() {
+  void tryRollOver() {
     try {
       log.open();
-      if (batch.isEmpty() && leaveSegment(0)) {
+      if (batch.isEmpty() && rollOver(0)) {
         armIdleTimer();
       }
     } catch (NotWrittenException full) {
@@ -244,8 +244,8 @@ final class WalWriter {
     return log.segment();
   }
 
-  private boolean leaveSegment(int length) throws IOException {
-    if (!nextSegment.takes(length)) {
+  private boolean rollOver(int length) throws IOException {
+    if (!nextSegment.hasRoomFor(length)) {
       nextSegment.prepare(length);
       return false;
     }
@@ -257,11 +257,11 @@ final class WalWriter {
   }
 
   /** Handles a failed preparation. A waiting batch uses the already prepared segment if it fits, and is rejected otherwise. */
-  void noLargerSegment(Exception lack) {
+  void onPreparationFailed(Exception cause) {
     if (waitingForSegment) {
       waitingForSegment = false;
-      if (!nextSegment.takes(batch.builder().length())) {
-        refuse(lack);
+      if (!nextSegment.hasRoomFor(batch.builder().length())) {
+        refuse(cause);
       }
     }
   }
@@ -269,16 +269,16 @@ final class WalWriter {
   /**
    * Rejects the pending operations that consume space, and keeps the others. If there are only others, it rejects those. The log is unchanged.
    */
-  private void refuse(Exception lack) {
+  private void refuse(Exception cause) {
     if (!refusing) {
       refusing = true;
       LOG.warn(
-          "Write-ahead log [{}] refuses writes until there is space", storage.describe(), lack);
+          "Write-ahead log [{}] refuses writes until there is space", storage.describe(), cause);
     }
     boolean all = !batch.isRefusedWhenFull();
     List<WalOperation> operations = List.copyOf(batch.operations());
     batch.reset();
-    WalFullException full = new WalFullException(storage.describe(), lack);
+    WalFullException full = new WalFullException(storage.describe(), cause);
     try {
       for (WalOperation operation : operations) {
         if (all || operation.isRefusedWhenFull()) {
@@ -371,7 +371,7 @@ final class WalWriter {
     }
     batch.reset();
     notices.clear();
-    backlog.openForAll();
+    backlog.releaseAll();
     for (WalOperation next = queue.poll(); next != null; next = queue.poll()) {
       next.complete(reason);
     }
@@ -383,7 +383,7 @@ final class WalWriter {
   }
 
   /** Returns the exception for a closed store. Its cause is any earlier failure, which members need to detect damage. */
-  WalClosedException whyClosed() {
+  WalClosedException closedException() {
     return new WalClosedException(storage.describe(), failure);
   }
 
@@ -397,7 +397,7 @@ final class WalWriter {
     if (failed != null) {
       return failed;
     }
-    return closed ? whyClosed() : null;
+    return closed ? closedException() : null;
   }
 
   Housekeeping housekeeping() {
@@ -415,7 +415,7 @@ final class WalWriter {
     housekeeping.close();
     lock.lock();
     try {
-      drain(whyClosed());
+      drain(closedException());
       if (failure == null) {
         log.mark();
       }

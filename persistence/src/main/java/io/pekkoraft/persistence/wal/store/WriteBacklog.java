@@ -40,14 +40,14 @@ final class WriteBacklog {
   }
 
   /** Runs waiting tasks until the limit is reached. */
-  synchronized void open() {
+  synchronized void release() {
     while (!waiting.isEmpty() && queued.get() < limit) {
       waiting.remove().run();
     }
   }
 
   /** Runs all waiting tasks, so that a failed or closed store can reject their operations. */
-  synchronized void openForAll() {
+  synchronized void releaseAll() {
     while (!waiting.isEmpty()) {
       waiting.remove().run();
     }

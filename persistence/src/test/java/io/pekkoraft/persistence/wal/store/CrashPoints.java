@@ -44,7 +44,7 @@ final class CrashPoints {
     TracedStorage storage = TracedStorage.empty().with(faults);
     WalHistory history = WalWorkload.run(storage, seed, STEPS);
     CrashImages images =
-        CrashImages.of(storage).randomSubsets(4).seed(seed).sameFacts(history::confirmedAt);
+        CrashImages.of(storage).randomSubsets(4).seed(seed).expectations(history::confirmedAt);
     images.forEach(image -> verify(image, history, seed));
     return images;
   }

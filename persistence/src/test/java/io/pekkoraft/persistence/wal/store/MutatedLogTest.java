@@ -58,7 +58,7 @@ class MutatedLogTest {
         maxAllocated = 0;
         warmedUp = true;
       }
-      read(i % 2 == 0 ? mutated : Seals.reseal(mutated));
+      read(i % 2 == 0 ? mutated : ChecksumRepair.reseal(mutated));
     }
     Figures.write(
         "Mutated logs",

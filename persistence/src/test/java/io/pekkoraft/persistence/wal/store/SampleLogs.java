@@ -31,7 +31,7 @@ public final class SampleLogs {
   }
 
   /** Writes {@link #intact} into a directory. */
-  public static void lay(Path directory) throws IOException {
+  public static void writeTo(Path directory) throws IOException {
     for (Map.Entry<String, byte[]> file : intact().entrySet()) {
       Files.write(directory.resolve(file.getKey()), file.getValue());
     }

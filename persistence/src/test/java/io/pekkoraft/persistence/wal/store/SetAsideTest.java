@@ -27,7 +27,7 @@ class SetAsideTest {
     MemoryStorage storage = withoutStoreFile();
     Map<String, byte[]> before = storage.durable();
 
-    assertThat(SetAsideFiles.all(storage)).isEqualTo(".set-aside-1");
+    assertThat(SetAsideFiles.renameAll(storage)).isEqualTo(".set-aside-1");
 
     before.forEach(
         (name, bytes) -> assertThat(storage.durable()).containsEntry(name + ".set-aside-1", bytes));
@@ -40,7 +40,7 @@ class SetAsideTest {
     assertThat(fresh.write("b", 1, "new").succeeded()).isTrue();
 
     Map<String, byte[]> files = new HashMap<>(storage.durable());
-    files.keySet().removeIf(SetAsideFiles::isOne); // an operator deletes the old files
+    files.keySet().removeIf(SetAsideFiles::isSetAside); // an operator deletes the old files
     LogFixture later = LogFixture.reopened(files);
     assertThat(later.replay("b")).isEqualTo(List.of("1 new"));
     assertThatThrownBy(() -> later.replay("a")).isInstanceOf(EventsLostException.class);
@@ -49,7 +49,7 @@ class SetAsideTest {
   @Test
   void unknown_ids_stay_lost_after_a_crash_right_after_the_replacement() throws IOException {
     MemoryStorage storage = withoutStoreFile();
-    SetAsideFiles.all(storage);
+    SetAsideFiles.renameAll(storage);
     LogFixture crashed = new LogFixture(storage); // none of its tasks has run
     LogFixture again = LogFixture.reopened(crashed.storage.durable());
     assertThat(again.store.lost()).containsExactly("");
@@ -59,13 +59,13 @@ class SetAsideTest {
   void at_most_three_logs_are_set_aside() throws IOException {
     MemoryStorage storage = withoutStoreFile();
     for (int i = 1; i <= 3; i++) {
-      assertThat(SetAsideFiles.all(storage)).isEqualTo(".set-aside-" + i);
+      assertThat(SetAsideFiles.renameAll(storage)).isEqualTo(".set-aside-" + i);
       LogFixture log = new LogFixture(storage);
       log.run();
       log.store.close();
     }
     List<String> files = storage.list();
-    assertThatThrownBy(() -> SetAsideFiles.all(storage))
+    assertThatThrownBy(() -> SetAsideFiles.renameAll(storage))
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContaining("look after the disk")
         .hasMessageContaining(".set-aside-1, -2, -3");

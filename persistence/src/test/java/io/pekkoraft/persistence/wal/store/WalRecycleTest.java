@@ -426,7 +426,7 @@ class WalRecycleTest {
       MemoryStorage storage = new MemoryStorage();
       SegmentFiles.create(storage, store, 1, settings.segmentSize());
       SegmentSupply supply = new SegmentSupply(settings, storage);
-      supply.takeBack(1);
+      supply.reclaim(1);
       storage.failReadAfter(fails ? 0 : Integer.MAX_VALUE);
       supply.make(store, 2, settings.segmentSize(), settings.segmentSize());
       assertThat(storage.list()).containsExactly(SegmentFormat.fileName(2));

@@ -8,7 +8,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /** A journal listener that records all callbacks in order. */
-final class HearingNode implements Journal.Listener {
+final class RecordingListener implements Journal.Listener {
   private final BlockingQueue<Object> callbacks = new LinkedBlockingQueue<>();
 
   /** Waits for the next callback, and returns its recovered log, ticket, descriptor, entries or failure. */
@@ -21,7 +21,7 @@ final class HearingNode implements Journal.Listener {
   }
 
   /** Returns whether the test has consumed all callbacks. */
-  boolean hasHeardAll() {
+  boolean isDrained() {
     return callbacks.isEmpty();
   }
 

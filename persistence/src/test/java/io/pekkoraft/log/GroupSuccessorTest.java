@@ -8,7 +8,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** If a group is restored or recovered twice, the later incarnation replaces the earlier one. */
-class LaterBeginningTest {
+class GroupSuccessorTest {
   private static final Instant NOW = Instant.parse("2027-01-01T00:00:00Z");
 
   private final Random random = new Random(1);

@@ -13,10 +13,10 @@ import java.util.zip.CRC32;
 /**
  * Recomputes all checksums of mutated files, so that the mutations reach the parser. This simulates crafted input or a bug in the writer.
  */
-final class Seals {
+final class ChecksumRepair {
   private static final int SECTOR = BatchHeader.SECTOR;
 
-  private Seals() {}
+  private ChecksumRepair() {}
 
   static Map<String, byte[]> reseal(Map<String, byte[]> files) {
     Map<String, byte[]> sealed = new HashMap<>();
