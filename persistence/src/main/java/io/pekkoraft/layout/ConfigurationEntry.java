@@ -34,7 +34,7 @@ public final class ConfigurationEntry {
     } catch (MalformedBytesException e) {
       throw e;
     } catch (RuntimeException e) {
-      throw new MalformedBytesException("no configuration can be read: " + e.getMessage(), e);
+      throw new MalformedBytesException("cannot decode a configuration: " + e.getMessage(), e);
     }
   }
 }

@@ -107,7 +107,7 @@ public final class LogValues {
       String address = Fields.readText(input, "address", Limits.MAX_ADDRESS_BYTES);
       int flags = withFlags ? input.readByte() : 0;
       if ((flags & ~(WITNESS | ONLY_LEARNS)) != 0) {
-        throw new MalformedBytesException("a member has no such parts: " + flags);
+        throw new MalformedBytesException("a member has unknown flags: " + flags);
       }
       members.add(
           new Member(id, incarnation, address, (flags & WITNESS) != 0, (flags & ONLY_LEARNS) != 0));

@@ -203,7 +203,7 @@ public sealed interface SessionRequest {
             case 10 -> new NameEpoch(counter(input), input.readLong());
             case 11 -> new LimitKeys(counter(input));
             default ->
-                throw new MalformedBytesException("no session knows the operation " + operation);
+                throw new MalformedBytesException("unknown session operation " + operation);
           };
       Fields.expectEnd(input);
       return request;
@@ -211,7 +211,7 @@ public sealed interface SessionRequest {
       throw e;
     } catch (RuntimeException e) {
       throw new MalformedBytesException(
-          "no request of a session can be read: " + e.getMessage(), e);
+          "cannot decode a session request: " + e.getMessage(), e);
     }
   }
 

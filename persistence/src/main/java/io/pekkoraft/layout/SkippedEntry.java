@@ -36,7 +36,7 @@ public record SkippedEntry(long index, long chainHash) {
     } catch (MalformedBytesException e) {
       throw e;
     } catch (RuntimeException e) {
-      throw new MalformedBytesException("no entry to skip can be read: " + e.getMessage(), e);
+      throw new MalformedBytesException("cannot decode a skip entry: " + e.getMessage(), e);
     }
   }
 

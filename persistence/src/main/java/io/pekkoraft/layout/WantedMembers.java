@@ -38,7 +38,7 @@ public record WantedMembers(Configuration expected, Configuration wanted, long p
     } catch (MalformedBytesException e) {
       throw e;
     } catch (RuntimeException e) {
-      throw new MalformedBytesException("no change can be read: " + e.getMessage(), e);
+      throw new MalformedBytesException("cannot decode a membership change: " + e.getMessage(), e);
     }
   }
 }

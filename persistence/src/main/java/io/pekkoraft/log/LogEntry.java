@@ -191,7 +191,7 @@ public final class LogEntry {
    */
   public byte[] payload() {
     if (isUnloaded()) {
-      throw new IllegalStateException("the command of " + this + " is in the journal alone");
+      throw new IllegalStateException("the command of " + this + " is only on disk, not in memory");
     }
     return payload;
   }

@@ -230,7 +230,7 @@ class JournalActor extends AbstractPersistentActor {
             + persistenceId()
             + "' holds a "
             + stored.getClass().getName()
-            + ", which is not of pekko-raft: another persistent actor uses its persistence id");
+            + ", which pekko-raft did not write: another persistent actor uses its persistence id");
   }
 
   private void onRecoveryCompleted() {

@@ -139,7 +139,7 @@ final class JournalLayout {
       Object value = readBody(input, version == 1 ? FLAGS_OF_VERSION_1 : ALL_FLAGS);
       Fields.expectEnd(input);
       if (version(value) != Math.max(version, VERSION_WITHOUT_CHANGES)) {
-        throw new MalformedBytesException("this record is none of version " + version);
+        throw new MalformedBytesException("the record's content does not match version " + version);
       }
       return value;
     } catch (MalformedBytesException e) {

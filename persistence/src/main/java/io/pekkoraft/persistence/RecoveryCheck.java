@@ -84,7 +84,7 @@ public final class RecoveryCheck {
 
   private void onFounded(long sequenceNr, Founded first) {
     if (founded != null) {
-      throw damaged("its event " + sequenceNr + " founds it a second time");
+      throw damaged("its event " + sequenceNr + " initializes it a second time");
     }
     checkIdentity(first);
     founded = first;
@@ -92,7 +92,7 @@ public final class RecoveryCheck {
 
   private void onBatch(long sequenceNr, LogBatch batch) {
     if (founded == null) {
-      throw damaged("its first event does not say whose it is");
+      throw damaged("its first event does not identify the owner");
     }
     String wrong = log.add(batch);
     if (wrong != null) {

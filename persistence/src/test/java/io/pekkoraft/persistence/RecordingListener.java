@@ -15,7 +15,7 @@ final class RecordingListener implements Journal.Listener {
   Object next() throws InterruptedException {
     Object next = callbacks.poll(20, TimeUnit.SECONDS);
     if (next == null) {
-      throw new AssertionError("the journal said nothing");
+      throw new AssertionError("no callback from the journal");
     }
     return next;
   }

@@ -16,7 +16,7 @@ public final class LinkRefusedException extends IOException {
             + link
             + "] is a symbolic link to ["
             + target
-            + "]; put the real one there, so that nobody can point the store elsewhere");
+            + "]; replace it with the real file or directory, because a link could redirect the store");
   }
 
   /** Throws this exception if the path is a symbolic link. */

@@ -36,7 +36,7 @@ final class ChunkedInput {
       throws IOException, Defect {
     long count = length < 0 || chunkBytes <= 0 ? -1 : (length - 1) / chunkBytes + 1;
     if (length > size || count < 0 || at + length + 4 * count + 4 != size) {
-      throw new Defect("its " + size + " bytes are not those that its header tells of", false);
+      throw new Defect("its " + size + " bytes do not match the length in its header", false);
     }
     byte[] checksums = new byte[Math.toIntExact(4 * count + 4)];
     file.read(at + length, checksums, 0, checksums.length);

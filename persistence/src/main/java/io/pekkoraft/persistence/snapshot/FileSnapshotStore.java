@@ -109,7 +109,7 @@ public final class FileSnapshotStore extends SnapshotStore {
         continue;
       }
       if (name.damaged()) {
-        failure = store.damaged(name, "it was put aside before, and no other is left");
+        failure = store.damaged(name, "it was marked as damaged earlier, and no other snapshot is left");
         continue;
       }
       try {

@@ -112,7 +112,7 @@ public final class SnapshotFileInspection {
     try {
       trailer = SnapshotTrailer.read(data, file.name());
     } catch (SnapshotDamagedException damage) {
-      return file.damaged("the checksums behind its content are not as written", file.bytes());
+      return file.damaged("the checksum trailer is corrupt", file.bytes());
     } catch (UnsupportedSnapshotVersionException newer) {
       return file.newer(String.valueOf(newer.getMessage()));
     }
@@ -134,10 +134,9 @@ public final class SnapshotFileInspection {
     if (!hash.startsWith(hashInName)) {
       return trailer == null
           ? file.damaged(
-              "no checksums stand behind its content, and it is not what its name says: it was"
-                  + " cut off or changed",
+              "it has no checksum trailer and does not match the hash in its name, so it was truncated or modified",
               0)
-          : file.damaged("it is whole, but another's: its name does not fit its content", 0);
+          : file.damaged("it is intact, but its name does not match its content", 0);
     }
     return new File(
         file.name(), file.kind(), file.index(), file.bytes(), length, hash, null, 0, false);

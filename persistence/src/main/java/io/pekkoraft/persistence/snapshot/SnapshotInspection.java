@@ -60,7 +60,7 @@ public final class SnapshotInspection {
             && stored.sequenceNr() == name.sequenceNr();
     return new Snapshot(
         name.file(),
-        matchesName ? null : "it is that of [" + stored.persistenceId() + "], " + stored.sequenceNr(),
+        matchesName ? null : "it belongs to [" + stored.persistenceId() + "], " + stored.sequenceNr(),
         false,
         stored.persistenceId(),
         stored.sequenceNr(),

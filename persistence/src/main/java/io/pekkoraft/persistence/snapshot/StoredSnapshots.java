@@ -123,7 +123,7 @@ final class StoredSnapshots implements AutoCloseable {
           && snapshot.sequenceNr() == name.sequenceNr()) {
         return snapshot;
       }
-      defect = "it is that of [" + snapshot.persistenceId() + "], " + snapshot.sequenceNr();
+      defect = "it belongs to [" + snapshot.persistenceId() + "], " + snapshot.sequenceNr();
     } catch (StoredObjectFile.Defect found) {
       if (found.isNewer()) {
         throw new UnsupportedSnapshotVersionException(

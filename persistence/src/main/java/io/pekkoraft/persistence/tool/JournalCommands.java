@@ -54,8 +54,7 @@ final class JournalCommands {
       salvage.damage().forEach(this::print);
       if (salvage.lost().isEmpty()) {
         err.println(
-            "  No event is lost by it: the next start goes on with all of them, and keeps the"
-                + " damaged file under a name that ends in .damaged. Look after the disk.");
+            "  No events are lost. The next start recovers all events, and keeps the damaged file with the suffix .damaged. Check the disk.");
       } else {
         explain(salvage, dumped);
       }
@@ -66,8 +65,7 @@ final class JournalCommands {
               + " in it come back as new ones, or, with pekko-raft.node.readmission = by-operator,"
               + " take no part. Before that, "
               + (firstDamage.file().equals(STORE_FILE)
-                  ? "that file can be put back from a copy of this directory: it says whose the"
-                      + " segments are, and never changes."
+                  ? "that file can be put back from a copy of this directory: it identifies the store, and never changes."
                   : "the files can be put back from where they were moved to."));
     }
     return LogTool.DAMAGED;
@@ -75,14 +73,13 @@ final class JournalCommands {
 
   private void explain(LogInspection.Salvage salvage, boolean dumped) {
     err.println(
-        "  The next start serves what is whole, and refuses those of whom events may be lost"
+        "  The next start serves the intact ids, and refuses these ids, which may have lost events"
             + " (NEEDS_REPAIR):");
     salvage.lost().forEach(id -> err.println("    " + owner(id)));
     err.println(
-        "  They come back as new members, or, with pekko-raft.node.readmission = by-operator, take"
-            + " no part until a person has removed them and lets them join. Copy the directory"
+        "  They come back as new members, or, with pekko-raft.node.readmission = by-operator, stay inactive until an operator removes them and lets them join again. Copy the directory"
             + " before anything else. A file that is missing or was cut can be put back, but only"
-            + " before the next start, which writes down who has lost something."
+            + " before the next start, which records the loss permanently."
             + (dumped ? "" : " What can still be read: log-tool dump " + directory));
   }
 
@@ -116,7 +113,7 @@ final class JournalCommands {
         .forEach(
             id ->
                 target.printf(
-                    "  events may be lost to damage that was met before: of %s. Such a member is"
+                    "  earlier damage may have destroyed events of %s. Such a member is"
                         + " refused (NEEDS_REPAIR), and comes back as a new one%n",
                     owner(id)));
     TornTail tail = contents.tornTail();

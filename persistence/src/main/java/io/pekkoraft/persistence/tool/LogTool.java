@@ -40,7 +40,7 @@ public final class LogTool {
       usage: log-tool COMMAND DIRECTORY
 
         verify DIR              check everything as a start would, changing nothing
-        dump DIR                show what stands in it, one JSON object a line
+        dump DIR                print the contents, one JSON object per line
         stats DIR               sizes and numbers by file and by persistence id, as JSON lines
         repair --torn-tail DIR  cut off a last batch that was not completely written
 
@@ -78,7 +78,7 @@ public final class LogTool {
     } catch (RuntimeException | OutOfMemoryError unexpected) {
       // An uncaught exception would exit with code 1, which means TORN.
       out.flush();
-      err.println("log-tool: it could not be looked at to the end: " + unexpected);
+      err.println("log-tool: the inspection failed: " + unexpected);
       return IO_ERROR;
     }
   }
@@ -107,7 +107,7 @@ public final class LogTool {
       return usage(
           "'"
               + args.get(1)
-              + "' can be no directory here: "
+              + "' is not a valid path: "
               + wrong.getReason()
               + ". If it has letters beyond ASCII, set LC_ALL to a locale that has them, such as"
               + " C.UTF-8");

@@ -16,7 +16,7 @@ record NeededSnapshot(String persistenceId, String group, SnapshotDescriptor des
   String consequence() {
     return "The log of ["
         + persistenceId
-        + "] goes on from it (index "
+        + "] depends on it (index "
         + descriptor.index()
         + "): a start refuses the member. "
         + WHAT_HELPS;

@@ -44,8 +44,7 @@ final class SnapshotCommands {
           snapshot.defect(),
           snapshot.newer()
               ? ""
-              : ". A start passes it over, and uses an older one if there is one; what follows from"
-                  + " that is said when the tool looks at the whole data directory");
+              : ". The node skips it, and uses an older snapshot if there is one. To see the consequences, verify the whole data directory");
     }
     if (damaged.stream().anyMatch(Snapshot::newer)) {
       return LogTool.NEWER_FORMAT;

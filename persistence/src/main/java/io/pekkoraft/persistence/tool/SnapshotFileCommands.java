@@ -90,11 +90,11 @@ final class SnapshotFileCommands {
               "is a left-over of an unfinished snapshot, which the next start deletes";
           case LISTED -> "";
           case PUT_ASIDE -> "was found damaged by an earlier start and put aside; nothing uses it";
-          case FOREIGN -> "is no file of pekko-raft; it is left alone";
+          case FOREIGN -> "is not a pekko-raft file; it is left alone";
           case SNAPSHOT ->
               needed.isEmpty() || neededAs(file) != null
                   ? ""
-                  : "is not what a log goes on from; it goes when a later snapshot is taken";
+                  : "is not needed by any log; a later snapshot will replace it";
         };
     if (!remark.isEmpty()) {
       out.printf("  [%s] %s%n", file.name(), remark);
@@ -123,11 +123,10 @@ final class SnapshotFileCommands {
       consequence = snapshot.consequence();
     } else if (needed.isEmpty()) {
       consequence =
-          "A start that needs it refuses the member; that is said when the tool looks at the whole"
-              + " data directory. "
+          "A member that needs this file cannot start. To find out, verify the whole data directory. "
               + NeededSnapshot.WHAT_HELPS;
     } else {
-      consequence = "No log goes on from it, so a start goes on without it. Look after the disk";
+      consequence = "No log depends on it, so the node starts without it. Check the disk";
     }
     return problem(
         LogTool.DAMAGED,

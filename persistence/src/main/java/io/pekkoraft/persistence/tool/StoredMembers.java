@@ -308,7 +308,7 @@ final class StoredMembers {
       return decoded;
     }
     throw new MalformedBytesException(
-        "event " + event.sequenceNr() + " is none of pekko-raft: another actor uses the id");
+        "event " + event.sequenceNr() + " was not written by pekko-raft: another actor uses the id");
   }
 
   private void need(String id, Descriptor descriptor) {

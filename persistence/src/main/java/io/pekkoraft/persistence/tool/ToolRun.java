@@ -51,7 +51,7 @@ final class ToolRun {
           LogTool.USAGE,
           "["
               + directory
-              + "] is a file. Name the directory in which it stands: "
+              + "] is a file. Pass the directory that contains it: "
               + commandLineFor(directory.toAbsolutePath().normalize().getParent()));
     }
     try {
@@ -199,9 +199,9 @@ final class ToolRun {
     return note(
         "["
             + snapshots
-            + "] is not there: where the snapshot files of ["
+            + "] does not exist, so the snapshot files of ["
             + snapshot.persistenceId()
-            + "] are is not known here, and they were not looked at");
+            + "] were not checked");
   }
 
   private static List<Path> groups(Path directory) throws IOException {
@@ -235,8 +235,7 @@ final class ToolRun {
             : seen
                 + ", as far as can be seen. But there is a directory for "
                 + groups.stream().map(ToolRun::nameOf).toList()
-                + ": if this node took part there, its log is lost together with the mark that"
-                + " there was one. Then do not start it, but put the directory back from where it"
+                + ": if this node took part there, both its log and its STARTED marker are lost. Then do not start it, but put the directory back from where it"
                 + " was moved to");
   }
 
@@ -356,7 +355,7 @@ final class ToolRun {
     if (failure instanceof LinkRefusedException) {
       return problem(
           LogTool.IO_ERROR,
-          failure.getMessage() + ". A start refuses it. To look at what is behind it, name that");
+          failure.getMessage() + ". A start refuses it. To inspect the link's target, pass that path");
     }
     if (failure instanceof NotDirectoryException) {
       return problem(

@@ -274,8 +274,7 @@ public final class WalStores implements Extension {
     Runnable report =
         () ->
             LOG.info(
-                "Write-ahead log [{}] is still being opened, after {} s: {}. What is stored in it"
-                    + " starts after that",
+                "Write-ahead log [{}] is still being opened, after {} s: {}. Its members start when it is open",
                 directory,
                 Duration.ofNanos(System.nanoTime() - began).toSeconds(),
                 progress);

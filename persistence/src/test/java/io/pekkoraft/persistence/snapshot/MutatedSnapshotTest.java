@@ -60,7 +60,7 @@ class MutatedSnapshotTest {
     Figures.write(
         "Mutated snapshots",
         Figures.line("snapshots read", MUTATIONS),
-        Figures.line("refused by name", refused),
+        Figures.line("rejected with a specific error", refused),
         Figures.line(
             "bytes of one", Objects.requireNonNull(files.values().iterator().next()).length),
         Figures.line("bytes allocated to read it, at most", maxAllocated));

@@ -98,7 +98,7 @@ class LogToolSnapshotFilesTest {
     assertThat(verified.out())
         .contains("snapshot files [" + snapshots + "]: 2, 0 of them damaged")
         .contains("[snapshot-0000000000000000003-")
-        .contains("is not what a log goes on from");
+        .contains("is not needed by any log");
     for (String command : List.of("dump", "stats")) {
       Result shown = run(command, data);
       assertThat(shown.code()).isZero();
@@ -123,9 +123,9 @@ class LogToolSnapshotFilesTest {
   @Test
   void a_corrupt_checksum_and_a_truncated_file_are_reported() throws IOException {
     flip(snapshots.resolve(newest), -30);
-    assertRefused(run("verify", data), newest, "the checksums behind its content");
+    assertRefused(run("verify", data), newest, "the checksum trailer is corrupt");
     cut(snapshots.resolve(newest), 400_000);
-    assertRefused(run("verify", data), newest, "offset 0: no checksums stand behind its content");
+    assertRefused(run("verify", data), newest, "offset 0: it has no checksum trailer");
   }
 
   @Test
@@ -134,7 +134,7 @@ class LogToolSnapshotFilesTest {
     assertRefused(
         run("verify", data),
         snapshots.resolve(newest) + "] is missing (an earlier start has found it damaged",
-        "[" + SampleMember.persistenceId("a") + "] goes on from it (index 7)");
+        "[" + SampleMember.persistenceId("a") + "] depends on it (index 7)");
     Files.delete(snapshots.resolve(newest + ".damaged"));
     assertRefused(run("verify", data), snapshots.resolve(newest) + "] is missing. The log");
     try (Stream<Path> files = Files.list(snapshots)) {
@@ -158,7 +158,7 @@ class LogToolSnapshotFilesTest {
       older = files.filter(f -> f.toString().contains("0003-")).findFirst().orElseThrow();
     }
     Files.copy(older, snapshots.resolve(newest), java.nio.file.StandardCopyOption.REPLACE_EXISTING);
-    assertRefused(run("verify", data), newest, "its name does not fit its content");
+    assertRefused(run("verify", data), newest, "its name does not match its content");
   }
 
   @Test
@@ -189,7 +189,7 @@ class LogToolSnapshotFilesTest {
     Result result = run("verify", data);
     assertThat(result.code()).isEqualTo(LogTool.DAMAGED);
     assertThat(result.err())
-        .contains("offset 0: its bytes 0 to 262144", "a start goes on without it")
+        .contains("offset 0: its bytes 0 to 262144", "the node starts without it")
         .doesNotContain("refuses");
   }
 
@@ -201,7 +201,7 @@ class LogToolSnapshotFilesTest {
     assertThat(result.code()).isZero();
     assertThat(result.out())
         .contains("[temporary-own-9] is a left-over of an unfinished snapshot")
-        .contains("[letter.txt] is no file of pekko-raft");
+        .contains("[letter.txt] is not a pekko-raft file");
     assertThat(run("dump", data).out())
         .contains("{\"file\":\"temporary-own-9\",\"size\":5,\"leftOver\":true}")
         .contains("{\"file\":\"letter.txt\",\"size\":5,\"foreign\":true}");
@@ -228,7 +228,7 @@ class LogToolSnapshotFilesTest {
     flip(snapshots.resolve(newest), 0);
     Result result = run("verify", snapshots);
     assertThat(result.code()).isEqualTo(LogTool.DAMAGED);
-    assertThat(result.err()).contains(newest, "when the tool looks at the whole data directory");
+    assertThat(result.err()).contains(newest, "verify the whole data directory");
   }
 
   @Test

@@ -59,7 +59,7 @@ class LogToolTest {
   void an_invalid_path_is_a_usage_error() {
     Result result = run("verify", "da\0ta");
     assertThat(result.code()).isEqualTo(LogTool.USAGE);
-    assertThat(result.err()).contains("can be no directory here", "LC_ALL");
+    assertThat(result.err()).contains("is not a valid path", "LC_ALL");
   }
 
   @Test
@@ -78,7 +78,7 @@ class LogToolTest {
     assertThat(result.err())
         .contains(
             directory.resolve(SampleLogs.SEGMENT) + "], offset 1536: the checksum",
-            "refuses those of whom events may be lost",
+            "refuses these ids, which may have lost events",
             "    [a]",
             "come back as new members",
             "log-tool dump " + directory);
@@ -89,7 +89,7 @@ class LogToolTest {
     writeFiles(SampleLogs.salvaged());
     Result result = run("verify", directory.toString());
     assertThat(result.code()).isEqualTo(LogTool.DAMAGED);
-    assertThat(result.out()).contains("lost to damage that was met before: of [", "NEEDS_REPAIR");
+    assertThat(result.out()).contains("earlier damage may have destroyed events of [", "NEEDS_REPAIR");
     Result dump = run("dump", directory.toString());
     assertThat(dump.out()).contains("\"type\":\"lost\",\"persistenceId\":", "\"from\":");
   }
@@ -353,7 +353,7 @@ class LogToolTest {
     for (String command : List.of("stats", "dump")) {
       Result lost = run(command, directory.toString());
       assertThat(lost.code()).isEqualTo(LogTool.DAMAGED);
-      assertThat(lost.err()).contains("lost to damage that was met before");
+      assertThat(lost.err()).contains("earlier damage may have destroyed events");
     }
   }
 
@@ -381,7 +381,7 @@ class LogToolTest {
     writeFiles(files);
     Result result = run("verify", directory.toString());
     assertThat(result.code()).isEqualTo(LogTool.DAMAGED);
-    assertThat(result.err()).contains("offset 0: the segment header", "No event is lost by it");
+    assertThat(result.err()).contains("offset 0: the segment header", "No events are lost");
   }
 
   private Path dataDirectory() throws IOException {
@@ -410,7 +410,7 @@ class LogToolTest {
     Result result = run("verify", data.toString());
     assertThat(result.code()).isEqualTo(LogTool.DAMAGED);
     assertThat(result.out()).contains("no damage", "1 of them damaged");
-    assertThat(result.err()).contains(name, "header is not valid", "an older one");
+    assertThat(result.err()).contains(name, "header is not valid", "an older snapshot");
   }
 
   @Test

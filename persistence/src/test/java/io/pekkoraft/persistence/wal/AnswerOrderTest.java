@@ -69,7 +69,7 @@ class AnswerOrderTest {
     }
 
     private void persistUnserializable() {
-      persistAsync(new Object(), event -> wrong.add("the handler of no event got " + event));
+      persistAsync(new Object(), event -> wrong.add("the handler of a rejected event got " + event));
     }
 
     private void defer() {

@@ -112,7 +112,7 @@ public record EventRecord(
     for (int i = 0; i < text.length(); i++) {
       if (Character.isSurrogate(text.charAt(i))) {
         if (!text.equals(new String(utf8, UTF_8))) {
-          throw new IllegalArgumentException("the persistence id has no UTF-8");
+          throw new IllegalArgumentException("the persistence id contains an unpaired surrogate");
         }
         return;
       }

@@ -36,7 +36,7 @@ public final class ReadOnlyStorage implements Storage {
 
   @Override
   public StorageFile create(String name) throws IOException {
-    throw new IOException("[" + name + "] is not created: the directory is only looked at");
+    throw new IOException("[" + name + "] is not created: the directory is open for reading only");
   }
 
   @Override
@@ -51,7 +51,7 @@ public final class ReadOnlyStorage implements Storage {
 
   @Override
   public void rename(String from, String to) throws IOException {
-    throw new IOException("[" + from + "] is not renamed: the directory is only looked at");
+    throw new IOException("[" + from + "] is not renamed: the directory is open for reading only");
   }
 
   @Override

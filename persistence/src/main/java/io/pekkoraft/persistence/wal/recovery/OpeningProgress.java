@@ -11,7 +11,7 @@ public final class OpeningProgress {
 
   /** Damage was found, and the log is being read a second time. */
   void salvaging() {
-    state = "it is damaged, and read again for what is lost";
+    state = "it is damaged, and is being scanned for lost events";
   }
 
   @Override

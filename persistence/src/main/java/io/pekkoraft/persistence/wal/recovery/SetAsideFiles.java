@@ -44,7 +44,7 @@ public final class SetAsideFiles {
       throw new IllegalStateException(
           "write-ahead log ["
               + storage.describe()
-              + "] could not be opened again and again: look after the disk, then delete its files"
+              + "] has repeatedly been too damaged to open: check the disk, then delete its files"
               + " that end in .set-aside-"
               + before.stream().sorted().map(String::valueOf).collect(Collectors.joining(", -"))
               + ", and start this process again");

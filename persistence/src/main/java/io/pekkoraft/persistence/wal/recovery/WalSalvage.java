@@ -105,7 +105,7 @@ public final class WalSalvage {
       gap();
       damage.add(
           new WalDamagedException(
-              SegmentFormat.fileName(tail), last.end(), "what followed is missing"));
+              SegmentFormat.fileName(tail), last.end(), "the next segment is missing"));
     }
     Set<Long> missing = new TreeSet<>(fold.expectedSegments());
     missing.removeAll(scanned.keySet());

@@ -63,7 +63,7 @@ class MutatedLogTest {
     Figures.write(
         "Mutated logs",
         Figures.line("logs read", MUTATIONS),
-        Figures.line("refused by name", refused),
+        Figures.line("rejected with a specific error", refused),
         Figures.line(
             "bytes of one", files.values().stream().mapToLong(bytes -> bytes.length).sum()),
         Figures.line("of which nothing can be saved", beyondSalvage),

@@ -26,7 +26,7 @@ class NextSegmentTest {
   private int events;
 
   private void write(int bytes) {
-    assertThat(events).as("writes, without the file that is awaited").isLessThan(300);
+    assertThat(events).as("writes before the expected file appeared").isLessThan(300);
     assertThat(log.write("a", ++events, "t".repeat(bytes)).succeeded()).isTrue();
   }
 

@@ -67,7 +67,7 @@ class SetAsideTest {
     List<String> files = storage.list();
     assertThatThrownBy(() -> SetAsideFiles.renameAll(storage))
         .isInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("look after the disk")
+        .hasMessageContaining("check the disk")
         .hasMessageContaining(".set-aside-1, -2, -3");
     assertThat(storage.list()).isEqualTo(files);
   }

@@ -34,7 +34,7 @@ class WalCopyOnWriteTest {
     LogFixture.Result highest = new LogFixture.Result();
     log.store.afterOutstanding(highest);
     log.run();
-    assertThat(highest.succeeded()).as("who asks for the highest number").isTrue();
+    assertThat(highest.succeeded()).as("reading the highest sequence number").isTrue();
     assertThat(log.replay("a")).containsExactly("1 one");
 
     log.storage.limitSpace(Long.MAX_VALUE);

@@ -61,7 +61,7 @@ class WalDamagedSegmentsTest {
         "Damaged segments",
         Figures.line("events served", served),
         Figures.line("events named as lost", lost),
-        Figures.line("logs refused by name", refused));
+        Figures.line("logs rejected with a specific error", refused));
     assertThat(served).isGreaterThan(2 * LOGS * DAMAGES);
     assertThat(lost).isGreaterThan(2 * LOGS * DAMAGES);
     assertThat(refused).isLessThan(LOGS * DAMAGES / 2);

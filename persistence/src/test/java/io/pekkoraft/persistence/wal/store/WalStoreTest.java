@@ -101,7 +101,7 @@ class WalStoreTest {
     }
     long before = bounded.store.counters().flushes();
     bounded.stepWriter();
-    assertThat(bounded.store.counters().flushes() - before).as("full, so not put off").isEqualTo(1);
+    assertThat(bounded.store.counters().flushes() - before).as("a full batch is written at once").isEqualTo(1);
     bounded.run();
     assertThat(bounded.store.counters().flushes() - before).isEqualTo(5);
   }
