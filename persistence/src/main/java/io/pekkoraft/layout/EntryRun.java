@@ -22,7 +22,9 @@ import java.util.List;
  * last hash      8 bytes    chain hash of the last entry; only if count is above 0
  * </pre>
  *
- * <p>A small entry has about three bytes of overhead, and indexes are implicit. The reader recomputes the chain hash of each entry that has a payload, so a corrupt entry or a wrong predecessor causes a mismatch in the last hash.
+ * <p>A small entry has about three bytes of overhead, and indexes are implicit. The reader
+ * recomputes the chain hash of each entry that has a payload, so a corrupt entry or a wrong
+ * predecessor causes a mismatch in the last hash.
  */
 public final class EntryRun {
   private static final int TERM_CHANGES = 0x80;
@@ -37,7 +39,8 @@ public final class EntryRun {
    * Writes a run.
    *
    * @param previousIndex index before the first entry
-   * @param previousTerm base for the first entry's term step. The reader must know this term, and it must not exceed the first entry's term
+   * @param previousTerm base for the first entry's term step. The reader must know this term, and
+   *     it must not exceed the first entry's term
    * @param previousHash chain hash before the first entry
    * @throws MalformedBytesException if the entries do not follow each other
    */

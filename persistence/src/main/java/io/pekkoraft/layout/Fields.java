@@ -41,7 +41,10 @@ public final class Fields {
     return length;
   }
 
-  /** Writes a term, index or length as a varint. It must be below {@link Limits#COUNTER_LIMIT} and not negative. */
+  /**
+   * Writes a term, index or length as a varint. It must be below {@link Limits#COUNTER_LIMIT} and
+   * not negative.
+   */
   public static void writeCounter(Output output, String what, long value) {
     output.writeVarLong(checkCounter(what, value), true);
   }
@@ -78,7 +81,9 @@ public final class Fields {
     return value;
   }
 
-  /** Reads the number of the following items, each of which has at least {@code bytesEach} bytes. */
+  /**
+   * Reads the number of the following items, each of which has at least {@code bytesEach} bytes.
+   */
   public static int readCount(Input input, String what, int max, int bytesEach) {
     int count = input.readVarInt(true);
     if (count < 0 || count > max) {

@@ -1,7 +1,8 @@
 package io.pekkoraft.layout;
 
 /**
- * Hard limits for records and messages. Writers enforce them as well as readers, so everything that is stored can be recovered. The configurable limits are normally much lower.
+ * Hard limits for records and messages. Writers enforce them as well as readers, so everything that
+ * is stored can be recovered. The configurable limits are normally much lower.
  */
 public final class Limits {
   /**

@@ -57,7 +57,10 @@ public final class LogValues {
   }
 
   /**
-   * The short layout, for full voters only, is the list of voters. The extended layout is a zero byte and three lists: voters, old voters, learners. A list is a count followed by each member's name, incarnation (8 bytes) and address. The extended layout adds a flags byte to each member: 1 for a witness, 2 for a permanent learner.
+   * The short layout, for full voters only, is the list of voters. The extended layout is a zero
+   * byte and three lists: voters, old voters, learners. A list is a count followed by each member's
+   * name, incarnation (8 bytes) and address. The extended layout adds a flags byte to each member:
+   * 1 for a witness, 2 for a permanent learner.
    */
   public static void writeConfiguration(Output output, Configuration configuration) {
     if (!hasOnlyFullVoters(configuration)) {

@@ -1,7 +1,8 @@
 package io.pekkoraft.layout;
 
 /**
- * Thrown for input that is corrupt, truncated or in an unknown format. Decoders throw no other exception.
+ * Thrown for input that is corrupt, truncated or in an unknown format. Decoders throw no other
+ * exception.
  */
 public class MalformedBytesException extends IllegalArgumentException {
   private static final long serialVersionUID = 1L;

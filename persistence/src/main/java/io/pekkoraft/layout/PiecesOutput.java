@@ -63,7 +63,9 @@ public final class PiecesOutput extends Output {
     count = 0;
   }
 
-  /** Returns the written bytes. They share this output's memory, so the output must not be reused. */
+  /**
+   * Returns the written bytes. They share this output's memory, so the output must not be reused.
+   */
   public Pieces pieces() {
     return new Pieces(buffer, position, referenced, offsets, lengths, places, count);
   }

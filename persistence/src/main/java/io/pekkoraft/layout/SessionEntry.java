@@ -6,9 +6,11 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The payload of an entry of kind {@link LogEntry.Kind#SESSION}: the request, followed by the log time at which the leader appended it (8 bytes, little-endian, nanoseconds).
+ * The payload of an entry of kind {@link LogEntry.Kind#SESSION}: the request, followed by the log
+ * time at which the leader appended it (8 bytes, little-endian, nanoseconds).
  *
- * @param logTimeNanos {@link #UNKNOWN} if a new leader appended the command before it knew the log time
+ * @param logTimeNanos {@link #UNKNOWN} if a new leader appended the command before it knew the log
+ *     time
  */
 public record SessionEntry(SessionRequest request, long logTimeNanos) {
   public static final int LOG_TIME_BYTES = Long.BYTES;

@@ -135,9 +135,11 @@ public sealed interface SessionRequest {
   }
 
   /**
-   * Records the epoch in the log. From then on, effect ids include the epoch, and sessions have a separate memory limit.
+   * Records the epoch in the log. From then on, effect ids include the epoch, and sessions have a
+   * separate memory limit.
    *
-   * @param fromIndex pending effects from this index on have not been carried out, and also get the epoch
+   * @param fromIndex pending effects from this index on have not been carried out, and also get the
+   *     epoch
    */
   record NameEpoch(long fromIndex, long epoch) implements SessionRequest {
     @Override
@@ -148,7 +150,10 @@ public sealed interface SessionRequest {
     }
   }
 
-  /** Gives idempotency keys a separate memory limit, and switches to compact accounting of their size. */
+  /**
+   * Gives idempotency keys a separate memory limit, and switches to compact accounting of their
+   * size.
+   */
   record LimitKeys(long bytes) implements SessionRequest {
     @Override
     public byte[] toBytes() {
@@ -202,16 +207,14 @@ public sealed interface SessionRequest {
             case 9 -> new RaiseVersion(Fields.readVersion(input));
             case 10 -> new NameEpoch(counter(input), input.readLong());
             case 11 -> new LimitKeys(counter(input));
-            default ->
-                throw new MalformedBytesException("unknown session operation " + operation);
+            default -> throw new MalformedBytesException("unknown session operation " + operation);
           };
       Fields.expectEnd(input);
       return request;
     } catch (MalformedBytesException e) {
       throw e;
     } catch (RuntimeException e) {
-      throw new MalformedBytesException(
-          "cannot decode a session request: " + e.getMessage(), e);
+      throw new MalformedBytesException("cannot decode a session request: " + e.getMessage(), e);
     }
   }
 

@@ -7,7 +7,8 @@ import java.util.RandomAccess;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Consecutive entries that are sent to several receivers. The list caches its encoding, so the entries are encoded only once. Thread-safe.
+ * Consecutive entries that are sent to several receivers. The list caches its encoding, so the
+ * entries are encoded only once. Thread-safe.
  */
 public final class SharedRun extends AbstractList<LogEntry> implements RandomAccess {
   private final List<LogEntry> entries;

@@ -4,7 +4,8 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Supplier;
 
 /**
- * A small lock-free object pool. It uses no thread-locals, so it also suits short-lived and virtual threads.
+ * A small lock-free object pool. It uses no thread-locals, so it also suits short-lived and virtual
+ * threads.
  */
 public final class SlotPool<T> {
   private final AtomicReferenceArray<T> slots;

@@ -6,7 +6,10 @@ import java.nio.ByteOrder;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * The hash that chains an entry to all earlier entries: XXH64 over the payload, seeded with the predecessor's hash, and then mixed with index, term and kind. Members compare it to detect corrupt or diverged logs. It does not protect against forgery: Raft trusts its members, and a cryptographic hash would take longer than the rest of the write path.
+ * The hash that chains an entry to all earlier entries: XXH64 over the payload, seeded with the
+ * predecessor's hash, and then mixed with index, term and kind. Members compare it to detect
+ * corrupt or diverged logs. It does not protect against forgery: Raft trusts its members, and a
+ * cryptographic hash would take longer than the rest of the write path.
  */
 @InternalApi
 public final class ChainHash {

@@ -21,13 +21,18 @@ public record GroupIdentity(String cluster, String group, long incarnation) {
 
   private static final int UPPER = 32;
 
-  /** The upper half of a successor's incarnation encodes its creation time in seconds, modulo this period (17 years). */
+  /**
+   * The upper half of a successor's incarnation encodes its creation time in seconds, modulo this
+   * period (17 years).
+   */
   private static final long PERIOD = 1 << 29;
 
   /** From this epoch second (January 2038) on, a group's first successor adds an extra period. */
   private static final long NEXT_PERIOD_BEGINS = 4 * PERIOD;
 
-  /** Older builds added a random value of up to 2^20 per recovery. This exceeds sixteen such steps. */
+  /**
+   * Older builds added a random value of up to 2^20 per recovery. This exceeds sixteen such steps.
+   */
   private static final long ABOVE_EARLIER_BUILDS = 1 << 24;
 
   /** A clock that is behind by fewer seconds than this (12 days) does not begin a new period. */
@@ -67,7 +72,8 @@ public record GroupIdentity(String cluster, String group, long incarnation) {
   }
 
   /**
-   * Returns a number that is equal for all groups created by the same restore or recovery. It is meaningless for a group that was never replaced.
+   * Returns a number that is equal for all groups created by the same restore or recovery. It is
+   * meaningless for a group that was never replaced.
    */
   @InternalApi
   public long beginning() {
@@ -75,7 +81,9 @@ public record GroupIdentity(String cluster, String group, long incarnation) {
   }
 
   /**
-   * Returns the incarnation for a copy of a group in a cluster with another name. The lower half changes, so clients do not mistake the copy for a successor. The result is deterministic, because the copy has to recognize the epochs recorded in its state.
+   * Returns the incarnation for a copy of a group in a cluster with another name. The lower half
+   * changes, so clients do not mistake the copy for a successor. The result is deterministic,
+   * because the copy has to recognize the epochs recorded in its state.
    */
   @InternalApi
   public static long copiedTo(String cluster, long incarnation) {
@@ -95,7 +103,10 @@ public record GroupIdentity(String cluster, String group, long incarnation) {
     return hasSameNames(other) && replaces(other.incarnation, incarnation);
   }
 
-  /** Returns whether {@code later} is a successor of {@code earlier}, allowing for overflow of the upper half. */
+  /**
+   * Returns whether {@code later} is a successor of {@code earlier}, allowing for overflow of the
+   * upper half.
+   */
   @InternalApi
   public static boolean replaces(long later, long earlier) {
     return (int) earlier == (int) later && (int) (later >>> UPPER) - (int) (earlier >>> UPPER) > 0;

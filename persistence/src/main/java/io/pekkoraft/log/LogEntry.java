@@ -77,7 +77,9 @@ public final class LogEntry {
    */
   private static final int OVERHEAD_BYTES = 80;
 
-  /** Session entries up to this size are never unloaded, because the protocol may have to read them. */
+  /**
+   * Session entries up to this size are never unloaded, because the protocol may have to read them.
+   */
   private static final int MAX_CONTROL_ENTRY_BYTES = 32;
 
   /** Sentinel for a payload that a witness does not store. Compared by identity. */
@@ -130,7 +132,8 @@ public final class LogEntry {
   }
 
   /**
-   * Creates a witness's entry. Its chain hash comes from the leader, because it cannot be computed without the payload.
+   * Creates a witness's entry. Its chain hash comes from the leader, because it cannot be computed
+   * without the payload.
    *
    * @param kind a kind that may hold a command
    */
@@ -149,7 +152,8 @@ public final class LogEntry {
   }
 
   /**
-   * Returns this entry without its command, which then exists only on disk. Entries that the protocol has to read are returned unchanged.
+   * Returns this entry without its command, which then exists only on disk. Entries that the
+   * protocol has to read are returned unchanged.
    */
   @InternalApi
   public LogEntry unloaded() {

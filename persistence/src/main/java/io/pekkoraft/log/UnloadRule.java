@@ -5,7 +5,10 @@ import org.apache.pekko.annotation.InternalApi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when commands are {@linkplain LogEntry#unloaded unloaded} from the heap. The log may grow to half the size of the newest snapshot before the next snapshot is written (thesis 5.1.2), which keeps the snapshot cost per command constant. With a large state, such a log may not fit into the heap.
+ * Decides when commands are {@linkplain LogEntry#unloaded unloaded} from the heap. The log may grow
+ * to half the size of the newest snapshot before the next snapshot is written (thesis 5.1.2), which
+ * keeps the snapshot cost per command constant. With a large state, such a log may not fit into the
+ * heap.
  *
  * @param heapBytes the heap budget of the log
  */
@@ -16,7 +19,10 @@ public record UnloadRule(long heapBytes) {
   /** A running member's log uses at most this multiple of its heap budget. */
   public static final int MAX_ROOMS = 4;
 
-  /** Returns how many bytes of commands are unloaded before the next snapshot, or 0 if the state is small. */
+  /**
+   * Returns how many bytes of commands are unloaded before the next snapshot, or 0 if the state is
+   * small.
+   */
   public long diskBytes(@Nullable SnapshotDescriptor newest) {
     long half = newest == null ? 0 : newest.length() / 2;
     return half > heapBytes ? half : 0;
@@ -28,7 +34,8 @@ public record UnloadRule(long heapBytes) {
   }
 
   /**
-   * Decides which commands a recovery leaves on disk. These are the commands after a large snapshot, and any backlog of unapplied commands that does not fit into the heap.
+   * Decides which commands a recovery leaves on disk. These are the commands after a large
+   * snapshot, and any backlog of unapplied commands that does not fit into the heap.
    */
   public static final class Start {
     private final UnloadRule rule;

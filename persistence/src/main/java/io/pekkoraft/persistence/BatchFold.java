@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * The log entries that are left after a sequence of batches. Each batch first empties the log if it
  * has a received snapshot, then truncates it, and then appends its entries.
  *
- * <p>The fold references the batches' entry lists ("runs") without copying them. It verifies nothing: {@link LogContinuity} detects gaps and overlaps.
+ * <p>The fold references the batches' entry lists ("runs") without copying them. It verifies
+ * nothing: {@link LogContinuity} detects gaps and overlaps.
  */
 public final class BatchFold {
   /** No run is empty. */

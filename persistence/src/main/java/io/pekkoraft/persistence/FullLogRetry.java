@@ -14,7 +14,9 @@ import org.apache.pekko.persistence.PersistentEnvelope;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * Retries a persistent actor's write while the write-ahead log is full. Pekko would otherwise stop the actor. A rejected write has stored nothing, so it is safe to repeat. The actor retries, rather than the plug-in, so that no write outlives its member.
+ * Retries a persistent actor's write while the write-ahead log is full. Pekko would otherwise stop
+ * the actor. A rejected write has stored nothing, so it is safe to repeat. The actor retries,
+ * rather than the plug-in, so that no write outlives its member.
  */
 public final class FullLogRetry {
   private static final Duration PAUSE = Duration.ofMillis(500);
@@ -25,7 +27,8 @@ public final class FullLogRetry {
   private FullLogRetry() {}
 
   /**
-   * Intercepts the messages of a retry. The actor must pass every message to this method, and must persist one event at a time.
+   * Intercepts the messages of a retry. The actor must pass every message to this method, and must
+   * persist one event at a time.
    *
    * @return true if the message was consumed and must not be passed on to Pekko
    */

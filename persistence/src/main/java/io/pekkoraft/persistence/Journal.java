@@ -7,7 +7,8 @@ import io.pekkoraft.log.SnapshotDescriptor;
 import java.util.List;
 
 /**
- * The durable storage of a member's log. Only the member's actor calls it, and no method blocks. Results are reported to the {@link Listener} that the journal was opened with.
+ * The durable storage of a member's log. Only the member's actor calls it, and no method blocks.
+ * Results are reported to the {@link Listener} that the journal was opened with.
  */
 public interface Journal {
 
@@ -19,14 +20,17 @@ public interface Journal {
   void write(long ticket, LogBatch batch);
 
   /**
-   * Stores the descriptor of a snapshot whose file is already durable, and deletes the batches that the snapshot fully covers. May be called while a write is in flight. If compaction fails, the batches stay until the next call.
+   * Stores the descriptor of a snapshot whose file is already durable, and deletes the batches that
+   * the snapshot fully covers. May be called while a write is in flight. If compaction fails, the
+   * batches stay until the next call.
    */
   default void compact(SnapshotDescriptor snapshot) {
     compact(snapshot, snapshot.index() + 1);
   }
 
   /**
-   * Compacts, but keeps the log from {@code firstIndex} on available to {@link #read}. Recovery still starts from the snapshot.
+   * Compacts, but keeps the log from {@code firstIndex} on available to {@link #read}. Recovery
+   * still starts from the snapshot.
    */
   default void compact(SnapshotDescriptor snapshot, long firstIndex) {
     compact(snapshot, firstIndex, KeptLog.NONE);
@@ -36,35 +40,42 @@ public interface Journal {
   void compact(SnapshotDescriptor snapshot, long firstIndex, KeptLog kept);
 
   /**
-   * Reads entries from {@code firstIndex} on, and passes them to {@link Listener#read}. The result is limited to {@code maxBytes}, but always includes the first two entries if they exist.
+   * Reads entries from {@code firstIndex} on, and passes them to {@link Listener#read}. The result
+   * is limited to {@code maxBytes}, but always includes the first two entries if they exist.
    */
   void read(long firstIndex, long maxBytes);
 
   /**
-   * Receives the journal's results. The journal's actor calls these methods, so implementations should only send a message.
+   * Receives the journal's results. The journal's actor calls these methods, so implementations
+   * should only send a message.
    */
   interface Listener {
 
-    /** Reports the end of recovery. This is the first callback, unless recovery has {@link #failed}. */
+    /**
+     * Reports the end of recovery. This is the first callback, unless recovery has {@link #failed}.
+     */
     void recovered(RecoveredLog log);
 
     /** The batch of this ticket, and all before it, are durable. */
     void persisted(long ticket);
 
     /**
-     * Reports that the descriptor is durable. Only now may the files of older snapshots be deleted, because a restart no longer needs them.
+     * Reports that the descriptor is durable. Only now may the files of older snapshots be deleted,
+     * because a restart no longer needs them.
      */
     default void compacted(SnapshotDescriptor snapshot) {}
 
     /**
      * Delivers the result of {@link Journal#read}. May be called by any thread.
      *
-     * @param entries consecutive entries from {@code firstIndex} on; empty if that entry was deleted
+     * @param entries consecutive entries from {@code firstIndex} on; empty if that entry was
+     *     deleted
      */
     default void read(long firstIndex, List<LogEntry> entries) {}
 
     /**
-     * Reports that the journal has failed permanently. Unacknowledged writes may or may not be stored. No callback follows.
+     * Reports that the journal has failed permanently. Unacknowledged writes may or may not be
+     * stored. No callback follows.
      */
     void failed(Throwable cause);
   }

@@ -49,19 +49,28 @@ import scala.runtime.BoxedUnit;
  * Journal.Listener} once and then stops, because an exception would make its parent restart it
  * silently. If the write-ahead log is full, the write is retried instead.
  *
- * <p>This actor is separate from the member's, because an actor handles no messages while it persists, and heartbeats must not wait for the disk. {@code persistAsync} could leave gaps, and {@code EventSourcedBehavior} cannot keep the entries that follow a snapshot.
+ * <p>This actor is separate from the member's, because an actor handles no messages while it
+ * persists, and heartbeats must not wait for the disk. {@code persistAsync} could leave gaps, and
+ * {@code EventSourcedBehavior} cannot keep the entries that follow a snapshot.
  *
- * <p>Compaction saves the descriptor as a Pekko snapshot <em>at the sequence number of the last batch that it replaces</em>, and deletes events only up to that number. The newest batch always stays, because it has the current hard state. Older events may also stay for lagging members. Recovery skips them, and a {@link KeptLogScan} finds them on demand.
+ * <p>Compaction saves the descriptor as a Pekko snapshot <em>at the sequence number of the last
+ * batch that it replaces</em>, and deletes events only up to that number. The newest batch always
+ * stays, because it has the current hard state. Older events may also stay for lagging members.
+ * Recovery skips them, and a {@link KeptLogScan} finds them on demand.
  */
 class JournalActor extends AbstractPersistentActor {
   private static final Logger LOG = LoggerFactory.getLogger(JournalActor.class);
 
   /**
-   * The number of events per replay request. A journal plug-in sends all requested events at once, and the log after a large snapshot may not fit into the heap.
+   * The number of events per replay request. A journal plug-in sends all requested events at once,
+   * and the log after a large snapshot may not fit into the heap.
    */
   private static final int PAGE = 4096;
 
-  /** The page size while commands are unloaded, and for the first page, which may reveal a large snapshot. */
+  /**
+   * The page size while commands are unloaded, and for the first page, which may reveal a large
+   * snapshot.
+   */
   private static final int SMALL_PAGE = 32;
 
   record Write(long ticket, LogBatch batch) implements NoSerializationVerificationNeeded {}
@@ -93,7 +102,10 @@ class JournalActor extends AbstractPersistentActor {
   private @Nullable Compact compactNext;
   private long savedSequenceNr;
 
-  /** Entries up to this index may be in batches that {@link #retained} does not know yet; 0 if it knows all. */
+  /**
+   * Entries up to this index may be in batches that {@link #retained} does not know yet; 0 if it
+   * knows all.
+   */
   private long unscannedIndex;
 
   private long unscannedSequenceNr;
@@ -356,7 +368,10 @@ class JournalActor extends AbstractPersistentActor {
     saveSnapshot(new StoredSnapshot(founded, snapshot));
   }
 
-  /** Saves the snapshot at the last batch that it replaces, so that later batches are still replayed. */
+  /**
+   * Saves the snapshot at the last batch that it replaces, so that later batches are still
+   * replayed.
+   */
   @Override
   public long snapshotSequenceNr() {
     return saving == null ? super.snapshotSequenceNr() : saving.sequenceNr();

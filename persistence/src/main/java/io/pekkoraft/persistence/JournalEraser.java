@@ -23,7 +23,8 @@ import scala.Option;
  * Deletes all events and snapshots of one persistence id, with any journal plug-in. Nothing else
  * may use the id meanwhile. Erasing an id again, or one that was never used, does no harm.
  *
- * <p>A member's log keeps one event, the <em>tombstone</em>. Otherwise an erased log would look as if it had lost its snapshot descriptor. A member never starts from a log with a tombstone.
+ * <p>A member's log keeps one event, the <em>tombstone</em>. Otherwise an erased log would look as
+ * if it had lost its snapshot descriptor. A member never starts from a log with a tombstone.
  */
 public final class JournalEraser {
   private static final byte[] TOMBSTONE = "pekko-raft: deleted".getBytes(StandardCharsets.UTF_8);
@@ -38,7 +39,8 @@ public final class JournalEraser {
   }
 
   /**
-   * Starts to erase a persistence id. An id that has lost events through damage is left unchanged, because the journal rejects every operation on it.
+   * Starts to erase a persistence id. An id that has lost events through damage is left unchanged,
+   * because the journal rejects every operation on it.
    *
    * @param journalPlugin configuration path of the journal plug-in
    * @param snapshotPlugin configuration path of the snapshot-store plug-in

@@ -22,7 +22,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The binary format of journal records, version 4. Each record is a {@link Frame} with the magic {@code 'J'} whose body starts with the type:
+ * The binary format of journal records, version 4. Each record is a {@link Frame} with the magic
+ * {@code 'J'} whose body starts with the type:
  *
  * <pre>
  * 1 founded    group, node, node incarnation (8 bytes), configuration
@@ -38,9 +39,14 @@ import org.jspecify.annotations.Nullable;
  * 3 snapshot   founded (as in 1, without the type), snapshot
  * </pre>
  *
- * <p>Version 2 added the flags above 8, and {@link LogEntry.Kind#SKIP} entries. Version 3 added {@link LogEntry.Kind#CONFIGURATION} entries, entries without payload, starts, learners, witnesses and joint configurations. Version 4 added {@link LogEntry.Kind#SESSION} entries. Each record is written in the oldest version that can represent it, so a group that does not use the newer features can be downgraded. Version 1 is read but no longer written.
+ * <p>Version 2 added the flags above 8, and {@link LogEntry.Kind#SKIP} entries. Version 3 added
+ * {@link LogEntry.Kind#CONFIGURATION} entries, entries without payload, starts, learners, witnesses
+ * and joint configurations. Version 4 added {@link LogEntry.Kind#SESSION} entries. Each record is
+ * written in the oldest version that can represent it, so a group that does not use the newer
+ * features can be downgraded. Version 1 is read but no longer written.
  *
- * <p>{@link LogValues} and {@link EntryRun} encode the fields. Any change to the layout needs a new version, and older versions must stay readable.
+ * <p>{@link LogValues} and {@link EntryRun} encode the fields. Any change to the layout needs a new
+ * version, and older versions must stay readable.
  */
 final class JournalLayout {
   static final byte MAGIC = 'J';
@@ -120,8 +126,7 @@ final class JournalLayout {
     }
     return value instanceof StoredSnapshot stored
         ? needsVersion3(stored.founded()) || needsVersion3(stored.snapshot())
-        : value instanceof Founded founded
-            && !LogValues.hasOnlyFullVoters(founded.configuration());
+        : value instanceof Founded founded && !LogValues.hasOnlyFullVoters(founded.configuration());
   }
 
   private static boolean needsVersion3(@Nullable SnapshotDescriptor snapshot) {

@@ -13,9 +13,11 @@ import org.apache.pekko.serialization.ByteBufferSerializer;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
 /**
- * The Pekko serializer for {@link JournalEvent} and {@link StoredSnapshot}, in the format of {@link JournalLayout}. Thread-safe.
+ * The Pekko serializer for {@link JournalEvent} and {@link StoredSnapshot}, in the format of {@link
+ * JournalLayout}. Thread-safe.
  *
- * <p>Journals store the identifier and the manifest, so neither may ever change. The type and version of a record are part of its bytes.
+ * <p>Journals store the identifier and the manifest, so neither may ever change. The type and
+ * version of a record are part of its bytes.
  */
 public final class JournalSerializer extends SerializerWithStringManifest
     implements ByteBufferSerializer, PiecesSerializer {
@@ -36,7 +38,8 @@ public final class JournalSerializer extends SerializerWithStringManifest
   }
 
   /**
-   * @throws IllegalArgumentException if {@code value} has an unsupported type, or could not be read back
+   * @throws IllegalArgumentException if {@code value} has an unsupported type, or could not be read
+   *     back
    */
   @Override
   public byte[] toBinary(Object value) {
@@ -57,7 +60,8 @@ public final class JournalSerializer extends SerializerWithStringManifest
   }
 
   /**
-   * @throws MalformedBytesException if the bytes are not a valid journal record of a supported version
+   * @throws MalformedBytesException if the bytes are not a valid journal record of a supported
+   *     version
    */
   @Override
   public Object fromBinary(byte[] bytes, String manifest) {

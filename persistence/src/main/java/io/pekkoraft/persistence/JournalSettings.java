@@ -8,14 +8,16 @@ import io.pekkoraft.log.UnloadRule;
 /**
  * The settings for opening a member's journal.
  *
- * @param founded the expected owner. The group, the node, its incarnation, and the ids and incarnations of the voters must match the journal's first event. Addresses may differ
+ * @param founded the expected owner. The group, the node, its incarnation, and the ids and
+ *     incarnations of the voters must match the journal's first event. Addresses may differ
  * @param mayFound whether an empty journal may be initialized: true only when the group is being
  *     formed, or this member is being admitted
  * @param journalPlugin configuration path of the journal plug-in; empty for the actor system's
  *     default
  * @param snapshotPlugin configuration path of the snapshot-store plug-in; empty for the default
  * @param unloading decides which commands recovery leaves on disk
- * @param followsDeleted true if a group of this name was deleted from this journal. The persistence id then includes the node's incarnation, even for a founder
+ * @param followsDeleted true if a group of this name was deleted from this journal. The persistence
+ *     id then includes the node's incarnation, even for a founder
  */
 public record JournalSettings(
     Founded founded,
@@ -49,7 +51,8 @@ public record JournalSettings(
   }
 
   /**
-   * Returns the persistence id of a member's log. For a member that joined later, the id includes the incarnation, so it differs from the id of an earlier member with the same name.
+   * Returns the persistence id of a member's log. For a member that joined later, the id includes
+   * the incarnation, so it differs from the id of an earlier member with the same name.
    */
   public static String persistenceId(Founded founded) {
     return founded.configuration().has(founded.node(), founded.nodeIncarnation())

@@ -13,7 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Scans the batches before the snapshot, which are kept for lagging members and skipped by recovery. Reports them to the parent actor, and then stops.
+ * Scans the batches before the snapshot, which are kept for lagging members and skipped by
+ * recovery. Reports them to the parent actor, and then stops.
  */
 final class KeptLogScan extends AbstractActor {
   private static final Logger LOG = LoggerFactory.getLogger(KeptLogScan.class);

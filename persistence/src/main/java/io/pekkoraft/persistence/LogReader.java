@@ -58,7 +58,10 @@ final class LogReader extends AbstractActor {
     }
   }
 
-  /** Escalates storage damage to the parent. Other failures may be temporary, and give an empty result. */
+  /**
+   * Escalates storage damage to the parent. Other failures may be temporary, and give an empty
+   * result.
+   */
   private void onFailure(ReplayMessagesFailure failure) {
     if (Readmission.isNeededAfter(failure.cause())) {
       getContext().getParent().tell(failure, getSelf());

@@ -13,7 +13,9 @@ import org.apache.pekko.actor.Props;
  * configured. Its actor is a child of the member's actor.
  */
 public final class PersistentJournal implements Journal {
-  /** Stashing needs a deque mailbox, which Pekko cannot infer from the class in our {@link Props}. */
+  /**
+   * Stashing needs a deque mailbox, which Pekko cannot infer from the class in our {@link Props}.
+   */
   private static final String MAILBOX = "pekko.actor.mailbox.unbounded-deque-based";
 
   private final ActorRef actor;
@@ -49,7 +51,8 @@ public final class PersistentJournal implements Journal {
    *
    * @param parent context of a classic actor, or of a typed one through {@code Adapter.toClassic}
    * @param name the name of the child actor
-   * @param dispatcher the dispatcher of the child, which never blocks. Prefer the member's dispatcher, so that writes do not queue behind the application's actors
+   * @param dispatcher the dispatcher of the child, which never blocks. Prefer the member's
+   *     dispatcher, so that writes do not queue behind the application's actors
    * @param listener called from the journal's actor
    */
   public static PersistentJournal open(

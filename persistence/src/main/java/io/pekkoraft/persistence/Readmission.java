@@ -6,7 +6,8 @@ import io.pekkoraft.persistence.wal.format.WalDamagedException;
 import io.pekkoraft.persistence.wal.store.EventsLostException;
 
 /**
- * Recognizes and describes the failures in which a member has lost acknowledged data. Such a member must be admitted again as a new member.
+ * Recognizes and describes the failures in which a member has lost acknowledged data. Such a member
+ * must be admitted again as a new member.
  */
 public final class Readmission {
   /** Advice for the operator. */
@@ -21,7 +22,10 @@ public final class Readmission {
 
   private Readmission() {}
 
-  /** Returns the failure of a member whose log is shorter than what it had acknowledged to the leader. */
+  /**
+   * Returns the failure of a member whose log is shorter than what it had acknowledged to the
+   * leader.
+   */
   public static JournalRefusedException ofLostLog() {
     return new JournalRefusedException(Reason.NEEDS_READMISSION, LOST_LOG + WHAT_HELPS);
   }

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param founded the first event, which identifies the owner
  * @param snapshot the newest descriptor that {@link Journal#compact} stored, or null
- * @param batches all batches after that descriptor, oldest first. The first batches may contain entries that the snapshot covers
+ * @param batches all batches after that descriptor, oldest first. The first batches may contain
+ *     entries that the snapshot covers
  * @param fresh true if the journal was empty and has just been initialized
  */
 public record RecoveredLog(
@@ -22,7 +23,10 @@ public record RecoveredLog(
     return !batches.isEmpty() && batches.get(batches.size() - 1).hardState().needsReadmission();
   }
 
-  /** Returns the snapshot that the state machine starts from, which may be a received snapshot in one of the batches. */
+  /**
+   * Returns the snapshot that the state machine starts from, which may be a received snapshot in
+   * one of the batches.
+   */
   public @Nullable SnapshotDescriptor newestSnapshot() {
     SnapshotDescriptor newest = snapshot;
     for (LogBatch batch : batches) {

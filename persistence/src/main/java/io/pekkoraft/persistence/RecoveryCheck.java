@@ -14,7 +14,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects and validates the events that a journal replays. The first event must name the expected owner, no event may be missing, and the resulting log must have no gap.
+ * Collects and validates the events that a journal replays. The first event must name the expected
+ * owner, no event may be missing, and the resulting log must have no gap.
  */
 public final class RecoveryCheck {
   private final String persistenceId;

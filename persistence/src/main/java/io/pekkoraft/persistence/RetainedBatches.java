@@ -42,7 +42,9 @@ final class RetainedBatches {
    */
   record Span(long firstSequenceNr, long lastSequenceNr, long highestIndex) {
 
-    /** Returns the consecutive entries from {@code firstIndex} on, or none if that entry is absent. */
+    /**
+     * Returns the consecutive entries from {@code firstIndex} on, or none if that entry is absent.
+     */
     List<LogEntry> entries(List<LogBatch> batches, long firstIndex) {
       List<LogEntry> entries = new ArrayList<>();
       BatchFold.of(batches).runsFrom(firstIndex).forEach(entries::addAll);
@@ -109,7 +111,8 @@ final class RetainedBatches {
   }
 
   /**
-   * Returns the sequence number of the last batch that a snapshot at {@code index} replaces, or 0. The newest batch is never replaced, because it has the current hard state.
+   * Returns the sequence number of the last batch that a snapshot at {@code index} replaces, or 0.
+   * The newest batch is never replaced, because it has the current hard state.
    */
   long lastReplacedBy(long index) {
     int last = Math.min(firstBeyond(index), batches.size() - 1) - 1;
@@ -117,7 +120,8 @@ final class RetainedBatches {
   }
 
   /**
-   * Returns the batches that hold the entry at {@code index}, its successor, and further entries up to {@code maxBytes}.
+   * Returns the batches that hold the entry at {@code index}, its successor, and further entries up
+   * to {@code maxBytes}.
    *
    * @return null if the log ends before that entry, or a received snapshot has replaced it
    */

@@ -1,5 +1,6 @@
 /**
- * The storage of a member's log: the {@link io.pekkoraft.persistence.Journal} interface and its implementation on Pekko Persistence.
+ * The storage of a member's log: the {@link io.pekkoraft.persistence.Journal} interface and its
+ * implementation on Pekko Persistence.
  */
 @InternalApi
 @NullMarked

@@ -56,7 +56,9 @@ class DamagedJournalTest {
     }
   }
 
-  /** An idle leader would not notice the damage through a write, so its follower would keep waiting. */
+  /**
+   * An idle leader would not notice the damage through a write, so its follower would keep waiting.
+   */
   @Test
   void damage_found_during_a_read_fails_the_journal() throws Exception {
     ActorSystem system = OurStores.system(directory);

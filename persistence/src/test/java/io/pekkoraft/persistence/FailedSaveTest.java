@@ -12,7 +12,9 @@ import org.apache.pekko.persistence.SnapshotOffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A failed snapshot save must not destroy the valid snapshots of an application's persistent actor. */
+/**
+ * A failed snapshot save must not destroy the valid snapshots of an application's persistent actor.
+ */
 @Tag("pekko-internals")
 @Tag("slow")
 class FailedSaveTest extends PluginContract {

@@ -33,7 +33,8 @@ import scala.jdk.javaapi.CollectionConverters;
 import scala.jdk.javaapi.OptionConverters;
 
 /**
- * Tests the journal plug-in against Pekko's journal protocol, and against the additional needs of a Raft log. It replaces Pekko's TCK, which requires another test engine.
+ * Tests the journal plug-in against Pekko's journal protocol, and against the additional needs of a
+ * Raft log. It replaces Pekko's TCK, which requires another test engine.
  */
 @Tag("slow")
 class JournalContractTest extends PluginContract {

@@ -184,9 +184,7 @@ class JournalLayoutTest {
       long before = threads.getCurrentThreadAllocatedBytes();
       Object value = readOrRefuse(record);
       long allocated = threads.getCurrentThreadAllocatedBytes() - before;
-      assertThat(allocated - 2L * record.length)
-          .as("mutation %d", i)
-          .isLessThan(maxExtraBytes);
+      assertThat(allocated - 2L * record.length).as("mutation %d", i).isLessThan(maxExtraBytes);
       if (value != null) {
         accepted++;
         // A changed record may pass only if its checksum was recomputed, and must then be valid.

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class JournalRefusalTest extends JournalActorFixture {
   @Test
-  void a_foreign_journal_is_refused_and_the_error_names_the_difference() throws InterruptedException {
+  void a_foreign_journal_is_refused_and_the_error_names_the_difference()
+      throws InterruptedException {
     founded();
     GroupIdentity group = FOUNDED.group();
     Map<String, Founded> others =
@@ -73,7 +74,8 @@ class JournalRefusalTest extends JournalActorFixture {
   }
 
   @Test
-  void a_journal_that_lost_all_events_is_refused_instead_of_reinitialized() throws InterruptedException {
+  void a_journal_that_lost_all_events_is_refused_instead_of_reinitialized()
+      throws InterruptedException {
     writeTen(founded());
     for (long sequenceNr = 1; sequenceNr <= 11; sequenceNr++) {
       disk.lose(sequenceNr);

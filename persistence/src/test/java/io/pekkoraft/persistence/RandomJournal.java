@@ -18,7 +18,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Generates a seeded random history of log batches: appends, truncations above the commit index, received snapshots and votes.
+ * Generates a seeded random history of log batches: appends, truncations above the commit index,
+ * received snapshots and votes.
  */
 final class RandomJournal {
   static final Configuration CONFIGURATION =

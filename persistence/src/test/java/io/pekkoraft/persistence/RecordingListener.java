@@ -11,7 +11,10 @@ import java.util.concurrent.TimeUnit;
 final class RecordingListener implements Journal.Listener {
   private final BlockingQueue<Object> callbacks = new LinkedBlockingQueue<>();
 
-  /** Waits for the next callback, and returns its recovered log, ticket, descriptor, entries or failure. */
+  /**
+   * Waits for the next callback, and returns its recovered log, ticket, descriptor, entries or
+   * failure.
+   */
   Object next() throws InterruptedException {
     Object next = callbacks.poll(20, TimeUnit.SECONDS);
     if (next == null) {

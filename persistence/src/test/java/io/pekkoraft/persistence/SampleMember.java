@@ -25,7 +25,8 @@ import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.testkit.javadsl.TestKit;
 
 /**
- * Writes a data directory for one member with the production stores. It has ten entries, a snapshot of the first seven, and the file of an older snapshot.
+ * Writes a data directory for one member with the production stores. It has ten entries, a snapshot
+ * of the first seven, and the file of an older snapshot.
  */
 public final class SampleMember {
   public static final String GROUP = "orders";

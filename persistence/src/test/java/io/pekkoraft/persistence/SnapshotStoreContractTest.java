@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 import scala.jdk.javaapi.OptionConverters;
 
 /**
- * Tests the snapshot store against Pekko's snapshot protocol, and against the additional needs of a Raft log. It replaces Pekko's TCK, which requires another test engine.
+ * Tests the snapshot store against Pekko's snapshot protocol, and against the additional needs of a
+ * Raft log. It replaces Pekko's TCK, which requires another test engine.
  */
 @Tag("slow")
 class SnapshotStoreContractTest extends PluginContract {

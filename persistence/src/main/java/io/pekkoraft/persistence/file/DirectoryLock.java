@@ -14,9 +14,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ensures that a directory has one owner. A file lock excludes other processes. File locks are held per process, so a static set of paths excludes other owners in this process.
+ * Ensures that a directory has one owner. A file lock excludes other processes. File locks are held
+ * per process, so a static set of paths excludes other owners in this process.
  *
- * <p>No blocking call is made on the locked channel, because an interrupt would close the channel and release the lock.
+ * <p>No blocking call is made on the locked channel, because an interrupt would close the channel
+ * and release the lock.
  */
 final class DirectoryLock {
   static final String FILE_NAME = "lock";
@@ -38,7 +40,8 @@ final class DirectoryLock {
   }
 
   /**
-   * Acquires a shared lock, which excludes writers. The lock file must exist, and only needs to be readable.
+   * Acquires a shared lock, which excludes writers. The lock file must exist, and only needs to be
+   * readable.
    */
   static DirectoryLock acquireShared(Path directory) throws IOException {
     return acquire(directory, true);

@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
  */
 @InternalApi
 public final class DirectoryStorage implements Storage {
-  /** Large files are freed in steps of this size, because other flushes stall while the file system frees blocks. */
+  /**
+   * Large files are freed in steps of this size, because other flushes stall while the file system
+   * frees blocks.
+   */
   static final long TRUNCATE_STEP_BYTES = 2 << 20;
 
   private final Path directory;
@@ -50,7 +53,8 @@ public final class DirectoryStorage implements Storage {
   }
 
   /**
-   * Opens an existing directory for inspection. Nothing is created, so the medium may be read-only. The directory is locked only if it already has a lock file.
+   * Opens an existing directory for inspection. Nothing is created, so the medium may be read-only.
+   * The directory is locked only if it already has a lock file.
    *
    * @throws DirectoryInUseException if a writer has the directory open
    * @throws LinkRefusedException if the directory is a symbolic link
@@ -106,7 +110,8 @@ public final class DirectoryStorage implements Storage {
       return;
     }
     Path parent = directory.getParent();
-    boolean parentIsLink = parent != null && Files.isSymbolicLink(parent) && Files.isDirectory(parent);
+    boolean parentIsLink =
+        parent != null && Files.isSymbolicLink(parent) && Files.isDirectory(parent);
     if (parent != null && !parentIsLink) {
       createDirectory(parent, flush);
     }
@@ -141,7 +146,8 @@ public final class DirectoryStorage implements Storage {
   /**
    * {@inheritDoc}
    *
-   * @throws LinkRefusedException if the directory contains a symbolic link. Skipping the link would make its target look like a missing file
+   * @throws LinkRefusedException if the directory contains a symbolic link. Skipping the link would
+   *     make its target look like a missing file
    */
   @Override
   public List<String> list() throws IOException {
@@ -193,7 +199,10 @@ public final class DirectoryStorage implements Storage {
     Files.deleteIfExists(resolve(name));
   }
 
-  /** Unlinks the file and truncates it in steps. A file with open readers or other hard links is only unlinked. */
+  /**
+   * Unlinks the file and truncates it in steps. A file with open readers or other hard links is
+   * only unlinked.
+   */
   @Override
   public void deleteGradually(String name) throws IOException {
     Path file = resolve(name);
@@ -209,7 +218,9 @@ public final class DirectoryStorage implements Storage {
       delete(name);
       if (!readers.containsKey(name)) {
         syncDirectory(); // otherwise a crash could bring back a truncated file
-        for (long left = unlinked.length() - TRUNCATE_STEP_BYTES; left > 0; left -= TRUNCATE_STEP_BYTES) {
+        for (long left = unlinked.length() - TRUNCATE_STEP_BYTES;
+            left > 0;
+            left -= TRUNCATE_STEP_BYTES) {
           unlinked.setLength(left);
           unlinked.getFD().sync();
         }
@@ -223,7 +234,9 @@ public final class DirectoryStorage implements Storage {
   }
 
   /**
-   * Flushes a directory, so that its entries are durable. An interrupt closes the channel and hides the result of the flush. The flush is then repeated on a second channel, which was opened in advance so that it still reports any I/O error.
+   * Flushes a directory, so that its entries are durable. An interrupt closes the channel and hides
+   * the result of the flush. The flush is then repeated on a second channel, which was opened in
+   * advance so that it still reports any I/O error.
    */
   public static void sync(Path directory) throws IOException {
     if (!PosixSupport.isPresent(directory)) {

@@ -6,7 +6,8 @@ import java.util.zip.CRC32C;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Reads and writes small human-readable files whose last line is a checksum. A file is replaced atomically, so a crash leaves either the old or the new content.
+ * Reads and writes small human-readable files whose last line is a checksum. A file is replaced
+ * atomically, so a crash leaves either the old or the new content.
  */
 @InternalApi
 public final class DurableText {

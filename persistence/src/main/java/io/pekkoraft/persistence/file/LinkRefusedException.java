@@ -16,7 +16,8 @@ public final class LinkRefusedException extends IOException {
             + link
             + "] is a symbolic link to ["
             + target
-            + "]; replace it with the real file or directory, because a link could redirect the store");
+            + "]; replace it with the real file or directory, because a link could redirect the"
+            + " store");
   }
 
   /** Throws this exception if the path is a symbolic link. */

@@ -16,7 +16,10 @@ public abstract class NoSpaceException extends IOException {
     super(message, cause);
   }
 
-  /** Returns whether a full disk caused the failure. The JDK's exception is recognized by its message. */
+  /**
+   * Returns whether a full disk caused the failure. The JDK's exception is recognized by its
+   * message.
+   */
   public static boolean isCauseOf(@Nullable Throwable failure) {
     Throwable at = failure;
     for (int depth = 0; at != null && depth < MAX_CAUSES; depth++, at = at.getCause()) {

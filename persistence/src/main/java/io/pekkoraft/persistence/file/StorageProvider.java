@@ -11,7 +11,8 @@ import java.util.stream.Stream;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Opens directories. The setting {@code storage-provider} names the implementation, which needs a public no-argument constructor. Tests use their own implementations to inject faults.
+ * Opens directories. The setting {@code storage-provider} names the implementation, which needs a
+ * public no-argument constructor. Tests use their own implementations to inject faults.
  */
 @InternalApi
 public interface StorageProvider {

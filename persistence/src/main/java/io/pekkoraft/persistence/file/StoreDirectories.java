@@ -5,7 +5,8 @@ import java.nio.file.Path;
 import org.apache.pekko.annotation.InternalApi;
 
 /**
- * Resolves the directory of a store: its own setting, or by default a subdirectory of the node's data directory.
+ * Resolves the directory of a store: its own setting, or by default a subdirectory of the node's
+ * data directory.
  */
 @InternalApi
 public final class StoreDirectories {

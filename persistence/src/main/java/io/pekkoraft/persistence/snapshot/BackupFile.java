@@ -26,7 +26,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads and writes backup files of a group's state ({@code docs/format.md}, "Backups"). A backup gets its final name only when it is complete and durable, and is used only if it is intact.
+ * Reads and writes backup files of a group's state ({@code docs/format.md}, "Backups"). A backup
+ * gets its final name only when it is complete and durable, and is used only if it is intact.
  */
 public final class BackupFile {
   /** The suffix of a backup that is being written. */
@@ -49,7 +50,8 @@ public final class BackupFile {
   }
 
   /**
-   * Writes a backup to a new file, and verifies it. Blocks. If two calls write to the same name concurrently, the earlier call fails.
+   * Writes a backup to a new file, and verifies it. Blocks. If two calls write to the same name
+   * concurrently, the earlier call fails.
    *
    * @param backup the content, which the caller closes
    * @throws IOException if the backup is incomplete or cannot be written. No file is left behind
@@ -252,7 +254,10 @@ public final class BackupFile {
     return openAfterHeader(file);
   }
 
-  /** Opens a stream that begins with the protocol's state (sessions, timers and effects), if the backup has any. */
+  /**
+   * Opens a stream that begins with the protocol's state (sessions, timers and effects), if the
+   * backup has any.
+   */
   public static InputStream openProtocolState(Path file) throws IOException {
     try (InputStream in = open(file)) {
       BackupHeader header = BackupHeader.read(in, file.toString());

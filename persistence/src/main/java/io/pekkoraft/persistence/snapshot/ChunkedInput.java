@@ -6,7 +6,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Reads what a {@link ChunkedOutput} wrote. Each chunk is verified before its bytes are returned, and no allocation exceeds the remaining size of the file.
+ * Reads what a {@link ChunkedOutput} wrote. Each chunk is verified before its bytes are returned,
+ * and no allocation exceeds the remaining size of the file.
  */
 final class ChunkedInput {
   private final StorageFile file;

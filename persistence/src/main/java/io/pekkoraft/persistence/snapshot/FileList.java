@@ -192,7 +192,10 @@ public final class FileList {
     return length;
   }
 
-  /** Returns the file that contains the offset, keyed by its start, or null if the offset is within the list. */
+  /**
+   * Returns the file that contains the offset, keyed by its start, or null if the offset is within
+   * the list.
+   */
   Map.@Nullable Entry<Long, ListedFile> fileAt(long offset) {
     return byOffset.floorEntry(offset);
   }

@@ -19,7 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores an incoming {@link FileList} and its files, and skips the files that this member already has. Complete files are kept when the receiver is closed, so the next transfer can reuse them.
+ * Stores an incoming {@link FileList} and its files, and skips the files that this member already
+ * has. Complete files are kept when the receiver is closed, so the next transfer can reuse them.
  */
 public final class FileListReceiver implements Closeable {
 
@@ -27,7 +28,10 @@ public final class FileListReceiver implements Closeable {
   private static final String ARRIVING = SnapshotFiles.TEMPORARY + "file";
   private static final String SOURCE = "a received snapshot";
 
-  /** Limits the pause between two requests. A skipped file has to be hashed, and the sender releases its snapshot if no request arrives. */
+  /**
+   * Limits the pause between two requests. A skipped file has to be hashed, and the sender releases
+   * its snapshot if no request arrives.
+   */
   private static final long MAX_SKIPPED_BYTES_PER_PART = 256 << 20;
 
   private final FilePool pool;

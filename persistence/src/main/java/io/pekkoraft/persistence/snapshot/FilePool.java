@@ -23,14 +23,16 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files that the {@link FileList}s of a snapshot directory share. A file is kept while a stored list or a {@link Hold} refers to it. Thread-safe.
+ * The files that the {@link FileList}s of a snapshot directory share. A file is kept while a stored
+ * list or a {@link Hold} refers to it. Thread-safe.
  */
 final class FilePool {
 
   private final Storage storage;
 
   /**
-   * Weak references, because a backup's stream is never closed if the HTTP client disconnects before the response.
+   * Weak references, because a backup's stream is never closed if the HTTP client disconnects
+   * before the response.
    */
   private final Set<Hold> holds = Collections.newSetFromMap(new WeakHashMap<>());
 
@@ -109,7 +111,8 @@ final class FilePool {
   }
 
   /**
-   * Returns the key under which a file's hash is cached, or null. Small files are not cached, because they can be replaced without a visible change of their modification time.
+   * Returns the key under which a file's hash is cached, or null. Small files are not cached,
+   * because they can be replaced without a visible change of their modification time.
    */
   private static @Nullable String identityOf(StateFile file) throws IOException {
     Path path = file.path();

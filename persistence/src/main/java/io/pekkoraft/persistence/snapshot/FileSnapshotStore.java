@@ -29,9 +29,13 @@ import scala.runtime.BoxedUnit;
 /**
  * The snapshot store plug-in {@code pekko-raft.persistence.snapshot-store}.
  *
- * <p>A save is acknowledged when the snapshot is durable, and a failed save leaves earlier snapshots intact. A damaged snapshot is renamed with a warning, and an older snapshot is loaded instead. If there is no older snapshot, loading fails, because the actor might otherwise start with an empty state.
+ * <p>A save is acknowledged when the snapshot is durable, and a failed save leaves earlier
+ * snapshots intact. A damaged snapshot is renamed with a warning, and an older snapshot is loaded
+ * instead. If there is no older snapshot, loading fails, because the actor might otherwise start
+ * with an empty state.
  *
- * <p>A snapshot is held in memory as one object, so snapshots above {@code max-object-size} are rejected.
+ * <p>A snapshot is held in memory as one object, so snapshots above {@code max-object-size} are
+ * rejected.
  */
 public final class FileSnapshotStore extends SnapshotStore {
   private static final Logger LOG = LoggerFactory.getLogger(FileSnapshotStore.class);
@@ -68,7 +72,7 @@ public final class FileSnapshotStore extends SnapshotStore {
                       config, system.settings().config(), SECTION, StoreDirectories.DESCRIPTORS)),
               maxObjectBytes);
     } catch (IOException | RuntimeException cannotOpen) {
-      // Fail each request with this cause. If the actor failed to start, requests would get no reply.
+      // Fail each request with this cause, because an actor that failed to start would not reply.
       LOG.error("The snapshot store cannot be opened", cannotOpen);
       failure = cannotOpen;
     }
@@ -77,7 +81,9 @@ public final class FileSnapshotStore extends SnapshotStore {
   }
 
   /**
-   * Detects a failed save, after which Pekko deletes that sequence number to remove a partial snapshot. This store leaves no partial snapshots, so the deletion could only hit a valid one, and is skipped.
+   * Detects a failed save, after which Pekko deletes that sequence number to remove a partial
+   * snapshot. This store leaves no partial snapshots, so the deletion could only hit a valid one,
+   * and is skipped.
    */
   @Override
   public void aroundReceive(PartialFunction<Object, BoxedUnit> receive, Object message) {
@@ -109,7 +115,8 @@ public final class FileSnapshotStore extends SnapshotStore {
         continue;
       }
       if (name.damaged()) {
-        failure = store.damaged(name, "it was marked as damaged earlier, and no other snapshot is left");
+        failure =
+            store.damaged(name, "it was marked as damaged earlier, and no other snapshot is left");
         continue;
       }
       try {

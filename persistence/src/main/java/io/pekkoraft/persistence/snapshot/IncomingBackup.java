@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes a backup whose bytes are fetched part by part. It asks only for the files that no earlier
- * backup has, and links the others. The file gets its final name before it is complete, so the caller must mark the enclosing directory as valid only afterwards. All methods block.
+ * backup has, and links the others. The file gets its final name before it is complete, so the
+ * caller must mark the enclosing directory as valid only afterwards. All methods block.
  */
 public final class IncomingBackup implements Closeable {
   public static final int PART_BYTES = 512 << 10;
@@ -87,7 +88,9 @@ public final class IncomingBackup implements Closeable {
     return offset;
   }
 
-  /** Adds the range that {@link #next} returned. Only the last part of the backup may be shorter. */
+  /**
+   * Adds the range that {@link #next} returned. Only the last part of the backup may be shorter.
+   */
   public void add(byte[] part) throws IOException {
     if (part.length == 0) {
       throw new SnapshotDamagedException(name + " is cut off after " + offset + " bytes");

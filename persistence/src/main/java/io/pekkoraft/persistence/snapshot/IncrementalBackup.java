@@ -17,7 +17,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * A backup whose main file contains only the header and a {@link FileList}. The listed files are in a sibling directory, as hard links to the files of earlier backups where possible. No backup refers to another, so each can be deleted at any time, and no garbage collection is needed.
+ * A backup whose main file contains only the header and a {@link FileList}. The listed files are in
+ * a sibling directory, as hard links to the files of earlier backups where possible. No backup
+ * refers to another, so each can be deleted at any time, and no garbage collection is needed.
  */
 final class IncrementalBackup {
 
@@ -29,9 +31,7 @@ final class IncrementalBackup {
     return backup.resolveSibling(backup.getFileName() + SUFFIX);
   }
 
-  /**
-   * Writes and verifies the listed files. The stream must be positioned just after the list.
-   */
+  /** Writes and verifies the listed files. The stream must be positioned just after the list. */
   static void writeFiles(FileList list, InputStream in, Path backup) throws IOException {
     Path parent = Objects.requireNonNull(backup.getParent());
     List<Path> earlier;

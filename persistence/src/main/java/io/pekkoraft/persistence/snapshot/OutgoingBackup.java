@@ -7,7 +7,8 @@ import java.io.InputStream;
 import java.util.Arrays;
 
 /**
- * Serves the parts that an {@link IncomingBackup} requests. The last part is cached, so that it can be sent again if it was lost. All methods block.
+ * Serves the parts that an {@link IncomingBackup} requests. The last part is cached, so that it can
+ * be sent again if it was lost. All methods block.
  */
 public final class OutgoingBackup implements Closeable {
   private final InputStream backup;

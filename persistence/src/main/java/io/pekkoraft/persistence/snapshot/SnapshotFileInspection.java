@@ -134,7 +134,8 @@ public final class SnapshotFileInspection {
     if (!hash.startsWith(hashInName)) {
       return trailer == null
           ? file.damaged(
-              "it has no checksum trailer and does not match the hash in its name, so it was truncated or modified",
+              "it has no checksum trailer and does not match the hash in its name, so it was"
+                  + " truncated or modified",
               0)
           : file.damaged("it is intact, but its name does not match its content", 0);
     }

@@ -18,11 +18,15 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The snapshot directory of one member. A file gets its final name only when it is complete and flushed. Names are generated locally, and never taken from the network. The class is not thread-safe, except that one writer, one reader and one receiver may run concurrently.
+ * The snapshot directory of one member. A file gets its final name only when it is complete and
+ * flushed. Names are generated locally, and never taken from the network. The class is not
+ * thread-safe, except that one writer, one reader and one receiver may run concurrently.
  */
 public final class SnapshotFiles implements AutoCloseable {
   /**
-   * "PRSESSNS", big-endian. Marks content in which the protocol's state (sessions, timers and effects) precedes the state machine's bytes. Such files have a higher format version, so that older builds do not pass the prefix to the state machine.
+   * "PRSESSNS", big-endian. Marks content in which the protocol's state (sessions, timers and
+   * effects) precedes the state machine's bytes. Such files have a higher format version, so that
+   * older builds do not pass the prefix to the state machine.
    */
   public static final long PROTOCOLS_OWN = 0x5052534553534E53L;
 
@@ -76,7 +80,8 @@ public final class SnapshotFiles implements AutoCloseable {
    * Starts or resumes the file for a snapshot that another member sends.
    *
    * @param contentHash the announced hash, which is verified when the file is complete
-   * @throws IOException on an I/O error, or if the rest does not fit on the disk. The partial file is kept
+   * @throws IOException on an I/O error, or if the rest does not fit on the disk. The partial file
+   *     is kept
    */
   public SnapshotWriter receive(long index, long length, String contentHash) throws IOException {
     String announced = length + " " + contentHash;
@@ -204,7 +209,9 @@ public final class SnapshotFiles implements AutoCloseable {
   }
 
   /**
-   * Verifies a file's length and hash, and opens it. A damaged file is renamed with the suffix {@code .damaged}. The file is streamed, not loaded into memory. The files of a {@link FileList} are verified only as they are read.
+   * Verifies a file's length and hash, and opens it. A damaged file is renamed with the suffix
+   * {@code .damaged}. The file is streamed, not loaded into memory. The files of a {@link FileList}
+   * are verified only as they are read.
    *
    * @throws SnapshotDamagedException if the file is missing or corrupt
    * @throws UnsupportedSnapshotVersionException if the format is newer. The file is left unchanged
@@ -304,7 +311,10 @@ public final class SnapshotFiles implements AutoCloseable {
             + expected.contentHash());
   }
 
-  /** Deletes the snapshots before {@code index}. All later snapshots stay, even if no descriptor refers to them yet. */
+  /**
+   * Deletes the snapshots before {@code index}. All later snapshots stay, even if no descriptor
+   * refers to them yet.
+   */
   public void deleteBefore(long index) throws IOException {
     deleteBefore(index, 0, Set.of());
   }
@@ -336,7 +346,8 @@ public final class SnapshotFiles implements AutoCloseable {
   }
 
   /**
-   * Returns whether the pool still has a file that no complete {@link FileList} at or after {@code index} refers to. Thread-safe.
+   * Returns whether the pool still has a file that no complete {@link FileList} at or after {@code
+   * index} refers to. Thread-safe.
    */
   public boolean hasFilesOfListsBefore(long index) throws IOException {
     String first = name(index, "");

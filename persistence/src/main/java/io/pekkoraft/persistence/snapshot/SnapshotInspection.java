@@ -28,7 +28,9 @@ public final class SnapshotInspection {
       int serializerId,
       String manifest,
       byte[] bytes) {
-    /** Returns whether recovery would load this snapshot: it is intact and not marked as damaged. */
+    /**
+     * Returns whether recovery would load this snapshot: it is intact and not marked as damaged.
+     */
     public boolean isUsable() {
       StoredName name = StoredName.parse(file);
       return defect == null && name != null && !name.damaged();
@@ -60,7 +62,9 @@ public final class SnapshotInspection {
             && stored.sequenceNr() == name.sequenceNr();
     return new Snapshot(
         name.file(),
-        matchesName ? null : "it belongs to [" + stored.persistenceId() + "], " + stored.sequenceNr(),
+        matchesName
+            ? null
+            : "it belongs to [" + stored.persistenceId() + "], " + stored.sequenceNr(),
         false,
         stored.persistenceId(),
         stored.sequenceNr(),

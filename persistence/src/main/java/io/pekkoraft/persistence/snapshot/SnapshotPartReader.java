@@ -6,7 +6,8 @@ import java.nio.file.NoSuchFileException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads snapshot files part by part, for sending. The last verified chunk is cached, so a sequential transfer reads each byte only once. Not thread-safe.
+ * Reads snapshot files part by part, for sending. The last verified chunk is cached, so a
+ * sequential transfer reads each byte only once. Not thread-safe.
  */
 public final class SnapshotPartReader {
   private final SnapshotFiles files;

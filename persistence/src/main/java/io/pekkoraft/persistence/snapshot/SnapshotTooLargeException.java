@@ -3,7 +3,8 @@ package io.pekkoraft.persistence.snapshot;
 import java.io.IOException;
 
 /**
- * Thrown if a snapshot to be saved or loaded exceeds {@code max-object-size}. No stored file is changed.
+ * Thrown if a snapshot to be saved or loaded exceeds {@code max-object-size}. No stored file is
+ * changed.
  */
 public final class SnapshotTooLargeException extends IOException {
   private static final long serialVersionUID = 1L;

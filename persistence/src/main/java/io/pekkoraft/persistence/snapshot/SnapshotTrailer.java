@@ -7,7 +7,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The trailer of a snapshot file ({@code docs/format.md}, "Snapshot files"). It has a checksum for each chunk, so that parts can be verified separately. Files in the oldest format have no trailer.
+ * The trailer of a snapshot file ({@code docs/format.md}, "Snapshot files"). It has a checksum for
+ * each chunk, so that parts can be verified separately. Files in the oldest format have no trailer.
  */
 @SuppressWarnings("ArrayRecordComponent") // carried, never compared
 record SnapshotTrailer(long contentLength, int chunkSize, int[] checksums) {
@@ -62,10 +63,14 @@ record SnapshotTrailer(long contentLength, int chunkSize, int[] checksums) {
     if (chunkSize <= 0 || length < 0 || length > size - END_BYTES) {
       throw damaged(name);
     }
-    if (version > VERSION_WITH_PROTOCOL_STATE && fields.getInt(24) == crc(file, length, size - 4, name)) {
+    if (version > VERSION_WITH_PROTOCOL_STATE
+        && fields.getInt(24) == crc(file, length, size - 4, name)) {
       throw new UnsupportedSnapshotVersionException(
           name,
-          "format version " + version + ", this library reads up to version " + VERSION_WITH_PROTOCOL_STATE);
+          "format version "
+              + version
+              + ", this library reads up to version "
+              + VERSION_WITH_PROTOCOL_STATE);
     }
     if (version != VERSION && version != VERSION_WITH_PROTOCOL_STATE) {
       throw damaged(name);

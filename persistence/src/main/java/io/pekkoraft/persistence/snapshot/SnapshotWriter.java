@@ -12,13 +12,15 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * Writes a snapshot file, which becomes valid with {@link #commit}. Closing the writer earlier deletes the file; use {@link #leave} to keep it.
+ * Writes a snapshot file, which becomes valid with {@link #commit}. Closing the writer earlier
+ * deletes the file; use {@link #leave} to keep it.
  */
 public final class SnapshotWriter implements Closeable {
   private static final int BUFFER = 256 * 1024;
 
   /**
-   * The file is flushed each time it has grown by this many bytes. A single large flush would stall the log's flushes for seconds.
+   * The file is flushed each time it has grown by this many bytes. A single large flush would stall
+   * the log's flushes for seconds.
    */
   static final int MAX_UNFLUSHED_BYTES = 1 << 20;
 
@@ -41,13 +43,16 @@ public final class SnapshotWriter implements Closeable {
   private boolean committed;
 
   /**
-   * @param resumeLimit the maximum number of bytes to keep from an existing file, or 0 to create a new file
+   * @param resumeLimit the maximum number of bytes to keep from an existing file, or 0 to create a
+   *     new file
    */
-  SnapshotWriter(SnapshotFiles files, long index, String temporary, long resumeLimit) throws IOException {
+  SnapshotWriter(SnapshotFiles files, long index, String temporary, long resumeLimit)
+      throws IOException {
     this.files = files;
     this.index = index;
     this.temporary = temporary;
-    this.file = resumeLimit > 0 ? files.storage().open(temporary) : files.storage().create(temporary);
+    this.file =
+        resumeLimit > 0 ? files.storage().open(temporary) : files.storage().create(temporary);
     this.end = new AppendingStream(file);
     this.buffered = new BufferedOutputStream(end, BUFFER);
     hashExisting(Math.min(resumeLimit, file.size()));

@@ -8,7 +8,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A serialized snapshot of Pekko Persistence. {@link StoredObjectFile} implements the current file format, and this record reads version 1.
+ * A serialized snapshot of Pekko Persistence. {@link StoredObjectFile} implements the current file
+ * format, and this record reads version 1.
  */
 record StoredObject(
     String persistenceId,
@@ -39,7 +40,9 @@ record StoredObject(
     return decode(bytes);
   }
 
-  /** Checks the body of a file with a valid header. Returns a description of the problem, or null. */
+  /**
+   * Checks the body of a file with a valid header. Returns a description of the problem, or null.
+   */
   private static @Nullable String defect(byte[] file) {
     ByteBuffer buffer = ByteBuffer.wrap(file);
     int size = buffer.getInt(12);

@@ -1,5 +1,7 @@
 /**
- * Storage for snapshots and backups. The state machine's bytes are in {@link io.pekkoraft.persistence.snapshot.SnapshotFiles}, and their descriptors are stored through Pekko Persistence.
+ * Storage for snapshots and backups. The state machine's bytes are in {@link
+ * io.pekkoraft.persistence.snapshot.SnapshotFiles}, and their descriptors are stored through Pekko
+ * Persistence.
  */
 @InternalApi
 @NullMarked

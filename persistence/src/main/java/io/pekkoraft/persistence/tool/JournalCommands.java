@@ -54,7 +54,8 @@ final class JournalCommands {
       salvage.damage().forEach(this::print);
       if (salvage.lost().isEmpty()) {
         err.println(
-            "  No events are lost. The next start recovers all events, and keeps the damaged file with the suffix .damaged. Check the disk.");
+            "  No events are lost. The next start recovers all events, and keeps the damaged file"
+                + " with the suffix .damaged. Check the disk.");
       } else {
         explain(salvage, dumped);
       }
@@ -65,7 +66,8 @@ final class JournalCommands {
               + " in it come back as new ones, or, with pekko-raft.node.readmission = by-operator,"
               + " take no part. Before that, "
               + (firstDamage.file().equals(STORE_FILE)
-                  ? "that file can be put back from a copy of this directory: it identifies the store, and never changes."
+                  ? "that file can be put back from a copy of this directory: it identifies the"
+                        + " store, and never changes."
                   : "the files can be put back from where they were moved to."));
     }
     return LogTool.DAMAGED;
@@ -77,9 +79,10 @@ final class JournalCommands {
             + " (NEEDS_REPAIR):");
     salvage.lost().forEach(id -> err.println("    " + owner(id)));
     err.println(
-        "  They come back as new members, or, with pekko-raft.node.readmission = by-operator, stay inactive until an operator removes them and lets them join again. Copy the directory"
-            + " before anything else. A file that is missing or was cut can be put back, but only"
-            + " before the next start, which records the loss permanently."
+        "  They come back as new members, or, with pekko-raft.node.readmission = by-operator, stay"
+            + " inactive until an operator removes them and lets them join again. Copy the"
+            + " directory before anything else. A file that is missing or was cut can be put back,"
+            + " but only before the next start, which records the loss permanently."
             + (dumped ? "" : " What can still be read: log-tool dump " + directory));
   }
 

@@ -44,7 +44,8 @@ final class SnapshotCommands {
           snapshot.defect(),
           snapshot.newer()
               ? ""
-              : ". The node skips it, and uses an older snapshot if there is one. To see the consequences, verify the whole data directory");
+              : ". The node skips it, and uses an older snapshot if there is one. To see the"
+                    + " consequences, verify the whole data directory");
     }
     if (damaged.stream().anyMatch(Snapshot::newer)) {
       return LogTool.NEWER_FORMAT;

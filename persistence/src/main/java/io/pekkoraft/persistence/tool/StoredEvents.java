@@ -10,7 +10,9 @@ import io.pekkoraft.persistence.StoredSnapshot;
 import java.util.List;
 import java.util.Locale;
 
-/** Describes a member's events by positions and sizes. It never prints the application's commands. */
+/**
+ * Describes a member's events by positions and sizes. It never prints the application's commands.
+ */
 final class StoredEvents {
   private static final JournalSerializer SERIALIZER = new JournalSerializer();
 

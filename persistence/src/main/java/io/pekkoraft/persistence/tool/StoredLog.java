@@ -15,7 +15,8 @@ import java.util.Set;
  *
  * @param log the recovered log. If it is damaged, this has the readable parts and may have gaps
  * @param whole false if the log is damaged
- * @param neighbours all persistence ids in the same write-ahead log; empty if the member's log is damaged
+ * @param neighbours all persistence ids in the same write-ahead log; empty if the member's log is
+ *     damaged
  * @param lostNeighbours the ids that may have lost events. The empty id stands for all unknown ids
  */
 public record StoredLog(
@@ -25,7 +26,10 @@ public record StoredLog(
     Set<String> neighbours,
     Set<String> lostNeighbours) {
 
-  /** Finds the first of these ids that occurs in the write-ahead log, and returns whether it may have lost events. */
+  /**
+   * Finds the first of these ids that occurs in the write-ahead log, and returns whether it may
+   * have lost events.
+   */
   public boolean hasLostFirstOf(List<String> ids) {
     String known =
         ids.stream()

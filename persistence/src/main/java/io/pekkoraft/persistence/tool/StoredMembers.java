@@ -39,7 +39,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the recovery checks on all members in a data directory. It checks that each log continues from its snapshot descriptor, and collects the snapshot files that the logs need.
+ * Runs the recovery checks on all members in a data directory. It checks that each log continues
+ * from its snapshot descriptor, and collects the snapshot files that the logs need.
  */
 final class StoredMembers {
   private static final JournalSerializer SERIALIZER = new JournalSerializer();
@@ -65,7 +66,8 @@ final class StoredMembers {
   }
 
   /**
-   * @param found collects the logs, including the readable parts of damaged logs; null to check only
+   * @param found collects the logs, including the readable parts of damaged logs; null to check
+   *     only
    */
   StoredMembers(
       PrintStream err, @Nullable List<StoredLog> found, StoredLog.@Nullable Founder founder) {
@@ -96,7 +98,10 @@ final class StoredMembers {
     }
   }
 
-  /** Reads data that normal recovery ignores: logs that were set aside, and descriptors without a log. */
+  /**
+   * Reads data that normal recovery ignores: logs that were set aside, and descriptors without a
+   * log.
+   */
   private void readRemains(Storage journal, List<StoredLog> logs) throws IOException {
     opens = false;
     for (SetAsideLog files : SetAsideLog.allIn(journal)) {
@@ -199,7 +204,10 @@ final class StoredMembers {
     return erased[0];
   }
 
-  /** Returns null if nothing is readable, or if the log cannot be opened and logs are not being collected. */
+  /**
+   * Returns null if nothing is readable, or if the log cannot be opened and logs are not being
+   * collected.
+   */
   private LogInspection.@Nullable Salvage salvage(LogInspection log, WalDamagedException damage)
       throws IOException {
     try {
@@ -268,8 +276,8 @@ final class StoredMembers {
     }
   }
 
-  private void collectReadableParts(LogInspection log, PersistenceId id, @Nullable Descriptor descriptor)
-      throws IOException {
+  private void collectReadableParts(
+      LogInspection log, PersistenceId id, @Nullable Descriptor descriptor) throws IOException {
     if (found == null || founder == null) {
       return;
     }
@@ -292,7 +300,8 @@ final class StoredMembers {
         });
     Founded owner = founded[0];
     SnapshotDescriptor snapshot = descriptor == null ? null : descriptor.stored().snapshot();
-    found.add(damagedLog(id.id(), owner == null ? founder.of(id.id(), log) : owner, snapshot, batches));
+    found.add(
+        damagedLog(id.id(), owner == null ? founder.of(id.id(), log) : owner, snapshot, batches));
   }
 
   private static StoredLog damagedLog(
@@ -308,7 +317,9 @@ final class StoredMembers {
       return decoded;
     }
     throw new MalformedBytesException(
-        "event " + event.sequenceNr() + " was not written by pekko-raft: another actor uses the id");
+        "event "
+            + event.sequenceNr()
+            + " was not written by pekko-raft: another actor uses the id");
   }
 
   private void need(String id, Descriptor descriptor) {

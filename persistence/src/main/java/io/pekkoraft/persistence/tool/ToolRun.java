@@ -21,7 +21,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Runs one {@link LogTool} command. It detects the type of the directory, and checks that the parts of a data directory are consistent. */
+/**
+ * Runs one {@link LogTool} command. It detects the type of the directory, and checks that the parts
+ * of a data directory are consistent.
+ */
 final class ToolRun {
   /** The subdirectories of a data directory that this tool inspects. */
   private static final List<String> PARTS =
@@ -100,7 +103,10 @@ final class ToolRun {
     return Math.max(worst, withoutLog(directory));
   }
 
-  /** Checks that the identity file is readable. Only a starting node can check that the identity is its own. */
+  /**
+   * Checks that the identity file is readable. Only a starting node can check that the identity is
+   * its own.
+   */
   private int onIdentity(Path directory) {
     Path identity = directory.resolve(IDENTITY);
     if (!Files.exists(identity, NOFOLLOW_LINKS)) {
@@ -190,7 +196,10 @@ final class ToolRun {
     return worst;
   }
 
-  /** Reports a missing group directory. Without an identity file this is no error, because the application may store snapshots elsewhere. */
+  /**
+   * Reports a missing group directory. Without an identity file this is no error, because the
+   * application may store snapshots elsewhere.
+   */
   private int withoutGroup(Path directory, Path group, NeededSnapshot snapshot) {
     Path snapshots = group.resolve(SNAPSHOTS);
     if (Files.exists(directory.resolve(IDENTITY), NOFOLLOW_LINKS)) {
@@ -217,9 +226,7 @@ final class ToolRun {
     }
   }
 
-  /**
-   * Reports an empty journal directory: the node is new, or its log is elsewhere or lost.
-   */
+  /** Reports an empty journal directory: the node is new, or its log is elsewhere or lost. */
   private int withoutLog(Path directory) throws IOException {
     List<Path> groups = groups(directory);
     for (Path group : groups) {
@@ -235,8 +242,8 @@ final class ToolRun {
             : seen
                 + ", as far as can be seen. But there is a directory for "
                 + groups.stream().map(ToolRun::nameOf).toList()
-                + ": if this node took part there, both its log and its STARTED marker are lost. Then do not start it, but put the directory back from where it"
-                + " was moved to");
+                + ": if this node took part there, both its log and its STARTED marker are lost."
+                + " Then do not start it, but put the directory back from where it was moved to");
   }
 
   /**
@@ -355,7 +362,8 @@ final class ToolRun {
     if (failure instanceof LinkRefusedException) {
       return problem(
           LogTool.IO_ERROR,
-          failure.getMessage() + ". A start refuses it. To inspect the link's target, pass that path");
+          failure.getMessage()
+              + ". A start refuses it. To inspect the link's target, pass that path");
     }
     if (failure instanceof NotDirectoryException) {
       return problem(

@@ -20,7 +20,8 @@ import scala.jdk.javaapi.CollectionConverters;
 import scala.jdk.javaapi.OptionConverters;
 
 /**
- * Converts between Pekko's events and log records, using the application's serializers. Tags are stored in the record but removed on replay, as in other Pekko journals.
+ * Converts between Pekko's events and log records, using the application's serializers. Tags are
+ * stored in the record but removed on replay, as in other Pekko journals.
  */
 final class EventSerialization {
   private final Serialization serialization;

@@ -88,7 +88,8 @@ public final class WalHandle {
   }
 
   /**
-   * Reopens a store that has detected damage, which determines the ids that have lost events. If the store is too damaged to open, an empty store replaces it.
+   * Reopens a store that has detected damage, which determines the ids that have lost events. If
+   * the store is too damaged to open, an empty store replaces it.
    *
    * @param setAside renames the damaged store's files before the new store is created
    */

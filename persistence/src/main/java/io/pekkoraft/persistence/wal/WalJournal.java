@@ -30,11 +30,17 @@ import scala.util.control.NonFatal;
 /**
  * The journal plug-in {@code pekko-raft.persistence.journal}.
  *
- * <p>A write is acknowledged when it is durable. A sequence number that is not above the id's highest number fails the whole request, because it indicates a second writer; Pekko then stops the actor. A serialization failure rejects only the affected atomic write.
+ * <p>A write is acknowledged when it is durable. A sequence number that is not above the id's
+ * highest number fails the whole request, because it indicates a second writer; Pekko then stops
+ * the actor. A serialization failure rejects only the affected atomic write.
  *
- * <p>After a storage error, or if the store cannot be opened, requests fail until the actor system restarts or {@link WalStores#reopen} is called. Events that were durable before a storage error can still be replayed. If the store cannot be opened because the disk is full, recoveries wait for free space.
+ * <p>After a storage error, or if the store cannot be opened, requests fail until the actor system
+ * restarts or {@link WalStores#reopen} is called. Events that were durable before a storage error
+ * can still be replayed. If the store cannot be opened because the disk is full, recoveries wait
+ * for free space.
  *
- * <p>The queue of serialized events is bounded in bytes. Further requests wait unserialized, at most one per actor.
+ * <p>The queue of serialized events is bounded in bytes. Further requests wait unserialized, at
+ * most one per actor.
  */
 public final class WalJournal extends AsyncWriteJournal {
   private final EventSerialization serialization;
@@ -59,7 +65,8 @@ public final class WalJournal extends AsyncWriteJournal {
   }
 
   /**
-   * Handles writes directly, bypassing Pekko's circuit breaker and its chain of futures. With many writes per flush, these would be the largest cost of a write.
+   * Handles writes directly, bypassing Pekko's circuit breaker and its chain of futures. With many
+   * writes per flush, these would be the largest cost of a write.
    */
   @Override
   public void aroundReceive(PartialFunction<Object, BoxedUnit> receive, Object message) {
@@ -91,7 +98,9 @@ public final class WalJournal extends AsyncWriteJournal {
   }
 
   /**
-   * Sends a reply that needs no disk write, but only after all replies to earlier requests. A persistent actor matches replies by their order, and sends its next request as soon as the first reply arrives.
+   * Sends a reply that needs no disk write, but only after all replies to earlier requests. A
+   * persistent actor matches replies by their order, and sends its next request as soon as the
+   * first reply arrives.
    */
   private void inTurn(Runnable answer) {
     try {
@@ -154,7 +163,9 @@ public final class WalJournal extends AsyncWriteJournal {
     }
   }
 
-  /** Adds all records of an atomic write and returns null, or adds none and returns the rejection. */
+  /**
+   * Adds all records of an atomic write and returns null, or adds none and returns the rejection.
+   */
   private @Nullable Exception addRecords(AtomicWrite write, List<EventRecord> events) {
     int before = events.size();
     try {

@@ -34,7 +34,9 @@ import scala.concurrent.ExecutionContext;
 import scala.concurrent.ExecutionContextExecutor;
 
 /**
- * The write-ahead logs of an actor system, one store per directory. The system owns them rather than the journal actor, so a restart of that actor neither reopens a store nor clears its failure. The stores are closed when the system terminates.
+ * The write-ahead logs of an actor system, one store per directory. The system owns them rather
+ * than the journal actor, so a restart of that actor neither reopens a store nor clears its
+ * failure. The stores are closed when the system terminates.
  */
 public final class WalStores implements Extension {
   private static final Logger LOG = LoggerFactory.getLogger(WalStores.class);
@@ -78,7 +80,9 @@ public final class WalStores implements Extension {
   }
 
   /**
-   * Reopens and verifies a store that has failed or could not be opened. A healthy store is left unchanged. Blocks. Call this after the cause of the failure is fixed. Persistent actors that stopped with the store must be restarted by their owners.
+   * Reopens and verifies a store that has failed or could not be opened. A healthy store is left
+   * unchanged. Blocks. Call this after the cause of the failure is fixed. Persistent actors that
+   * stopped with the store must be restarted by their owners.
    *
    * @throws IllegalStateException if no journal of this actor system uses that directory
    * @throws WalException if the store still cannot be opened
@@ -92,7 +96,9 @@ public final class WalStores implements Extension {
   }
 
   /**
-   * Makes a damaged write-ahead log usable again. The log is reopened, and then rejects only the ids that have lost events. If it is too damaged to open, its files are set aside and an empty log replaces it, which treats all unknown ids as lost. A healthy log is left unchanged. Blocks.
+   * Makes a damaged write-ahead log usable again. The log is reopened, and then rejects only the
+   * ids that have lost events. If it is too damaged to open, its files are set aside and an empty
+   * log replaces it, which treats all unknown ids as lost. A healthy log is left unchanged. Blocks.
    *
    * @param journal the configuration path of a journal plug-in. Other plug-ins are ignored
    * @throws WalException if the log still cannot be opened
@@ -107,7 +113,9 @@ public final class WalStores implements Extension {
   }
 
   /**
-   * Reports lost events of an id without waiting for its next write. Otherwise an idle voter would look healthy, and could hide the loss of a majority. A watched log is reopened as soon as damage is detected, which determines the affected ids.
+   * Reports lost events of an id without waiting for its next write. Otherwise an idle voter would
+   * look healthy, and could hide the loss of a majority. A watched log is reopened as soon as
+   * damage is detected, which determines the affected ids.
    *
    * @param journal the section of a journal's configuration; other plug-ins are not watched
    * @param onLoss called by any thread, possibly more than once, and also if the log cannot be
@@ -221,7 +229,9 @@ public final class WalStores implements Extension {
   }
 
   /**
-   * Opens the configured store, unless it is already open. Blocks while the store is verified. A failure is stored in the handle instead of being thrown, because a journal actor that fails to start would not reply to requests.
+   * Opens the configured store, unless it is already open. Blocks while the store is verified. A
+   * failure is stored in the handle instead of being thrown, because a journal actor that fails to
+   * start would not reply to requests.
    */
   WalHandle open(Config config) {
     try {
@@ -274,7 +284,8 @@ public final class WalStores implements Extension {
     Runnable report =
         () ->
             LOG.info(
-                "Write-ahead log [{}] is still being opened, after {} s: {}. Its members start when it is open",
+                "Write-ahead log [{}] is still being opened, after {} s: {}. Its members start when"
+                    + " it is open",
                 directory,
                 Duration.ofNanos(System.nanoTime() - began).toSeconds(),
                 progress);

@@ -43,7 +43,9 @@ interface WriteReply {
   }
 
   /**
-   * Replies to the persistent actor directly. It sends the same messages as Pekko's {@code AsyncWriteJournal}, in the same order: first the result of the request, then the result of each event.
+   * Replies to the persistent actor directly. It sends the same messages as Pekko's {@code
+   * AsyncWriteJournal}, in the same order: first the result of the request, then the result of each
+   * event.
    */
   record Direct(JournalProtocol.WriteMessages request, ActorRef journal) implements WriteReply {
 

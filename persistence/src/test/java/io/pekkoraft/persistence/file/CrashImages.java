@@ -16,14 +16,17 @@ import java.util.function.IntUnaryOperator;
 import java.util.zip.CRC32C;
 
 /**
- * Enumerates the disk images that a power loss can leave. After each modifying call, the unflushed writes are lost, kept, torn at each sector, or partly kept. Run a workload on a {@link TracedStorage}, and then check each image:
+ * Enumerates the disk images that a power loss can leave. After each modifying call, the unflushed
+ * writes are lost, kept, torn at each sector, or partly kept. Run a workload on a {@link
+ * TracedStorage}, and then check each image:
  *
  * <pre>{@code
  * CrashImages images = CrashImages.of(storage).randomSubsets(8).seed(1);
  * images.forEach(image -> check(image.files(), image.crashPoint()));
  * }</pre>
  *
- * <p>An image is skipped if it was already visited with the same expectations (see {@link #expectations}).
+ * <p>An image is skipped if it was already visited with the same expectations (see {@link
+ * #expectations}).
  */
 public final class CrashImages {
   /** With at most this many unflushed pieces, all subsets are tried. */
@@ -80,7 +83,8 @@ public final class CrashImages {
   }
 
   /**
-   * Sets a function that maps each crash point to an id of the test's expectations there. Identical files are visited again only if that id differs.
+   * Sets a function that maps each crash point to an id of the test's expectations there. Identical
+   * files are visited again only if that id differs.
    */
   public CrashImages expectations(IntUnaryOperator factsAtCrashPoint) {
     facts = factsAtCrashPoint;

@@ -187,8 +187,7 @@ class DirectoryStorageTest {
 
   /** A shared lock needs no permission to write, so a copy on a read-only medium can be read. */
   @Test
-  void readers_share_the_lock_and_exclude_writers()
-      throws IOException, InterruptedException {
+  void readers_share_the_lock_and_exclude_writers() throws IOException, InterruptedException {
     DirectoryStorage.open(directory()).close();
     try (Storage looking = DirectoryStorage.openExisting(directory())) {
       assertThat(looking.list()).isEmpty();

@@ -15,7 +15,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An in-memory directory that records all modifying calls, so that {@link CrashImages} can simulate a power loss between any two of them. Calls can be made to fail, or to report success without reaching the disk.
+ * An in-memory directory that records all modifying calls, so that {@link CrashImages} can simulate
+ * a power loss between any two of them. Calls can be made to fail, or to report success without
+ * reaching the disk.
  */
 public final class TracedStorage implements Storage {
 
@@ -39,7 +41,8 @@ public final class TracedStorage implements Storage {
     /** The call reports success, but does not reach the disk. */
     CLAIMED,
     /**
-     * The call throws. A failed write stores half of its sectors. The data of a failed flush never becomes durable, because Linux then marks the pages as clean.
+     * The call throws. A failed write stores half of its sectors. The data of a failed flush never
+     * becomes durable, because Linux then marks the pages as clean.
      */
     FAILED
   }
@@ -103,7 +106,8 @@ public final class TracedStorage implements Storage {
   }
 
   /**
-   * Simulates a full copy-on-write file system, on which each write fails after half of its sectors.
+   * Simulates a full copy-on-write file system, on which each write fails after half of its
+   * sectors.
    */
   public synchronized void setFull(boolean isFull) {
     full = isFull;

@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Repeatedly kills a process under load with SIGKILL. Use {@code -Draft.kills=200} for a longer run. */
+/**
+ * Repeatedly kills a process under load with SIGKILL. Use {@code -Draft.kills=200} for a longer
+ * run.
+ */
 @Tag("slow")
 class KilledProcessIT {
   private static final int KILLS = Integer.getInteger("raft.kills", 5);

@@ -19,13 +19,14 @@ import org.apache.pekko.persistence.SaveSnapshotSuccess;
 import org.apache.pekko.persistence.SnapshotOffer;
 
 /**
- * A process whose persistent actors write as fast as possible, take snapshots and delete old events. It reports to standard output:
+ * A process whose persistent actors write as fast as possible, take snapshots and delete old
+ * events. It reports to standard output:
  *
  * <ul>
- * <li>{@code R id n}: recovered up to event n
- * <li>{@code A id n}: event n was acknowledged
- * <li>{@code F id cause}: a write failed, and the actor will restart
- * <li>{@code BAD}: recovery failed or returned wrong data
+ *   <li>{@code R id n}: recovered up to event n
+ *   <li>{@code A id n}: event n was acknowledged
+ *   <li>{@code F id cause}: a write failed, and the actor will restart
+ *   <li>{@code BAD}: recovery failed or returned wrong data
  * </ul>
  */
 public final class LoadProcess {

@@ -16,7 +16,10 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Starts and kills a {@link LoadProcess}, and checks that each run recovers all acknowledged events. */
+/**
+ * Starts and kills a {@link LoadProcess}, and checks that each run recovers all acknowledged
+ * events.
+ */
 final class ObservedProcess {
   private final Path directory;
   private final Map<String, Long> confirmed = new TreeMap<>();

@@ -277,7 +277,8 @@ class FileListTest {
   }
 
   @Test
-  void incremental_backups_share_intact_files_and_can_be_deleted_independently() throws IOException {
+  void incremental_backups_share_intact_files_and_can_be_deleted_independently()
+      throws IOException {
     Path first = incremental("1", snapshot(1, a, b));
     damage(stored("1.files", b));
     assertThatThrownBy(() -> BackupFile.verify(first)).isInstanceOf(SnapshotDamagedException.class);

@@ -19,7 +19,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A backup that is fetched in parts downloads only missing files, and is deleted if it is incomplete. */
+/**
+ * A backup that is fetched in parts downloads only missing files, and is deleted if it is
+ * incomplete.
+ */
 class IncomingBackupTest {
   private static final int LARGE = IncomingBackup.PART_BYTES + 1000;
   private static final GroupIdentity GROUP = new GroupIdentity("c", "journal", 1);

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests that snapshots are streamed in checksummed chunks. To run with 1 GiB of content and 256 MiB of
- * heap: {@code mvn -pl persistence -Dtest=LargeSnapshotTest -Dsnapshot.mib=1024
+ * Tests that snapshots are streamed in checksummed chunks. To run with 1 GiB of content and 256 MiB
+ * of heap: {@code mvn -pl persistence -Dtest=LargeSnapshotTest -Dsnapshot.mib=1024
  * -Dtest.heap=-Xmx256m test}.
  */
 @Tag("slow")

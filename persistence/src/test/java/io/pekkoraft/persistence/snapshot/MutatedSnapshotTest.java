@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Reads randomly mutated snapshot files, half of them with recomputed checksums. Use {@code -Draft.mutations=100000} for a longer run.
+ * Reads randomly mutated snapshot files, half of them with recomputed checksums. Use {@code
+ * -Draft.mutations=100000} for a longer run.
  */
 @Tag("sweep")
 class MutatedSnapshotTest {
@@ -40,8 +41,7 @@ class MutatedSnapshotTest {
 
   @Test
   @Timeout(value = 1, unit = TimeUnit.HOURS)
-  void a_mutated_snapshot_is_read_or_cleanly_rejected_with_bounded_allocation()
-      throws IOException {
+  void a_mutated_snapshot_is_read_or_cleanly_rejected_with_bounded_allocation() throws IOException {
     TracedStorage storage = TracedStorage.empty();
     StoredSnapshots snapshots = StoredSnapshots.open(storage);
     StoredObject.Serialized object =

@@ -81,7 +81,8 @@ class SnapshotCrashPointTest {
   @Test
   void a_confirmed_snapshot_survives_any_power_loss() throws IOException {
     TracedStorage storage = runWorkload(Faults.NONE);
-    CrashImages images = CrashImages.of(storage).randomSubsets(8).seed(1).expectations(this::knownAt);
+    CrashImages images =
+        CrashImages.of(storage).randomSubsets(8).seed(1).expectations(this::knownAt);
     images.forEach(this::verify);
     Figures.write(
         "Crash points of stored snapshots",
@@ -94,7 +95,8 @@ class SnapshotCrashPointTest {
   void the_check_detects_a_disk_that_ignores_flushes() throws IOException {
     for (Call missing : List.of(Call.FLUSH, Call.SYNC_DIRECTORY)) {
       facts.clear();
-      TracedStorage storage = runWorkload((call, number) -> call == missing ? Fate.CLAIMED : Fate.DONE);
+      TracedStorage storage =
+          runWorkload((call, number) -> call == missing ? Fate.CLAIMED : Fate.DONE);
       List<Throwable> noticed = new ArrayList<>();
       CrashImages.of(storage)
           .expectations(this::knownAt)

@@ -18,7 +18,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Simulates a power loss at every disk call while a state machine's snapshots are written, received and deleted.
+ * Simulates a power loss at every disk call while a state machine's snapshots are written, received
+ * and deleted.
  */
 class SnapshotFilesCrashPointTest {
   private static final int SNAPSHOTS = 9;
@@ -126,7 +127,8 @@ class SnapshotFilesCrashPointTest {
     for (Call missing : List.of(Call.FLUSH, Call.SYNC_DIRECTORY)) {
       published.clear();
       deletions.clear();
-      TracedStorage storage = runWorkload((call, number) -> call == missing ? Fate.CLAIMED : Fate.DONE);
+      TracedStorage storage =
+          runWorkload((call, number) -> call == missing ? Fate.CLAIMED : Fate.DONE);
       List<Throwable> noticed = new ArrayList<>();
       images(storage)
           .forEach(

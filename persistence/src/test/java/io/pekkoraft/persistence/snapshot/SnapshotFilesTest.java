@@ -183,8 +183,7 @@ class SnapshotFilesTest {
   }
 
   @Test
-  void a_transfer_resumes_after_a_restart_unless_the_snapshot_differs()
-      throws IOException {
+  void a_transfer_resumes_after_a_restart_unless_the_snapshot_differs() throws IOException {
     SnapshotFiles files = open();
     SnapshotFile file = write(files, 7);
     Path directory = temp.resolve("other");

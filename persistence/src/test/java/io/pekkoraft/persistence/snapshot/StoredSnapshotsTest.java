@@ -121,8 +121,7 @@ class StoredSnapshotsTest {
   }
 
   @Test
-  void a_failed_cleanup_does_not_hide_the_original_failure()
-      throws IOException {
+  void a_failed_cleanup_does_not_hide_the_original_failure() throws IOException {
     TracedStorage failing =
         TracedStorage.empty()
             .with(
@@ -199,8 +198,7 @@ class StoredSnapshotsTest {
   }
 
   @Test
-  void a_flipped_bit_in_a_large_snapshot_is_reported_with_its_chunk()
-      throws IOException {
+  void a_flipped_bit_in_a_large_snapshot_is_reported_with_its_chunk() throws IOException {
     String large = "0123456789abcdef".repeat(100_000);
     snapshots.save(snapshot("a", 5, large));
     StoredName name = snapshots.find("a").get(0);
@@ -231,8 +229,7 @@ class StoredSnapshotsTest {
   }
 
   @Test
-  void version_2_matches_its_golden_file_and_version_1_stays_readable()
-      throws IOException {
+  void version_2_matches_its_golden_file_and_version_1_stays_readable() throws IOException {
     StoredObject sample =
         new StoredObject(
             "pekko-raft|c|g|n",
@@ -262,8 +259,7 @@ class StoredSnapshotsTest {
   }
 
   @Test
-  void a_failed_open_releases_the_directory_lock()
-      throws IOException {
+  void a_failed_open_releases_the_directory_lock() throws IOException {
     Path link = directory.resolve("link");
     Files.createSymbolicLink(link, directory);
     assertThatThrownBy(() -> StoredSnapshots.open(DirectoryStorage.open(directory)))

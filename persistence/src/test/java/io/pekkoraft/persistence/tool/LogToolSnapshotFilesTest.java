@@ -30,7 +30,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests that the tool checks a real member's log, descriptors and snapshot files against each other. */
+/**
+ * Tests that the tool checks a real member's log, descriptors and snapshot files against each
+ * other.
+ */
 @Tag("slow")
 class LogToolSnapshotFilesTest {
   @TempDir static Path samples;

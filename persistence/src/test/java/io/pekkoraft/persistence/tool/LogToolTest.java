@@ -89,7 +89,8 @@ class LogToolTest {
     writeFiles(SampleLogs.salvaged());
     Result result = run("verify", directory.toString());
     assertThat(result.code()).isEqualTo(LogTool.DAMAGED);
-    assertThat(result.out()).contains("earlier damage may have destroyed events of [", "NEEDS_REPAIR");
+    assertThat(result.out())
+        .contains("earlier damage may have destroyed events of [", "NEEDS_REPAIR");
     Result dump = run("dump", directory.toString());
     assertThat(dump.out()).contains("\"type\":\"lost\",\"persistenceId\":", "\"from\":");
   }

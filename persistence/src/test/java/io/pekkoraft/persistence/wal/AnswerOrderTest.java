@@ -20,7 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Pekko matches journal replies to handlers only by their order, so an early reply would reach the wrong handler.
+ * Pekko matches journal replies to handlers only by their order, so an early reply would reach the
+ * wrong handler.
  */
 @Tag("pekko-internals")
 @Tag("slow")
@@ -36,7 +37,10 @@ class AnswerOrderTest {
     DEFER
   }
 
-  /** Mixes writes, deferred handlers and rejected writes, and records replies that reach the wrong handler. */
+  /**
+   * Mixes writes, deferred handlers and rejected writes, and records replies that reach the wrong
+   * handler.
+   */
   private static final class Busy extends AbstractPersistentActor {
     private final ActorRef probe;
     private final List<String> wrong = new ArrayList<>();
@@ -69,7 +73,8 @@ class AnswerOrderTest {
     }
 
     private void persistUnserializable() {
-      persistAsync(new Object(), event -> wrong.add("the handler of a rejected event got " + event));
+      persistAsync(
+          new Object(), event -> wrong.add("the handler of a rejected event got " + event));
     }
 
     private void defer() {

@@ -60,7 +60,8 @@ class WalJournalTest {
       return receiveBuilder()
           .match(Long.class, to -> deleteMessages(to))
           .match(
-              Unserializable.class, event -> persist(event, stored -> probe.tell("persisted it", self())))
+              Unserializable.class,
+              event -> persist(event, stored -> probe.tell("persisted it", self())))
           .match(
               String.class,
               event -> persist(event, stored -> probe.tell("persisted " + stored, self())))

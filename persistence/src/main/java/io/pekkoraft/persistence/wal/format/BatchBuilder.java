@@ -79,7 +79,10 @@ public final class BatchBuilder {
     return at;
   }
 
-  /** Fills in the header and padding for the given position, and returns the resulting end of the log. */
+  /**
+   * Fills in the header and padding for the given position, and returns the resulting end of the
+   * log.
+   */
   public LogEnd finish(
       int kind, long storeTag, long segment, SectorStamps stamps, int offset, LogEnd previous)
       throws IOException {
@@ -97,7 +100,9 @@ public final class BatchBuilder {
             bodyLength,
             records,
             SectorStamps.zeroSectors(bytes, SECTOR, length),
-            Math.min(BatchHeader.MAX_STAMPED_SECTORS, stamps.trackWrite(bytes, SECTOR, length, offset + SECTOR)),
+            Math.min(
+                BatchHeader.MAX_STAMPED_SECTORS,
+                stamps.trackWrite(bytes, SECTOR, length, offset + SECTOR)),
             stamps.bodyChecksum(bytes, BatchHeader.BYTES, bodyLength),
             previous);
     int hash = header.encode(version, bytes, 0);

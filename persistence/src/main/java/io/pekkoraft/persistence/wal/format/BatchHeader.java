@@ -3,11 +3,14 @@ package io.pekkoraft.persistence.wal.format;
 import java.util.Arrays;
 
 /**
- * The header of a batch, the unit of flushing ({@code docs/format.md}, "Batch"). It records its own position, so a stale or misplaced header is detected. It also records the previous durable end of the log, so a valid header proves that all earlier batches were durable.
+ * The header of a batch, the unit of flushing ({@code docs/format.md}, "Batch"). It records its own
+ * position, so a stale or misplaced header is detected. It also records the previous durable end of
+ * the log, so a valid header proves that all earlier batches were durable.
  *
  * @param length the size of the whole batch, a multiple of {@link #SECTOR}
  * @param zeroSectors the number of sectors after the first that were written as all zeros
- * @param stampedSectors the number of non-zero sectors whose new content happens to match their stamp (see {@link SectorStamps}), capped at {@link #MAX_STAMPED_SECTORS}
+ * @param stampedSectors the number of non-zero sectors whose new content happens to match their
+ *     stamp (see {@link SectorStamps}), capped at {@link #MAX_STAMPED_SECTORS}
  */
 public record BatchHeader(
     int kind,

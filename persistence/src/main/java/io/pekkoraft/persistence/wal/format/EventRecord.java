@@ -7,7 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event that is ready to be written. The constructor enforces the format's size limits, so encoding never fails.
+ * An event that is ready to be written. The constructor enforces the format's size limits, so
+ * encoding never fails.
  *
  * @param id the persistence id in UTF-8, cached because every write needs both forms
  * @param manifest Pekko's event manifest, not the serializer's

@@ -22,7 +22,9 @@ public final class RecordFormat {
   /** An id's highest and last deleted sequence numbers, restated at the start of each segment. */
   public static final int CATALOGUE = 4;
 
-  /** Lists a live segment at the start of each segment. The sequence number field holds its number. */
+  /**
+   * Lists a live segment at the start of each segment. The sequence number field holds its number.
+   */
   public static final int LIVE_SEGMENT = 5;
 
   /** Announces the deletion of a segment. The sequence number field holds its number. */
@@ -244,7 +246,9 @@ public final class RecordFormat {
     return ByteFields.getLong(source, at + SEQUENCE_NR_AT);
   }
 
-  /** Returns the second number of a record without payload, which is stored in the timestamp field. */
+  /**
+   * Returns the second number of a record without payload, which is stored in the timestamp field.
+   */
   public static long second(byte[] source, int at) {
     return ByteFields.getLong(source, at + TIMESTAMP_AT);
   }

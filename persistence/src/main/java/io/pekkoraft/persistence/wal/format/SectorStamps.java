@@ -7,7 +7,11 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Distinguishes the unwritten sectors of a segment from the written ones. In a new segment, unwritten sectors are zeros. A recycled segment still contains old data, so a table after its header has a checksum of each old sector, called the <em>stamp</em> ({@code docs/format.md}, "Stamps"). A sector looks unwritten if it is all zeros or matches its stamp. Written sectors can look the same by coincidence, so each batch header counts those.
+ * Distinguishes the unwritten sectors of a segment from the written ones. In a new segment,
+ * unwritten sectors are zeros. A recycled segment still contains old data, so a table after its
+ * header has a checksum of each old sector, called the <em>stamp</em> ({@code docs/format.md},
+ * "Stamps"). A sector looks unwritten if it is all zeros or matches its stamp. Written sectors can
+ * look the same by coincidence, so each batch header counts those.
  *
  * <p>The table is loaded lazily. Not thread-safe.
  */
@@ -40,7 +44,8 @@ public final class SectorStamps {
   }
 
   /**
-   * Returns the stamps of a segment. If the segment header is damaged, the segment counts as recycled if it has a valid table.
+   * Returns the stamps of a segment. If the segment header is damaged, the segment counts as
+   * recycled if it has a valid table.
    */
   public static SectorStamps of(StorageFile file, long segment) throws IOException {
     byte[] header = new byte[SegmentFormat.HEADER_BYTES];
@@ -63,7 +68,8 @@ public final class SectorStamps {
   /**
    * Builds the stamp table for recycling a file.
    *
-   * @param known the result of {@link #present} after the file's last write, or null to read the whole file
+   * @param known the result of {@link #present} after the file's last write, or null to read the
+   *     whole file
    * @return the first sectors of the new segment: space for the header, followed by the table
    */
   public static byte[] stamp(StorageFile file, long segment, int size, byte @Nullable [] known)
@@ -92,7 +98,8 @@ public final class SectorStamps {
   }
 
   /**
-   * Starts to track the stamps of written sectors, so that the file can later be recycled without being read. Must be called before the first write to the segment.
+   * Starts to track the stamps of written sectors, so that the file can later be recycled without
+   * being read. Must be called before the first write to the segment.
    */
   public void startTracking() throws IOException {
     byte[] stamps = recycled ? table() : null;
@@ -188,7 +195,9 @@ public final class SectorStamps {
     return count;
   }
 
-  /** Counts the non-zero sectors that match their stamps, starting at segment offset {@code offset}. */
+  /**
+   * Counts the non-zero sectors that match their stamps, starting at segment offset {@code offset}.
+   */
   public int stampedSectors(byte[] bytes, int from, int to, int offset) throws IOException {
     return stampedSectors(bytes, from, to, offset, null);
   }
@@ -218,7 +227,8 @@ public final class SectorStamps {
   }
 
   /**
-   * Returns whether a record in a damaged batch may contain stale data from before the file was recycled. That is the case if one of its sectors matches its stamp, or if the table is corrupt.
+   * Returns whether a record in a damaged batch may contain stale data from before the file was
+   * recycled. That is the case if one of its sectors matches its stamp, or if the table is corrupt.
    *
    * @param batchAt the index of the batch in {@code bytes}
    * @param batchOffset the offset of the batch in the segment
@@ -239,7 +249,9 @@ public final class SectorStamps {
   }
 
   /**
-   * Returns the checksum of a batch's body. Recycled segments use CRC-32 instead of CRC-32C, because a lost write exposes old application data there. If that data embeds its own CRC-32C, the old and new content can have the same CRC-32C.
+   * Returns the checksum of a batch's body. Recycled segments use CRC-32 instead of CRC-32C,
+   * because a lost write exposes old application data there. If that data embeds its own CRC-32C,
+   * the old and new content can have the same CRC-32C.
    */
   public int bodyChecksum(byte[] bytes, int from, int length) {
     if (!recycled) {

@@ -16,7 +16,10 @@ public final class SegmentFormat {
   public static final int HEADER_BYTES = BatchHeader.SECTOR;
   public static final int MIN_SEGMENT_SIZE = 16 << 10;
 
-  /** The largest configurable size. Offsets still fit into 31 bits if a large batch extends the segment. */
+  /**
+   * The largest configurable size. Offsets still fit into 31 bits if a large batch extends the
+   * segment.
+   */
   public static final int MAX_SEGMENT_SIZE = 1 << 30;
 
   private static final long MAX_READABLE_BYTES = (1L << 31) - 2 * BatchHeader.SECTOR;
@@ -83,7 +86,8 @@ public final class SegmentFormat {
   }
 
   /**
-   * Returns how many bytes of the file to scan: its length, capped by the size in the header and by the largest possible offset. A longer file is damaged, and its excess is ignored.
+   * Returns how many bytes of the file to scan: its length, capped by the size in the header and by
+   * the largest possible offset. A longer file is damaged, and its excess is ignored.
    */
   public static long sizeOf(StorageFile file) throws IOException {
     byte[] header = new byte[HEADER_BYTES];

@@ -1,7 +1,8 @@
 package io.pekkoraft.persistence.wal.format;
 
 /**
- * Thrown if flushed data is corrupt or missing. Acknowledged events may be affected, so the log is never simply truncated, as it is after a torn write.
+ * Thrown if flushed data is corrupt or missing. Acknowledged events may be affected, so the log is
+ * never simply truncated, as it is after a torn write.
  */
 public final class WalDamagedException extends WalException {
   private static final long serialVersionUID = 1L;

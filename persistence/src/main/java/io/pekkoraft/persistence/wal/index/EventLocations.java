@@ -2,7 +2,9 @@ package io.pekkoraft.persistence.wal.index;
 
 import java.util.Arrays;
 
-/** The locations of one persistence id's live events, sorted by sequence number. Not thread-safe. */
+/**
+ * The locations of one persistence id's live events, sorted by sequence number. Not thread-safe.
+ */
 public final class EventLocations {
   /** Notified when an event is deleted or moved out of a segment. */
   interface Released {

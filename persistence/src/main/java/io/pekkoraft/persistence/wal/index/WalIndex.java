@@ -11,7 +11,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The location of every live (not deleted) event, and the live bytes of each segment. The writer updates the index while replays read it, so all methods are synchronized and do no I/O.
+ * The location of every live (not deleted) event, and the live bytes of each segment. The writer
+ * updates the index while replays read it, so all methods are synchronized and do no I/O.
  */
 public final class WalIndex {
   private final Map<String, EventLocations> ids = new HashMap<>();
@@ -152,8 +153,8 @@ public final class WalIndex {
   }
 
   /**
-   * Finds up to {@code limit} events of an id and keeps their segments from being deleted until
-   * the returned list is passed to {@link #unpin}.
+   * Finds up to {@code limit} events of an id and keeps their segments from being deleted until the
+   * returned list is passed to {@link #unpin}.
    */
   public synchronized List<RecordLocation> pin(
       String persistenceId, long from, long to, int limit) {
@@ -213,7 +214,10 @@ public final class WalIndex {
     recent = null;
   }
 
-  /** Returns the oldest non-empty segment before {@code current} with at most this many live bytes, or null. */
+  /**
+   * Returns the oldest non-empty segment before {@code current} with at most this many live bytes,
+   * or null.
+   */
   public synchronized @Nullable Long sparseSegment(long current, long liveBytes) {
     for (Map.Entry<Long, Usage> entry : segments.headMap(current).entrySet()) {
       Usage usage = entry.getValue();

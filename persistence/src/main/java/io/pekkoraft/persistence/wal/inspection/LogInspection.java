@@ -29,7 +29,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Inspects a write-ahead log that is not in use. It applies the same checks as recovery, and only {@link #cutOffTornTail} changes files. Not thread-safe.
+ * Inspects a write-ahead log that is not in use. It applies the same checks as recovery, and only
+ * {@link #cutOffTornTail} changes files. Not thread-safe.
  */
 public final class LogInspection {
   private static final int REPLAY_STEP = 64 << 10;
@@ -42,7 +43,8 @@ public final class LogInspection {
   /**
    * The contents of an intact log.
    *
-   * @param lost the ids that the log marks as lost after earlier damage. The empty id stands for all unknown ids
+   * @param lost the ids that the log marks as lost after earlier damage. The empty id stands for
+   *     all unknown ids
    * @param tornTail the incomplete batch that the next start will discard, or null
    * @param leftOvers files that the next start will delete
    */
@@ -87,7 +89,10 @@ public final class LogInspection {
    */
   public record Batch(String file, long offset, String kind, long number, int bytes, int records) {}
 
-  /** One record. The components from {@code serializerId} on are set only for events. Tags are sorted. */
+  /**
+   * One record. The components from {@code serializerId} on are set only for events. Tags are
+   * sorted.
+   */
   @SuppressWarnings("ArrayRecordComponent") // carried, never compared
   public record Entry(
       String file,
@@ -130,7 +135,8 @@ public final class LogInspection {
   /**
    * Verifies the whole log, as opening it would.
    *
-   * @throws WalException if the log is damaged or has an unsupported version, or the directory is not a log
+   * @throws WalException if the log is damaged or has an unsupported version, or the directory is
+   *     not a log
    */
   public Contents verify() throws IOException {
     ReadOnlyStorage readOnly = new ReadOnlyStorage(storage);
@@ -164,7 +170,8 @@ public final class LogInspection {
   }
 
   /**
-   * Salvages a log even if its store file is lost or damaged, by taking the store id from the segments. A node never opens such a log, but a group can be recovered from it.
+   * Salvages a log even if its store file is lost or damaged, by taking the store id from the
+   * segments. A node never opens such a log, but a group can be recovered from it.
    *
    * @throws WalException if nothing is readable
    */

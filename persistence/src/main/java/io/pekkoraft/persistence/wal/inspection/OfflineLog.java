@@ -27,7 +27,8 @@ import org.apache.pekko.serialization.SerializerWithStringManifest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a new write-ahead log without an actor system, for a node to open later. All work runs on the caller's thread.
+ * Writes a new write-ahead log without an actor system, for a node to open later. All work runs on
+ * the caller's thread.
  */
 public final class OfflineLog implements AutoCloseable {
   /** The default of {@code segment-size}. Segments that the node adds later use its own setting. */
@@ -85,7 +86,8 @@ public final class OfflineLog implements AutoCloseable {
   }
 
   /**
-   * Copies the events of the selected ids from another log. An id that is marked as lost keeps that mark.
+   * Copies the events of the selected ids from another log. An id that is marked as lost keeps that
+   * mark.
    *
    * @param directory the directory of the source log, which must not be in use
    */

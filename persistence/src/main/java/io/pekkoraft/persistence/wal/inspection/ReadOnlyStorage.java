@@ -8,7 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A storage for dry runs of recovery. It records writes and deletions instead of performing them. Not thread-safe.
+ * A storage for dry runs of recovery. It records writes and deletions instead of performing them.
+ * Not thread-safe.
  */
 public final class ReadOnlyStorage implements Storage {
   private final Storage storage;

@@ -25,7 +25,9 @@ public final class LogFold {
     return index;
   }
 
-  /** Returns the live segments according to the log's records; empty if no opening batch was read. */
+  /**
+   * Returns the live segments according to the log's records; empty if no opening batch was read.
+   */
   Set<Long> expectedSegments() {
     return expectedSegments;
   }
@@ -47,7 +49,8 @@ public final class LogFold {
   /**
    * Begins a batch, whose records follow.
    *
-   * @param whole whether the body is intact. An intact opening batch replaces the set of lost ids, because the record that cleared an id may have been in a segment that is now deleted
+   * @param whole whether the body is intact. An intact opening batch replaces the set of lost ids,
+   *     because the record that cleared an id may have been in a segment that is now deleted
    */
   public void begin(BatchHeader batch, boolean whole) {
     if (batch.kind() == BatchHeader.OPENING) {

@@ -10,7 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lenient policy for a {@link SegmentScanner}: it records damage and continues. If a batch's body is damaged, its intact records are kept.
+ * The lenient policy for a {@link SegmentScanner}: it records damage and continues. If a batch's
+ * body is damaged, its intact records are kept.
  */
 public final class SegmentSalvage implements SegmentScanner.Policy {
   private static final int SECTOR = BatchHeader.SECTOR;
@@ -156,7 +157,8 @@ public final class SegmentSalvage implements SegmentScanner.Policy {
   }
 
   /**
-   * Finds the next intact record after a damaged one. It first tries the damaged record's length field, and then every position.
+   * Finds the next intact record after a damaged one. It first tries the damaged record's length
+   * field, and then every position.
    */
   private static int nextRecord(byte[] bytes, int damagedAt, int to) {
     int length =

@@ -14,11 +14,16 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Scans the batches of one segment. A {@link Policy} handles defects: {@link SegmentVerifier} stops at the first damage, and {@link SegmentSalvage} continues.
+ * Scans the batches of one segment. A {@link Policy} handles defects: {@link SegmentVerifier} stops
+ * at the first damage, and {@link SegmentSalvage} continues.
  *
- * <p>Two invariants distinguish a torn write from damage. First, a batch is written only after its predecessor is durable, so a valid header proves that all earlier batches were durable. Second, missing sectors are detectable: the header counts the batch's sectors that only look unwritten ({@link SectorStamps}), and the last byte of a batch is never zero.
+ * <p>Two invariants distinguish a torn write from damage. First, a batch is written only after its
+ * predecessor is durable, so a valid header proves that all earlier batches were durable. Second,
+ * missing sectors are detectable: the header counts the batch's sectors that only look unwritten
+ * ({@link SectorStamps}), and the last byte of a batch is never zero.
  *
- * <p>Any method may move the read window, so an index into {@link #bytes} is valid only until the next call.
+ * <p>Any method may move the read window, so an index into {@link #bytes} is valid only until the
+ * next call.
  */
 public final class SegmentScanner {
   /** Returned instead of an offset if there is no further batch. */
@@ -154,7 +159,8 @@ public final class SegmentScanner {
   }
 
   /**
-   * Returns the reason why the intact header at {@code offset} is not usable, or null if there is no intact header or only a stale one from before recycling.
+   * Returns the reason why the intact header at {@code offset} is not usable, or null if there is
+   * no intact header or only a stale one from before recycling.
    */
   @Nullable String whyUnusable(int offset) throws IOException {
     BatchHeader header = intactHeader(offset);
@@ -219,7 +225,8 @@ public final class SegmentScanner {
     int zero = SectorStamps.zeroSectors(bytes, at + SECTOR, batchEnd);
     int stamped = stamps.stampedSectors(bytes, at + SECTOR, batchEnd, header.offset() + SECTOR);
     return zero > header.zeroSectors()
-        || (stamped > header.stampedSectors() && header.stampedSectors() < BatchHeader.MAX_STAMPED_SECTORS)
+        || (stamped > header.stampedSectors()
+            && header.stampedSectors() < BatchHeader.MAX_STAMPED_SECTORS)
         || bytes[batchEnd - 1] == 0;
   }
 
@@ -228,7 +235,8 @@ public final class SegmentScanner {
   }
 
   /**
-   * Returns the offset of the next intact header that is at its recorded position, or {@link #NONE}. Even if such a header is inconsistent, it proves that all earlier batches were durable.
+   * Returns the offset of the next intact header that is at its recorded position, or {@link
+   * #NONE}. Even if such a header is inconsistent, it proves that all earlier batches were durable.
    */
   int nextHeader(int from) throws IOException {
     for (int offset = from; offset + SECTOR <= size; offset += SECTOR) {
@@ -249,7 +257,9 @@ public final class SegmentScanner {
     return offset;
   }
 
-  /** Returns the end of the last written sector, or {@code from} if all later sectors are unwritten. */
+  /**
+   * Returns the end of the last written sector, or {@code from} if all later sectors are unwritten.
+   */
   int endOfContent(int from) throws IOException {
     int found = from;
     for (int offset = from; offset < size; offset += SECTOR) {
@@ -260,7 +270,10 @@ public final class SegmentScanner {
     return found;
   }
 
-  /** Returns whether the sector at {@code offset} is unwritten. The file's last sector may be partial. */
+  /**
+   * Returns whether the sector at {@code offset} is unwritten. The file's last sector may be
+   * partial.
+   */
   private boolean isUnwritten(int offset) throws IOException {
     int length = (int) Math.min(SECTOR, size - offset);
     int at = window.load(offset, length);

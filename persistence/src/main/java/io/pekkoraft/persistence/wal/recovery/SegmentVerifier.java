@@ -99,7 +99,8 @@ public final class SegmentVerifier implements SegmentScanner.Policy {
     int offset = header.offset();
     boolean firstOfSegment = offset == scanner.stamps().firstBatch();
     if (firstOfSegment != (header.kind() == BatchHeader.OPENING)) {
-      throw scanner.damaged(offset, "a batch of kind " + header.kind() + " is not valid at this position");
+      throw scanner.damaged(
+          offset, "a batch of kind " + header.kind() + " is not valid at this position");
     }
     LogEnd previous = header.previous();
     boolean follows = end == null ? previous.segment() < scanner.segment() : previous.equals(end);

@@ -17,7 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads and verifies the whole log when it is opened. Only after successful verification does it zero a torn last batch and delete leftover files. If the log is damaged, {@link WalSalvage} determines which ids have lost events.
+ * Reads and verifies the whole log when it is opened. Only after successful verification does it
+ * zero a torn last batch and delete leftover files. If the log is damaged, {@link WalSalvage}
+ * determines which ids have lost events.
  */
 public final class WalRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(WalRecovery.class);
@@ -49,7 +51,10 @@ public final class WalRecovery {
     return new WalRecovery(storage, new ReadBuffer(), true, new OpeningProgress()).run();
   }
 
-  /** Recovers the log for a store, and salvages it if it is damaged. Returns null if there is no log yet. */
+  /**
+   * Recovers the log for a store, and salvages it if it is damaged. Returns null if there is no log
+   * yet.
+   */
   public static @Nullable RecoveredWal recoverOrSalvage(Storage storage, OpeningProgress progress)
       throws IOException {
     ReadBuffer buffer = new ReadBuffer();
@@ -88,7 +93,8 @@ public final class WalRecovery {
   }
 
   /**
-   * Checks a directory that has no store file. It may contain only set-aside files, and the leftovers of an interrupted attempt to create a log.
+   * Checks a directory that has no store file. It may contain only set-aside files, and the
+   * leftovers of an interrupted attempt to create a log.
    */
   private void requireUnused(List<String> files, List<Long> segments) throws IOException {
     List<String> foreign =

@@ -23,9 +23,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads a damaged log, and determines which persistence ids may have lost events. The log is not truncated and all other ids stay usable, because one bad sector must not stop all groups of a node.
+ * Reads a damaged log, and determines which persistence ids may have lost events. The log is not
+ * truncated and all other ids stay usable, because one bad sector must not stop all groups of a
+ * node.
  *
- * <p>An id counts as lost if its sequence numbers have a gap, or if no record after the last damage confirms its highest number. Each segment starts with the highest number of every id, so the second case arises only from damage in the newest segment. If a deletion record is lost, its events reappear.
+ * <p>An id counts as lost if its sequence numbers have a gap, or if no record after the last damage
+ * confirms its highest number. Each segment starts with the highest number of every id, so the
+ * second case arises only from damage in the newest segment. If a deletion record is lost, its
+ * events reappear.
  */
 public final class WalSalvage {
   private static final Logger LOG = LoggerFactory.getLogger(WalSalvage.class);
@@ -40,7 +45,10 @@ public final class WalSalvage {
   /** The scan result of each segment. */
   private final TreeMap<Long, SegmentSalvage.Result> scanned = new TreeMap<>();
 
-  /** The ends of unsealed segments that have a successor. The next batch shows whether data is missing there. */
+  /**
+   * The ends of unsealed segments that have a successor. The next batch shows whether data is
+   * missing there.
+   */
   private final List<Place> unsealed = new ArrayList<>();
 
   /** The ids whose highest sequence number was confirmed after the last gap. */

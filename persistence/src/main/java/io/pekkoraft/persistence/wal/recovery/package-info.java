@@ -1,5 +1,6 @@
 /**
- * Reads the write-ahead log when it is opened. A torn last write is discarded, and damage is reported. Start at {@link io.pekkoraft.persistence.wal.recovery.WalRecovery}.
+ * Reads the write-ahead log when it is opened. A torn last write is discarded, and damage is
+ * reported. Start at {@link io.pekkoraft.persistence.wal.recovery.WalRecovery}.
  */
 @InternalApi
 @NullMarked

@@ -20,7 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reclaims disk space. It drops segments without live events, and copies the remaining live events out of sparse segments, so that a quiet group does not pin old segments.
+ * Reclaims disk space. It drops segments without live events, and copies the remaining live events
+ * out of sparse segments, so that a quiet group does not pin old segments.
  */
 final class Housekeeping {
   private static final Logger LOG = LoggerFactory.getLogger(Housekeeping.class);
@@ -68,7 +69,10 @@ final class Housekeeping {
     return supply;
   }
 
-  /** Starts any due work, with at most one drop and one copy at a time. Called under the writer's lock. */
+  /**
+   * Starts any due work, with at most one drop and one copy at a time. Called under the writer's
+   * lock.
+   */
   void afterBatch(long segment) {
     current = segment;
     Long dead = dropping ? null : index.deadSegment(current);
@@ -110,7 +114,10 @@ final class Housekeeping {
     }
   }
 
-  /** Starts to copy the live events of one sealed segment up to the given number, unless a copy is running. */
+  /**
+   * Starts to copy the live events of one sealed segment up to the given number, unless a copy is
+   * running.
+   */
   void emptyOneThrough(long segment) {
     Long used = rewriting ? null : index.sparseSegment(segment + 1, Long.MAX_VALUE);
     if (used != null) {
@@ -169,7 +176,10 @@ final class Housekeeping {
     if (nanos < MIN_PAUSE_NANOS) {
       continueCopy();
     } else {
-      writer.executors().timer().after(Duration.ofNanos(nanos), () -> writer.tell(this::continueCopy));
+      writer
+          .executors()
+          .timer()
+          .after(Duration.ofNanos(nanos), () -> writer.tell(this::continueCopy));
     }
   }
 
@@ -182,7 +192,8 @@ final class Housekeeping {
   }
 
   /**
-   * Deletes or recycles the file of a dropped segment that has no readers. Thread-safe. Deletions are scheduled one at a time, so that preparing the next segment does not wait for all of them.
+   * Deletes or recycles the file of a dropped segment that has no readers. Thread-safe. Deletions
+   * are scheduled one at a time, so that preparing the next segment does not wait for all of them.
    */
   void deleteSegment(long segment) {
     unread.add(segment);

@@ -8,13 +8,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Prepares the next segment in the background, before the current one is full. Used under the writer's lock.
+ * Prepares the next segment in the background, before the current one is full. Used under the
+ * writer's lock.
  */
 final class NextSegment {
   private static final Logger LOG = LoggerFactory.getLogger(NextSegment.class);
   private static final Duration PREPARE_AGAIN_AFTER = Duration.ofSeconds(1);
 
-  /** A new file is zero-filled while the used share of the current segment grows from BEGIN to END. */
+  /**
+   * A new file is zero-filled while the used share of the current segment grows from BEGIN to END.
+   */
   private static final double BEGIN = 0.5;
 
   private static final double END = 0.75;
@@ -53,7 +56,10 @@ final class NextSegment {
     return failure;
   }
 
-  /** Returns whether the segment is prepared and has room for its opening batch and {@code length} more bytes. */
+  /**
+   * Returns whether the segment is prepared and has room for its opening batch and {@code length}
+   * more bytes.
+   */
   boolean hasRoomFor(int length) {
     return size >= wanted(length) || (largest && log.wouldHold(length, size));
   }
@@ -88,7 +94,8 @@ final class NextSegment {
   }
 
   /**
-   * Preallocates the segment gradually, as the log grows. All members need a new file at about the same time, so filling it in one step would slow the flushes of a majority.
+   * Preallocates the segment gradually, as the log grows. All members need a new file at about the
+   * same time, so filling it in one step would slow the flushes of a majority.
    */
   void prepareAhead() {
     double share = Math.min(1, (log.usedShare() - BEGIN) / (END - BEGIN));

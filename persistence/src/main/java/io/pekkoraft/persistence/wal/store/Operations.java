@@ -82,7 +82,10 @@ final class Operations {
       }
     }
 
-    /** Returns the reason to reject the write, or null. Checks all events first, because the write is atomic. */
+    /**
+     * Returns the reason to reject the write, or null. Checks all events first, because the write
+     * is atomic.
+     */
     private @Nullable WalException validate(PendingBatch batch) {
       String id = "";
       long highest = 0;

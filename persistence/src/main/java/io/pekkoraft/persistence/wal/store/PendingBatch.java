@@ -15,7 +15,9 @@ final class PendingBatch {
   private final BatchBuilder builder = new BatchBuilder();
   private final List<WalOperation> operations = new ArrayList<>();
 
-  /** The sequence numbers used in this batch. The index gets them only when the batch is durable. */
+  /**
+   * The sequence numbers used in this batch. The index gets them only when the batch is durable.
+   */
   private final Map<String, Taken> taken = new HashMap<>();
 
   private long number;

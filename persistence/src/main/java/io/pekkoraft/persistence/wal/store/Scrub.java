@@ -8,9 +8,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Physically removes all events that were deleted before the scrub began. Used under the writer's lock.
+ * Physically removes all events that were deleted before the scrub began. Used under the writer's
+ * lock.
  *
- * <p>Their bytes can be in any segment up to the current one, in a spare file, or in the next segment if that was recycled. The scrub therefore excludes these files from recycling, advances the log past them, and copies their live events. The files are then dropped like any empty segment.
+ * <p>Their bytes can be in any segment up to the current one, in a spare file, or in the next
+ * segment if that was recycled. The scrub therefore excludes these files from recycling, advances
+ * the log past them, and copies their live events. The files are then dropped like any empty
+ * segment.
  */
 final class Scrub {
   private static final Duration PAUSE = Duration.ofMillis(100);

@@ -8,9 +8,14 @@ import java.io.IOException;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Creates the files of a store. Each file is complete and durable before it gets its final name. */
+/**
+ * Creates the files of a store. Each file is complete and durable before it gets its final name.
+ */
 public final class SegmentFiles {
-  /** Segments are filled and flushed in slices, so that a batch's flush never waits for a whole file. */
+  /**
+   * Segments are filled and flushed in slices, so that a batch's flush never waits for a whole
+   * file.
+   */
   static final int SLICE = 1 << 20;
 
   private static final byte[] ZEROS = new byte[SLICE / 4];
@@ -18,13 +23,17 @@ public final class SegmentFiles {
   private SegmentFiles() {}
 
   /**
-   * Creates a zero-filled segment of {@code size} bytes. The file is not sparse, so later flushes write no metadata, and a full disk is detected here. On failure, the partial file is deleted.
+   * Creates a zero-filled segment of {@code size} bytes. The file is not sparse, so later flushes
+   * write no metadata, and a full disk is detected here. On failure, the partial file is deleted.
    */
   static void create(Storage storage, UUID store, long segment, int size) throws IOException {
     create(storage, store, segment, size, 0, size);
   }
 
-  /** Zero-fills one range of a new segment. The last range also writes the header and renames the file. */
+  /**
+   * Zero-fills one range of a new segment. The last range also writes the header and renames the
+   * file.
+   */
   static void create(Storage storage, UUID store, long segment, int size, int from, int to)
       throws IOException {
     String temporary = temporary(segment);
@@ -74,7 +83,8 @@ public final class SegmentFiles {
   }
 
   /**
-   * Turns the file of a dropped segment into a new segment. Only the header and the stamp table are written.
+   * Turns the file of a dropped segment into a new segment. Only the header and the stamp table are
+   * written.
    *
    * @param stamps the stamps of the file's content, or null to compute them
    */
@@ -123,7 +133,8 @@ public final class SegmentFiles {
   }
 
   /**
-   * Creates the first segment and then the store file. A directory without a store file therefore never contains events.
+   * Creates the first segment and then the store file. A directory without a store file therefore
+   * never contains events.
    */
   static UUID createStore(Storage storage, int segmentSize) throws IOException {
     UUID store = UUID.randomUUID();

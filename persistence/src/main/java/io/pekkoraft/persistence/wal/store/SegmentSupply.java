@@ -15,7 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates segments. It recycles the file of a dropped segment if possible, because a new file has to be zero-filled, which writes every byte twice. Used by one background task at a time.
+ * Creates segments. It recycles the file of a dropped segment if possible, because a new file has
+ * to be zero-filled, which writes every byte twice. Used by one background task at a time.
  */
 final class SegmentSupply {
   private static final Logger LOG = LoggerFactory.getLogger(SegmentSupply.class);
@@ -38,7 +39,9 @@ final class SegmentSupply {
   /** The bytes preallocated so far for an incomplete next segment. */
   private int begunBytes;
 
-  /** Segments up to this number must not be recycled, because a scrub has to erase their content. */
+  /**
+   * Segments up to this number must not be recycled, because a scrub has to erase their content.
+   */
   private volatile long unusableThrough;
 
   /**
@@ -61,7 +64,8 @@ final class SegmentSupply {
   }
 
   /**
-   * Keeps the file of a dropped segment as a spare, or deletes it if it has the wrong size or there are enough spares. The segment must have no readers.
+   * Keeps the file of a dropped segment as a spare, or deletes it if it has the wrong size or there
+   * are enough spares. The segment must have no readers.
    */
   void reclaim(long segment) throws IOException {
     byte[] known = stamps.remove(segment);

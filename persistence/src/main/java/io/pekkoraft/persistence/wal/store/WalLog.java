@@ -18,7 +18,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends batches to the current segment, and rolls over to the next segment. Used under the writer's lock.
+ * Appends batches to the current segment, and rolls over to the next segment. Used under the
+ * writer's lock.
  */
 final class WalLog implements AutoCloseable {
   private final Storage storage;
@@ -37,7 +38,10 @@ final class WalLog implements AutoCloseable {
   /** Whether the current segment has its first batch. */
   private boolean opened;
 
-  /** The end of the range that a failed write may have touched, or 0 if there is nothing to clean up. */
+  /**
+   * The end of the range that a failed write may have touched, or 0 if there is nothing to clean
+   * up.
+   */
   private int unfinishedEnd;
 
   private final AtomicLong flushes = new AtomicLong();
@@ -80,7 +84,8 @@ final class WalLog implements AutoCloseable {
   }
 
   /**
-   * Flushes the recovered data. A killed process may have left its last batch only in the page cache, and that batch must be durable before it is replayed.
+   * Flushes the recovered data. A killed process may have left its last batch only in the page
+   * cache, and that batch must be durable before it is replayed.
    */
   private void start() throws IOException {
     stamps.requireReadable();
@@ -104,7 +109,9 @@ final class WalLog implements AutoCloseable {
   }
 
   /**
-   * Returns the size that the next segment needs for its opening batch and a batch of {@code length} bytes. If the two exceed half of the usual size, they are added to it, so that the new segment is not full immediately.
+   * Returns the size that the next segment needs for its opening batch and a batch of {@code
+   * length} bytes. If the two exceed half of the usual size, they are added to it, so that the new
+   * segment is not full immediately.
    */
   int nextSegmentSize(int length, int usual) {
     composeCatalogue(segment + 1);
@@ -123,7 +130,10 @@ final class WalLog implements AutoCloseable {
         (size + BatchHeader.SECTOR - 1) / BatchHeader.SECTOR * BatchHeader.SECTOR);
   }
 
-  /** Returns whether a segment of {@code size} bytes can hold its opening batch, a batch of this length, and the seal. */
+  /**
+   * Returns whether a segment of {@code size} bytes can hold its opening batch, a batch of this
+   * length, and the seal.
+   */
   boolean wouldHold(int length, int size) {
     composeCatalogue(segment + 1);
     long needed = (long) SectorStamps.firstBatch(size) + control.length() + length;
@@ -164,7 +174,10 @@ final class WalLog implements AutoCloseable {
     opened = true;
   }
 
-  /** Restates the live segments and each id's sequence numbers, so that older segments can be deleted. */
+  /**
+   * Restates the live segments and each id's sequence numbers, so that older segments can be
+   * deleted.
+   */
   private void addCatalogue() {
     for (long live : index.liveSegments()) {
       control.add(RecordFormat.LIVE_SEGMENT, RecordFormat.NO_BYTES, live, 0);
@@ -215,7 +228,8 @@ final class WalLog implements AutoCloseable {
   }
 
   /**
-   * Zeroes the remains of a failed write. Otherwise, after a power loss, they could be mistaken for sectors of the next batch.
+   * Zeroes the remains of a failed write. Otherwise, after a power loss, they could be mistaken for
+   * sectors of the next batch.
    */
   private void removeUnfinished() throws IOException {
     if (unfinishedEnd == 0) {

@@ -5,14 +5,17 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operation that appends to the log. The writer calls {@link #compose}, flushes the batch, and then calls {@link #apply} and {@link #complete}. Each step visits the batch's operations in order. No call follows a {@code complete} with a failure.
+ * An operation that appends to the log. The writer calls {@link #compose}, flushes the batch, and
+ * then calls {@link #apply} and {@link #complete}. Each step visits the batch's operations in
+ * order. No call follows a {@code complete} with a failure.
  */
 interface WalOperation {
   /** Returns an estimate of the bytes that the operation adds to the batch. */
   int bytes();
 
   /**
-   * Returns whether the operation fails with {@link WalFullException} as soon as the disk is full. Other operations, such as deletions, may use the segment's reserve until that is exhausted.
+   * Returns whether the operation fails with {@link WalFullException} as soon as the disk is full.
+   * Other operations, such as deletions, may use the segment's reserve until that is exhausted.
    */
   default boolean isRefusedWhenFull() {
     return false;

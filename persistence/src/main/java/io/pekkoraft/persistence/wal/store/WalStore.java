@@ -33,7 +33,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The write-ahead log of one directory, independent of Pekko. Thread-safe. After the first storage error, all writes fail with {@link WalFailedException}, but durable events remain readable.
+ * The write-ahead log of one directory, independent of Pekko. Thread-safe. After the first storage
+ * error, all writes fail with {@link WalFailedException}, but durable events remain readable.
  */
 public final class WalStore implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WalStore.class);
@@ -149,9 +150,7 @@ public final class WalStore implements AutoCloseable {
     writer.submit(new Operations.Findings(Set.of(), outcome));
   }
 
-  /**
-   * Returns whether the id is rejected only because the log treats all unknown ids as lost.
-   */
+  /** Returns whether the id is rejected only because the log treats all unknown ids as lost. */
   public boolean isOnlySuspected(String persistenceId) {
     return index.isLost(persistenceId) && !index.lost().contains(persistenceId);
   }
@@ -162,7 +161,8 @@ public final class WalStore implements AutoCloseable {
   }
 
   /**
-   * Runs a task that submits operations, as soon as the write queue is below its limit. Tasks run in order, on the caller's thread or the writer's executor.
+   * Runs a task that submits operations, as soon as the write queue is below its limit. Tasks run
+   * in order, on the caller's thread or the writer's executor.
    */
   public void whenRoom(Runnable task) {
     writer.whenRoom(task);
@@ -181,7 +181,9 @@ public final class WalStore implements AutoCloseable {
   /**
    * Replaces all files that can hold the bytes of events which were deleted before this call.
    *
-   * @return a future with the files that were set aside after damage, which are not erased. The caller can cancel the scrub by completing the future. The future never completes if the store fails or the disk stays full
+   * @return a future with the files that were set aside after damage, which are not erased. The
+   *     caller can cancel the scrub by completing the future. The future never completes if the
+   *     store fails or the disk stays full
    */
   public CompletableFuture<List<String>> scrub() {
     CompletableFuture<List<String>> result = new CompletableFuture<>();
@@ -217,7 +219,8 @@ public final class WalStore implements AutoCloseable {
   }
 
   /**
-   * Passes events to {@code consumer} in sequence number order, on the caller's thread. Memory use is bounded.
+   * Passes events to {@code consumer} in sequence number order, on the caller's thread. Memory use
+   * is bounded.
    *
    * @param to the last sequence number, inclusive
    * @param max the maximum number of events
@@ -279,7 +282,8 @@ public final class WalStore implements AutoCloseable {
     }
 
     /**
-     * Must be called after each index lookup. The buffer may extend past the earlier end of the log, and is stale if events have since been written or copied there.
+     * Must be called after each index lookup. The buffer may extend past the earlier end of the
+     * log, and is stale if events have since been written or copied there.
      */
     void discardReadAhead() {
       FileWindow open = window;

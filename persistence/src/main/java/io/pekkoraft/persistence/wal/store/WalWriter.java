@@ -19,9 +19,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The single writer of a store, which implements group commit: it writes all queued operations as one batch, flushes once, and completes them. New operations queue up during the flush, so batches grow with the load.
+ * The single writer of a store, which implements group commit: it writes all queued operations as
+ * one batch, flushes once, and completes them. New operations queue up during the flush, so batches
+ * grow with the load.
  *
- * <p>The writer is a task on an executor, and never runs concurrently with itself. Each run writes one batch, so other tasks, such as the journal actor, can run in between. While those tasks keep adding operations, the writer yields again before it writes, because a larger batch costs the same single flush.
+ * <p>The writer is a task on an executor, and never runs concurrently with itself. Each run writes
+ * one batch, so other tasks, such as the journal actor, can run in between. While those tasks keep
+ * adding operations, the writer yields again before it writes, because a larger batch costs the
+ * same single flush.
  */
 final class WalWriter {
   private static final Logger LOG = LoggerFactory.getLogger(WalWriter.class);
@@ -70,7 +75,10 @@ final class WalWriter {
     this.nextSegment = new NextSegment(settings, storage, this, log);
   }
 
-  /** Queues an operation. It completes on the writer's executor, or fails at once if that has shut down. */
+  /**
+   * Queues an operation. It completes on the writer's executor, or fails at once if that has shut
+   * down.
+   */
   void submit(WalOperation operation) {
     backlog.added(operation.bytes());
     queue.add(operation);
@@ -182,7 +190,9 @@ final class WalWriter {
     batch.reserve(batch.isRefusedWhenFull() ? settings.reservedBytes() : 0);
   }
 
-  /** While no next segment can be prepared, the end of the current one is reserved for deletions. */
+  /**
+   * While no next segment can be prepared, the end of the current one is reserved for deletions.
+   */
   private boolean isRefused(WalOperation operation) {
     int reserved = operation.isRefusedWhenFull() ? settings.reservedBytes() : 0;
     return nextSegment.failure() != null
@@ -214,7 +224,8 @@ final class WalWriter {
   }
 
   /**
-   * Makes room for a batch, and rolls over if necessary. Returns false if the next segment is needed but not ready.
+   * Makes room for a batch, and rolls over if necessary. Returns false if the next segment is
+   * needed but not ready.
    *
    * @param reserved the bytes that must remain after the batch, unless the next segment exists
    */
@@ -256,7 +267,10 @@ final class WalWriter {
     return true;
   }
 
-  /** Handles a failed preparation. A waiting batch uses the already prepared segment if it fits, and is rejected otherwise. */
+  /**
+   * Handles a failed preparation. A waiting batch uses the already prepared segment if it fits, and
+   * is rejected otherwise.
+   */
   void onPreparationFailed(Exception cause) {
     if (waitingForSegment) {
       waitingForSegment = false;
@@ -267,7 +281,8 @@ final class WalWriter {
   }
 
   /**
-   * Rejects the pending operations that consume space, and keeps the others. If there are only others, it rejects those. The log is unchanged.
+   * Rejects the pending operations that consume space, and keeps the others. If there are only
+   * others, it rejects those. The log is unchanged.
    */
   private void refuse(Exception cause) {
     if (!refusing) {
@@ -301,7 +316,10 @@ final class WalWriter {
     }
   }
 
-  /** Appends a mark if nothing was written since the timer was set, and otherwise restarts the timer. */
+  /**
+   * Appends a mark if nothing was written since the timer was set, and otherwise restarts the
+   * timer.
+   */
   private void idle(long batchWhenArmed) {
     idleTimerArmed = false;
     if (log.isMarked()) {
@@ -382,7 +400,10 @@ final class WalWriter {
     return closed;
   }
 
-  /** Returns the exception for a closed store. Its cause is any earlier failure, which members need to detect damage. */
+  /**
+   * Returns the exception for a closed store. Its cause is any earlier failure, which members need
+   * to detect damage.
+   */
   WalClosedException closedException() {
     return new WalClosedException(storage.describe(), failure);
   }

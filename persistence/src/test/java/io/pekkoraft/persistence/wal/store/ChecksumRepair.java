@@ -11,7 +11,8 @@ import java.util.Map;
 import java.util.zip.CRC32;
 
 /**
- * Recomputes all checksums of mutated files, so that the mutations reach the parser. This simulates crafted input or a bug in the writer.
+ * Recomputes all checksums of mutated files, so that the mutations reach the parser. This simulates
+ * crafted input or a bug in the writer.
  */
 final class ChecksumRepair {
   private static final int SECTOR = BatchHeader.SECTOR;

@@ -7,7 +7,8 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entry point for mutation tests of the write-ahead log. It checks all crash points of a seeded workload, and returns a description of the first violation, or null.
+ * The entry point for mutation tests of the write-ahead log. It checks all crash points of a seeded
+ * workload, and returns a description of the first violation, or null.
  */
 public final class CrashPointTrial implements LongFunction<@Nullable String> {
   @Override

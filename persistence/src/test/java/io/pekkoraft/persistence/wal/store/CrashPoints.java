@@ -86,7 +86,10 @@ final class CrashPoints {
     }
   }
 
-  /** Checks that the image recovers correctly, recovers identically a second time, and accepts writes. */
+  /**
+   * Checks that the image recovers correctly, recovers identically a second time, and accepts
+   * writes.
+   */
   private static void verifyOpened(TracedStorage first, WalHistory history, int crashPoint)
       throws IOException {
     // A power loss must not look like damage, so recovery without salvage has to succeed.

@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Reads randomly mutated logs, half of them with recomputed checksums. Use {@code -Draft.mutations=100000} for a longer run.
+ * Reads randomly mutated logs, half of them with recomputed checksums. Use {@code
+ * -Draft.mutations=100000} for a longer run.
  */
 @Tag("sweep")
 class MutatedLogTest {
@@ -42,8 +43,7 @@ class MutatedLogTest {
 
   @Test
   @Timeout(value = 1, unit = TimeUnit.HOURS)
-  void a_mutated_log_is_read_or_cleanly_rejected_with_bounded_allocation()
-      throws IOException {
+  void a_mutated_log_is_read_or_cleanly_rejected_with_bounded_allocation() throws IOException {
     TracedStorage storage = TracedStorage.empty();
     WalWorkload.run(storage, 7, 90);
     Map<String, byte[]> files = storage.durable();
@@ -67,7 +67,8 @@ class MutatedLogTest {
         Figures.line(
             "bytes of one", files.values().stream().mapToLong(bytes -> bytes.length).sum()),
         Figures.line("of which nothing can be saved", beyondSalvage),
-        Figures.line("bytes allocated in all to read it or save what can be, at most", maxAllocated));
+        Figures.line(
+            "bytes allocated in all to read it or save what can be, at most", maxAllocated));
     assertThat(refused).isBetween(MUTATIONS / 4, MUTATIONS - 1);
   }
 

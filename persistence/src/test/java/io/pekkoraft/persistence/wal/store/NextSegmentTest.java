@@ -11,7 +11,9 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Large segments are allocated and freed gradually, so that they do not delay the log's flushes. */
+/**
+ * Large segments are allocated and freed gradually, so that they do not delay the log's flushes.
+ */
 @Tag("slow")
 class NextSegmentTest {
   private static final int SLICE = SegmentFiles.SLICE;

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Checks disk usage when several groups write one event each, while another keeps writing and deleting. Use {@code -Draft.quiet.mib=4096} for a larger run.
+ * Checks disk usage when several groups write one event each, while another keeps writing and
+ * deleting. Use {@code -Draft.quiet.mib=4096} for a larger run.
  */
 @Tag("slow")
 class QuietGroupTest {

@@ -18,7 +18,8 @@ import java.util.Objects;
 import java.util.function.IntFunction;
 
 /**
- * A log whose newest segment is recycled and full of old batches. All data batches have the same size, so new headers are written at the offsets of old ones.
+ * A log whose newest segment is recycled and full of old batches. All data batches have the same
+ * size, so new headers are written at the offsets of old ones.
  */
 final class RecycledLog {
   private static final int SECTOR = BatchHeader.SECTOR;

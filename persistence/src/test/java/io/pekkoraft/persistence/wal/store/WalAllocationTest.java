@@ -32,7 +32,8 @@ class WalAllocationTest {
   private static final long GOAL = 16L * EVENTS;
 
   /**
-   * Allows one small object per event, because escape analysis varies between runs. Copying an event or its id would allocate much more.
+   * Allows one small object per event, because escape analysis varies between runs. Copying an
+   * event or its id would allocate much more.
    */
   private static final long LIMIT = 48L * EVENTS;
 

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Flips single bits throughout a log of several segments. Each flip must be reported as damage, or must leave all events intact.
+ * Flips single bits throughout a log of several segments. Each flip must be reported as damage, or
+ * must leave all events intact.
  */
 @Tag("sweep")
 class WalBitFlipTest {

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests a full disk on a copy-on-write file system such as btrfs, where even overwriting a preallocated file needs free space.
+ * Tests a full disk on a copy-on-write file system such as btrfs, where even overwriting a
+ * preallocated file needs free space.
  */
 @Tag("slow")
 class WalCopyOnWriteTest {
@@ -44,7 +45,9 @@ class WalCopyOnWriteTest {
     assertThat(LogFixture.reopened(log.storage.durable()).replay("a")).containsExactly("2 again");
   }
 
-  /** The remains of a long failed write extend past a short retry, and must not be read as a batch. */
+  /**
+   * The remains of a long failed write extend past a short retry, and must not be read as a batch.
+   */
   @Test
   void a_partial_write_is_cleaned_up_wherever_it_stopped() {
     for (int sectors = 0; sectors < 12; sectors++) {

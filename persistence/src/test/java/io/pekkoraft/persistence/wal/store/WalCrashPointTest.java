@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Simulates a power loss at every disk call, and checks each possible disk image. Use {@code -Draft.crash.images=25000} for a longer run.
+ * Simulates a power loss at every disk call, and checks each possible disk image. Use {@code
+ * -Draft.crash.images=25000} for a longer run.
  */
 class WalCrashPointTest {
   private static final int IMAGES = Integer.getInteger("raft.crash.images", 3000);

@@ -15,7 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Runs a random workload, and simulates power losses that drop random unflushed sectors. Confirmed events must survive, and unconfirmed events must be intact or absent.
+ * Runs a random workload, and simulates power losses that drop random unflushed sectors. Confirmed
+ * events must survive, and unconfirmed events must be intact or absent.
  */
 @Tag("sweep")
 class WalCrashTest {

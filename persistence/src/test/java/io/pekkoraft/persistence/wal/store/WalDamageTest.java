@@ -56,7 +56,10 @@ class WalDamageTest {
     return changed;
   }
 
-  /** Opens the log, and returns how many of its two ids are usable. Each must be complete or rejected. */
+  /**
+   * Opens the log, and returns how many of its two ids are usable. Each must be complete or
+   * rejected.
+   */
   private static int served(Map<String, byte[]> files, String what) {
     LogFixture log;
     try {
@@ -154,8 +157,7 @@ class WalDamageTest {
 
   /** Otherwise the segment would be deleted as a leftover of an interrupted log creation. */
   @Test
-  void
-      a_segment_with_a_zeroed_start_and_no_store_file_is_not_treated_as_unused() {
+  void a_segment_with_a_zeroed_start_and_no_store_file_is_not_treated_as_unused() {
     Map<String, byte[]> files = new HashMap<>(someLog(true));
     files.remove(SegmentFormat.STORE_FILE);
     byte[] segment = file(files, SEGMENT).clone();

@@ -25,7 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Damages a log at random before its last batch, and again after the salvage. Each confirmed event must be intact or reported as lost. Use {@code -Draft.damages=1000} for more rounds per log.
+ * Damages a log at random before its last batch, and again after the salvage. Each confirmed event
+ * must be intact or reported as lost. Use {@code -Draft.damages=1000} for more rounds per log.
  */
 @Tag("sweep")
 class WalDamagedSegmentsTest {
@@ -51,7 +52,8 @@ class WalDamagedSegmentsTest {
       }
       Random random = new Random(seed);
       for (int i = 0; i < DAMAGES; i++) {
-        Map<String, byte[]> replaced = salvageAndCheck(damaged(files, random), whole, seed + "." + i);
+        Map<String, byte[]> replaced =
+            salvageAndCheck(damaged(files, random), whole, seed + "." + i);
         if (replaced != null) {
           salvageAndCheck(damaged(replaced, random), whole, seed + "." + i + ", damaged again,");
         }
@@ -68,7 +70,8 @@ class WalDamagedSegmentsTest {
   }
 
   /**
-   * Checks the log after opening it, after an immediate crash, and after the damaged files are replaced.
+   * Checks the log after opening it, after an immediate crash, and after the damaged files are
+   * replaced.
    *
    * @return the resulting files, or null if the log cannot be opened
    */

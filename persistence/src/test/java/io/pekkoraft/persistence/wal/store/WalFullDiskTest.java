@@ -44,7 +44,9 @@ class WalFullDiskTest {
         .containsExactly((last + 1) + " new");
   }
 
-  /** With these long ids the opening batch fills half a segment, so the log asks for a larger one. */
+  /**
+   * With these long ids the opening batch fills half a segment, so the log asks for a larger one.
+   */
   @Test
   void the_prepared_segment_is_used_if_a_larger_one_cannot_be_created() {
     for (int id = 1; id <= IDS; id++) {

@@ -16,7 +16,8 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records when each request was submitted and confirmed. The writer handles requests in order, so a recovered log must equal a prefix of the submitted requests that includes all confirmed ones.
+ * Records when each request was submitted and confirmed. The writer handles requests in order, so a
+ * recovered log must equal a prefix of the submitted requests that includes all confirmed ones.
  */
 final class WalHistory {
   private final IntSupplier clock;
@@ -120,7 +121,8 @@ final class WalHistory {
   }
 
   /**
-   * Records a restart. Recovered requests count as confirmed from now on, and all others are discarded.
+   * Records a restart. Recovered requests count as confirmed from now on, and all others are
+   * discarded.
    */
   void restarted(SteppedStore opened) throws IOException {
     int taken = verify(opened, clock.getAsInt());

@@ -16,7 +16,9 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests the store's queue limit, the validation of its settings, and its behaviour after an error. */
+/**
+ * Tests the store's queue limit, the validation of its settings, and its behaviour after an error.
+ */
 class WalLimitsTest {
   private static final String TEXT = "x".repeat(1000);
 
@@ -75,7 +77,9 @@ class WalLimitsTest {
     assertThat(later.failure()).isInstanceOf(WalFailedException.class);
   }
 
-  /** One write fills the queue, so a rejected write that was still counted would block all others. */
+  /**
+   * One write fills the queue, so a rejected write that was still counted would block all others.
+   */
   @Test
   void rejected_writes_no_longer_count_towards_the_queue_limit() {
     LogFixture log = new LogFixture(new MemoryStorage(), queueing(TEXT.length()));

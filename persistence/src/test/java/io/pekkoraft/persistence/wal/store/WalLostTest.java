@@ -86,7 +86,9 @@ class WalLostTest {
     assertThat(log.store.isOnlySuspected("new")).isTrue();
   }
 
-  /** The segment with the NEVER_USED record may be dropped before the segment with the LOST record. */
+  /**
+   * The segment with the NEVER_USED record may be dropped before the segment with the LOST record.
+   */
   @Test
   void an_id_declared_as_new_stays_usable_after_segments_are_dropped() {
     WalSettings keeping =
@@ -121,7 +123,9 @@ class WalLostTest {
     assertThat(fold.index().lost()).isEmpty();
   }
 
-  /** No batch of that segment is readable, so the log continues from the end of the previous one. */
+  /**
+   * No batch of that segment is readable, so the log continues from the end of the previous one.
+   */
   @Test
   void a_newest_segment_truncated_in_its_first_batch_is_salvaged_only_once() {
     LogFixture log = new LogFixture();

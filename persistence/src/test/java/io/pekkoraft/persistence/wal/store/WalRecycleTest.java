@@ -30,7 +30,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests recycled segments, in which old content must not blur the difference between torn writes and damage. */
+/**
+ * Tests recycled segments, in which old content must not blur the difference between torn writes
+ * and damage.
+ */
 @Tag("slow")
 class WalRecycleTest {
   private static final int SECTOR = BatchHeader.SECTOR;
@@ -99,8 +102,7 @@ class WalRecycleTest {
   }
 
   @Test
-  void a_stale_batch_after_the_last_one_is_treated_as_the_end_of_the_log()
-      throws IOException {
+  void a_stale_batch_after_the_last_one_is_treated_as_the_end_of_the_log() throws IOException {
     RecycledLog recycled = RecycledLog.of(Filling.DIFFERENT::text);
     byte[] segment = RecycledLog.bytes(recycled.files(), recycled.newest());
     int end = RecycledLog.end(recycled.files(), recycled.newest());
@@ -130,7 +132,9 @@ class WalRecycleTest {
     }
   }
 
-  /** Tries every subset of the last batch's sectors, and returns how many leave the batch intact. */
+  /**
+   * Tries every subset of the last batch's sectors, and returns how many leave the batch intact.
+   */
   private static int assertCutOffOrWhole(RecycledLog.Last last, String newest) {
     List<String> without = LogFixture.reopened(last.without()).replay("a");
     List<String> with = new ArrayList<>(without);
@@ -154,7 +158,8 @@ class WalRecycleTest {
   /** Wiping a torn batch leaves zeros in the middle of the old content. */
   @ParameterizedTest
   @EnumSource
-  void any_sectors_may_be_lost_from_a_batch_that_overwrites_a_wiped_one(Filling filling) throws IOException {
+  void any_sectors_may_be_lost_from_a_batch_that_overwrites_a_wiped_one(Filling filling)
+      throws IOException {
     RecycledLog recycled = RecycledLog.of(filling::text);
     RecycledLog.Last torn = recycled.writeLast();
     Map<String, byte[]> wiped = LogFixture.reopened(torn.withSectors(0b1011)).storage.durable();
@@ -215,7 +220,8 @@ class WalRecycleTest {
   }
 
   /**
-   * The old and the new sector hold the same number of complete records, so only the stamp shows that the old records are stale.
+   * The old and the new sector hold the same number of complete records, so only the stamp shows
+   * that the old records are stale.
    */
   @Test
   void stale_records_are_never_salvaged() throws IOException {
@@ -386,7 +392,10 @@ class WalRecycleTest {
     assertThat(reopened.replay("a")).isEqualTo(recycled.log.replay("a"));
   }
 
-  /** Injects a fault into the background tasks until the next segment exists, and returns whether it is recycled. */
+  /**
+   * Injects a fault into the background tasks until the next segment exists, and returns whether it
+   * is recycled.
+   */
   private static boolean nextIsRecycled(RecycledLog recycled, Runnable arm, Runnable disarm)
       throws IOException {
     String newest = recycled.newest();

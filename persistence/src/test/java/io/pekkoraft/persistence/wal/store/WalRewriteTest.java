@@ -69,7 +69,8 @@ class WalRewriteTest {
   }
 
   /**
-   * The first events are already copied to the end of the log, so the reader buffers the unwritten space after them. The remaining events are then copied into that space.
+   * The first events are already copied to the end of the log, so the reader buffers the unwritten
+   * space after them. The remaining events are then copied into that space.
    */
   @Test
   void a_replay_finds_events_that_are_moved_while_it_runs() throws IOException {

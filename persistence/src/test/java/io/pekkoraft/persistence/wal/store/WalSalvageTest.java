@@ -63,7 +63,8 @@ class WalSalvageTest {
 
   @Test
   void an_id_that_lost_an_event_is_rejected_and_all_others_are_served() {
-    LogFixture log = LogFixture.reopened(damaged(logOfThreeIds().storage.durable(), SEGMENT, "event b2"));
+    LogFixture log =
+        LogFixture.reopened(damaged(logOfThreeIds().storage.durable(), SEGMENT, "event b2"));
     assertThat(log.store.lost()).containsExactly(UNKNOWN_IDS, "b");
     assertThat(log.replay("a")).hasSize(3);
     assertThat(log.replay("c")).hasSize(3);
@@ -76,7 +77,8 @@ class WalSalvageTest {
   }
 
   /**
-   * A rejected event leaves a legitimate gap in an id's sequence numbers. The salvage must not assume that the lost record belongs in that gap.
+   * A rejected event leaves a legitimate gap in an id's sequence numbers. The salvage must not
+   * assume that the lost record belongs in that gap.
    */
   @Test
   void a_gap_in_one_id_does_not_hide_the_lost_event_of_another() {
@@ -142,7 +144,10 @@ class WalSalvageTest {
     assertThat(found).containsExactly(1L);
   }
 
-  /** In a large segment, the search for a later batch moves the read window away from the damaged header. */
+  /**
+   * In a large segment, the search for a later batch moves the read window away from the damaged
+   * header.
+   */
   @ParameterizedTest
   @ValueSource(ints = {32 << 10, 4 << 20})
   void a_damaged_header_of_the_last_batch_is_not_mistaken_for_a_torn_write(int segmentSize) {
@@ -182,7 +187,8 @@ class WalSalvageTest {
 
   @Test
   void the_damaged_file_is_set_aside_and_the_lost_ids_survive_a_restart() {
-    LogFixture log = LogFixture.reopened(damaged(logOfThreeIds().storage.durable(), SEGMENT, "event b2"));
+    LogFixture log =
+        LogFixture.reopened(damaged(logOfThreeIds().storage.durable(), SEGMENT, "event b2"));
     log.run();
     log.write("a", 4, "event a4");
     assertThat(log.storage.list()).contains(SEGMENT + ".damaged").doesNotContain(SEGMENT);
@@ -214,7 +220,9 @@ class WalSalvageTest {
     }
   }
 
-  /** The torn batch was never acknowledged, so it must not count as damage once later batches exist. */
+  /**
+   * The torn batch was never acknowledged, so it must not count as damage once later batches exist.
+   */
   @Test
   void a_torn_batch_in_a_damaged_segment_is_wiped_before_the_next_segment_is_used() {
     LogFixture log = logOfThreeIds();

@@ -212,7 +212,9 @@ class WalSegmentsTest {
       fill("busy", 1 + round * 40, 40 + round * 40);
       log.deleteTo("busy", 39 + round * 40);
     }
-    assertThat(log.delays()).as("the pause after copying 6 KB at 1 KB/s").anyMatch(d -> d.toSeconds() >= 5);
+    assertThat(log.delays())
+        .as("the pause after copying 6 KB at 1 KB/s")
+        .anyMatch(d -> d.toSeconds() >= 5);
     assertThat(segments()).doesNotContain(SegmentFormat.fileName(1));
     assertThat(log.replay("quiet")).hasSize(2);
   }
@@ -258,7 +260,9 @@ class WalSegmentsTest {
     int spared = calls.indexOf("rename " + SegmentFormat.fileName(1) + ".tmp");
     int deletion = calls.indexOf("delete " + SegmentFormat.fileName(3));
     assertThat(flushesBefore(spared)).as("flushes for the deletion and the drop").isGreaterThan(1);
-    assertThat(flushesBefore(deletion)).as("flushes for the deletion and the drops").isGreaterThan(3);
+    assertThat(flushesBefore(deletion))
+        .as("flushes for the deletion and the drops")
+        .isGreaterThan(3);
   }
 
   @Test

@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Tests the store's guarantees: durability, group commit, unique sequence numbers and failure handling. */
+/**
+ * Tests the store's guarantees: durability, group commit, unique sequence numbers and failure
+ * handling.
+ */
 class WalStoreTest {
   private final LogFixture log = new LogFixture();
 
@@ -101,7 +104,9 @@ class WalStoreTest {
     }
     long before = bounded.store.counters().flushes();
     bounded.stepWriter();
-    assertThat(bounded.store.counters().flushes() - before).as("a full batch is written at once").isEqualTo(1);
+    assertThat(bounded.store.counters().flushes() - before)
+        .as("a full batch is written at once")
+        .isEqualTo(1);
     bounded.run();
     assertThat(bounded.store.counters().flushes() - before).isEqualTo(5);
   }

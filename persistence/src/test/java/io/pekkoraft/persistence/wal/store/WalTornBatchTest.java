@@ -137,7 +137,8 @@ class WalTornBatchTest {
   }
 
   /**
-   * The process is killed between writing a seal and flushing it. Batches in the next segment imply that the seal was durable, so recovery has to flush it first.
+   * The process is killed between writing a seal and flushing it. Batches in the next segment imply
+   * that the seal was durable, so recovery has to flush it first.
    */
   @Test
   void recovery_makes_an_unflushed_seal_durable() throws IOException {

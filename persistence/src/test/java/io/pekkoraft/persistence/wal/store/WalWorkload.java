@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * A random workload that covers all paths of the writer: small and large batches, multi-sector and all-zero events, deletions, duplicates and idle marks. It also causes rollovers, rewrites, dropped segments, a full copy-on-write disk and clean restarts.
+ * A random workload that covers all paths of the writer: small and large batches, multi-sector and
+ * all-zero events, deletions, duplicates and idle marks. It also causes rollovers, rewrites,
+ * dropped segments, a full copy-on-write disk and clean restarts.
  */
 final class WalWorkload {
   private static final List<String> IDS = List.of("a", "b", "quiet", "large");
@@ -32,7 +34,8 @@ final class WalWorkload {
   }
 
   /**
-   * Runs the workload with the caller's history, which stays available if this method throws. Like real callers, the workload continues after the store has failed.
+   * Runs the workload with the caller's history, which stays available if this method throws. Like
+   * real callers, the workload continues after the store has failed.
    */
   static void run(TracedStorage storage, WalHistory history, long seed, int steps)
       throws IOException {
