@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What is configured wrongly is said at the start, by the name of its key. */
+/** Bad input is rejected. An invalid setting fails at startup, with an error that names its key. */
 @Tag("slow")
 class BadInputTest {
   @TempDir Path temp;
@@ -75,7 +75,7 @@ class BadInputTest {
           pekko-raft.node.learner = true                       | pekko-raft.node.learner is true, and pekko-raft.node.join is not
           pekko-raft.node.members = [a]                        | an entry must look like { id = a, host = 10.0.0.1, port = 2551 }
           """)
-  void a_mistake_is_named_at_the_start(String mistake, String message) throws IOException {
+  void an_invalid_setting_is_reported_at_startup(String mistake, String message) throws IOException {
     try (Systems systems = new Systems(temp, "a", "b")) {
       ActorSystem<Void> system = systems.start("a", mistake);
       assertThatThrownBy(() -> PekkoRaft.get(system))
@@ -98,7 +98,7 @@ class BadInputTest {
   }
 
   @Test
-  void what_a_session_cannot_be_started_with_is_named_each_time() throws IOException {
+  void an_invalid_session_setting_is_reported_on_every_call() throws IOException {
     try (Systems systems = new Systems(temp, "a", "b")) {
       PekkoRaft raft =
           PekkoRaft.get(systems.start("a", "pekko-raft.coordination.rebalance-after = never"));
@@ -125,7 +125,7 @@ class BadInputTest {
   }
 
   @Test
-  void remoting_that_can_make_a_member_deaf_is_refused() throws IOException {
+  void remoting_with_actor_ref_compression_is_refused() throws IOException {
     try (Systems systems = new Systems(temp, "a")) {
       ActorSystem<?> a =
           systems.start("a", "pekko.remote.artery.advanced.compression.actor-refs.max = 256");
@@ -137,7 +137,7 @@ class BadInputTest {
   }
 
   @Test
-  void a_wrong_list_on_one_node_keeps_the_group_from_forming_and_is_named() throws IOException {
+  void a_wrong_member_list_on_one_node_prevents_formation_and_is_reported() throws IOException {
     try (Systems systems = new Systems(temp, "a", "b", "c")) {
       RaftMember a = member(systems.start("a", ""), failure -> {});
       member(systems.start("b", ""), failure -> {});
@@ -154,7 +154,7 @@ class BadInputTest {
   }
 
   @Test
-  void two_processes_of_one_id_are_refused_while_the_group_forms() throws IOException {
+  void two_processes_with_the_same_id_are_refused_while_the_group_forms() throws IOException {
     try (Systems systems = new Systems(temp, "a", "b", "c")) {
       String more =
           systems.clusterSeeds()
@@ -178,7 +178,7 @@ class BadInputTest {
   }
 
   @Test
-  void a_second_process_of_a_formed_members_id_is_refused_and_the_member_goes_on()
+  void a_duplicate_of_a_running_member_is_refused_and_the_member_keeps_working()
       throws IOException {
     try (Systems systems = new Systems(temp, "a", "b", "c")) {
       String more =
@@ -191,7 +191,7 @@ class BadInputTest {
       CompletableFuture<OperatorException> failed = new CompletableFuture<>();
       RaftMember twin =
           member(systems.start("c", more + "\npekko-raft.node.id = b"), failed::complete);
-      // It is found out while it forms the group, or when it joins: the words differ.
+      // The message depends on whether the duplicate is detected during formation or at the join.
       assertThat(failed.orTimeout(60, TimeUnit.SECONDS).join().getMessage())
           .containsPattern("\\bb\\b");
       assertThat(twin.status().toCompletableFuture().join().role()).isEqualTo(Role.FAILED);
@@ -201,7 +201,7 @@ class BadInputTest {
   }
 
   @Test
-  void what_makes_the_state_machine_throw_is_told_to_the_caller_and_to_the_application()
+  void a_state_machine_exception_is_reported_to_the_caller_and_to_the_application()
       throws IOException {
     try (Systems systems = new Systems(temp, "a")) {
       CompletableFuture<OperatorException> told = new CompletableFuture<>();
@@ -224,8 +224,8 @@ class BadInputTest {
   }
 
   @Test
-  @SuppressWarnings("NullAway") // what a caller does wrong
-  void null_is_refused_where_it_is_given_and_the_member_goes_on() throws IOException {
+  @SuppressWarnings("NullAway") // passes null on purpose
+  void null_arguments_are_rejected_at_the_call_and_the_member_keeps_working() throws IOException {
     try (Systems systems = new Systems(temp, "a")) {
       PekkoRaft raft = PekkoRaft.get(systems.start("a", ""));
       assertThatThrownBy(() -> raft.start("counter", null)).hasMessage("stateMachine");
@@ -256,7 +256,7 @@ class BadInputTest {
     return member.propose(command, Duration.ofMinutes(1)).toCompletableFuture().join();
   }
 
-  /** Throws where it has nothing to count. */
+  /** Throws on an empty command. */
   private static final class Picky implements StateMachine {
     @Override
     public byte[] apply(long index, byte[] command) {
@@ -279,10 +279,10 @@ class BadInputTest {
         .start(RaftGroupSetup.of("counter", new Counter()).onFailure(onFailure));
   }
 
-  // --- loaded in Pekko's ways
+  // --- loading the Pekko extension
 
   @Test
-  void it_is_loaded_by_name_and_replaced_by_a_setup() throws IOException {
+  void the_extension_is_loaded_by_name_and_can_be_replaced_by_a_setup() throws IOException {
     try (Systems systems = new Systems(temp, "a")) {
       systems.start("a", "pekko.actor.typed.extensions = [\"io.pekkoraft.cluster.PekkoRaft$Id\"]");
       assertThat(systems.data("a").resolve("IDENTITY")).exists();

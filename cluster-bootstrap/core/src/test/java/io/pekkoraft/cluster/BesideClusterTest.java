@@ -100,7 +100,7 @@ class BesideClusterTest {
   }
 
   @Test
-  void a_process_of_the_cluster_joins_by_names_alone() throws IOException {
+  void a_cluster_node_joins_with_a_member_list_that_has_no_addresses() throws IOException {
     try (Systems systems = new Systems(temp, "a", "b", "c", "d")) {
       String all =
           systems.clusterSeeds()

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Callbacks that block, on real threads: virtual time has only one. */
+/** Tests callbacks that block. These tests use real threads, because a simulation has only one. */
 @Tag("slow")
 final class BlockingCallbackTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -58,7 +58,7 @@ final class BlockingCallbackTest {
     return systems.start("a", settings);
   }
 
-  private static RaftGroup led(RaftGroup group) {
+  private static RaftGroup awaitLeader(RaftGroup group) {
     Systems.await("a leader", () -> group.leadership() != null);
     return group;
   }
@@ -67,7 +67,7 @@ final class BlockingCallbackTest {
     return stage.toCompletableFuture().get(TIMEOUT.toSeconds(), SECONDS);
   }
 
-  /** Nothing is answered while {@code requests} runs, so its callbacks are there in time. */
+  /** Blocks the members' dispatcher while {@code requests} runs, so that callbacks are registered before any reply arrives. */
   private static void whileMembersWait(ActorSystem<?> system, Runnable requests) {
     CompletableFuture<Boolean> held = new CompletableFuture<>();
     CompletableFuture<Boolean> goOn = new CompletableFuture<>();
@@ -92,11 +92,11 @@ final class BlockingCallbackTest {
     ActorSystem<Void> system = start("");
     PekkoRaft raft = PekkoRaft.get(system);
     Structures structures = new Structures();
-    RaftGroup group = led(raft.start("counter", new Counter()));
-    RaftGroup shared = led(raft.start("shared", structures));
-    RaftGroup stopping = led(raft.start("stopping", new Counter()));
+    RaftGroup group = awaitLeader(raft.start("counter", new Counter()));
+    RaftGroup shared = awaitLeader(raft.start("shared", structures));
+    RaftGroup stopping = awaitLeader(raft.start("stopping", new Counter()));
     RaftStructures all = RaftStructures.of(system, shared, structures, TIMEOUT);
-    RaftGroup stopped = led(raft.start("stopped", new Structures()));
+    RaftGroup stopped = awaitLeader(raft.start("stopped", new Structures()));
     await(stopped.stop(TIMEOUT));
     RaftStructures leaderless = RaftStructures.of(system, stopped, TIMEOUT);
     Lease lease = LeaseProvider.get(system).getLease("lease", "pekko-raft.lease", "a");
@@ -146,11 +146,11 @@ final class BlockingCallbackTest {
       assertThat(await(one.getValue())).as(one.getKey()).isInstanceOf(Outcome.Committed.class);
     }
     assertThat(await(shared.snapshot(TIMEOUT))).isPositive();
-    assertDeadlineComes(system, group);
+    assertRequestTimesOut(system, group);
   }
 
   @Test
-  void a_callback_of_the_session_that_blocks_holds_up_no_lease() throws Exception {
+  void a_blocking_session_callback_does_not_delay_a_lease() throws Exception {
     ActorSystem<Void> system = start("");
     CompletableFuture<Boolean> blocks = new CompletableFuture<>();
     PekkoRaft.get(system)
@@ -169,7 +169,7 @@ final class BlockingCallbackTest {
   }
 
   @Test
-  void a_callback_of_the_session_that_runs_out_of_memory_drops_no_later_one() throws Exception {
+  void later_session_callbacks_run_after_one_has_run_out_of_memory() throws Exception {
     Session session = PekkoRaft.get(start("")).session();
     session.watch(
         "one",
@@ -183,7 +183,7 @@ final class BlockingCallbackTest {
   }
 
   @Test
-  void a_name_is_given_back_when_its_host_throws_at_the_start() throws Exception {
+  void a_name_is_released_when_its_host_throws_on_assignment() throws Exception {
     Session session = PekkoRaft.get(start("")).session();
     FailingHost host = new FailingHost();
 
@@ -227,10 +227,10 @@ final class BlockingCallbackTest {
     to.put(name + " session", session.propose(COMMAND, TIMEOUT));
   }
 
-  /** Joins another request, and then keeps its thread until the test is over. */
+  /** Waits for a nested request, and then blocks the thread until the test ends. */
   private void block(Thread test, RaftGroup group, CompletableFuture<Outcome> inner) {
     Thread thread = Thread.currentThread();
-    if (thread.equals(test)) { // a slow machine: a request with a short deadline has ended
+    if (thread.equals(test)) { // on a slow machine, a short request may have timed out already
       var unused = group.propose(COMMAND, TIMEOUT).thenAccept(inner::complete);
     } else if (thread.getName().contains("callback-dispatcher")) {
       inner.complete(group.propose(COMMAND, TIMEOUT).toCompletableFuture().join());
@@ -240,8 +240,8 @@ final class BlockingCallbackTest {
     }
   }
 
-  /** Also while the members' thread is blocked. */
-  private static void assertDeadlineComes(ActorSystem<?> system, RaftGroup group) {
+  /** Asserts that a request times out even while the members' thread is blocked. */
+  private static void assertRequestTimesOut(ActorSystem<?> system, RaftGroup group) {
     whileMembersWait(
         system,
         () ->
@@ -253,7 +253,7 @@ final class BlockingCallbackTest {
   @Test
   void direct_completion_runs_callbacks_on_the_thread_that_has_the_answer() throws Exception {
     ActorSystem<Void> system = start("pekko-raft.direct-completion = on");
-    RaftGroup group = led(PekkoRaft.get(system).start("counter", new Counter()));
+    RaftGroup group = awaitLeader(PekkoRaft.get(system).start("counter", new Counter()));
     List<String> threads = new ArrayList<>();
     CountDownLatch called = new CountDownLatch(1);
     whileMembersWait(
@@ -268,6 +268,6 @@ final class BlockingCallbackTest {
                     }));
     assertThat(called.await(TIMEOUT.toSeconds(), SECONDS)).isTrue();
     assertThat(threads).singleElement().asString().contains("state-machine-dispatcher");
-    assertDeadlineComes(system, group);
+    assertRequestTimesOut(system, group);
   }
 }

@@ -9,24 +9,24 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 
-/** Keys and certificates, made by the JDK's keytool, in stores as Artery wants them. */
+/** Creates key stores and trust stores for Artery, using the JDK's keytool. */
 public final class Certificates {
-  /** Of all stores and keys. */
+  /** The password of all stores and keys. */
   public static final String PASSWORD = "changeit";
 
   private final Path directory;
 
   /**
-   * @param directory where the stores are to be
+   * @param directory the directory in which the stores are created
    */
   public Certificates(Path directory) {
     this.directory = directory;
   }
 
   /**
-   * A new key with its certificate.
+   * Creates a key and its certificate.
    *
-   * @param hosts as keytool's extension {@code SAN} has them
+   * @param hosts the value of keytool's {@code SAN} extension
    */
   public void create(String name, String hosts) {
     create(name, hosts, 90);
@@ -56,7 +56,7 @@ public final class Certificates {
         .output();
   }
 
-  /** The configuration of a process that shows one certificate and trusts some. */
+  /** Returns the settings of a process that presents one certificate and trusts the listed ones. */
   String configuration(String name, String... trusted)
       throws IOException, GeneralSecurityException {
     KeyStore trust = KeyStore.getInstance("PKCS12");
@@ -85,7 +85,7 @@ public final class Certificates {
         .formatted(keys, trusted, PASSWORD);
   }
 
-  /** A key and its certificate; both have its name. */
+  /** Loads the key store that holds a key and its certificate under the given name. */
   public KeyStore keys(String name) throws IOException, GeneralSecurityException {
     KeyStore keys = KeyStore.getInstance("PKCS12");
     try (InputStream in = Files.newInputStream(store(name))) {

@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** Counts distinct commands: one that is repeated counts once, so that it can be retried. */
+/** Counts distinct commands. A repeated command counts once, so retries are safe. */
 public class Counter implements StateMachine {
   private final Set<String> seen = new LinkedHashSet<>();
 

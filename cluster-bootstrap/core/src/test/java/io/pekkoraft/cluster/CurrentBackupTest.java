@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A backup holds all that was confirmed before it began, unless it is marked as stale. */
+/** A backup contains every write confirmed before it began, unless it is marked as stale. */
 @Tag("slow")
 class CurrentBackupTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -75,7 +75,7 @@ class CurrentBackupTest {
   }
 
   @Test
-  void a_member_that_is_cut_off_gives_only_a_stale_backup_which_outranks_no_fuller_one()
+  void an_isolated_member_makes_only_a_stale_backup_and_a_fuller_backup_is_preferred()
       throws IOException {
     cluster.isolate(follower);
     long confirmed = write("order 1");

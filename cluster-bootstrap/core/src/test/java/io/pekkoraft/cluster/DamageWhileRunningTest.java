@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A process meets damage in its log while it runs, as it moves old events to the end. */
+/** A running process finds damage in its write-ahead log while it rewrites old segments. */
 @Tag("slow")
 class DamageWhileRunningTest {
   private static final String SMALL =
@@ -52,8 +52,8 @@ class DamageWhileRunningTest {
     assertThat(found).isTrue();
   }
 
-  /** The member's incarnation if it votes; else 0. */
-  private static long voter(RaftGroup asked, String id) {
+  /** Returns the member's incarnation if it is a voter, and 0 otherwise. */
+  private static long voterIncarnation(RaftGroup asked, String id) {
     Configuration members = asked.status().toCompletableFuture().join().configuration();
     Member member = members.member(NodeId.of(id));
     boolean votes = !members.isJoint() && members.isVoter(NodeId.of(id));
@@ -61,33 +61,33 @@ class DamageWhileRunningTest {
   }
 
   private static void awaitNewVoter(RaftGroup asked, long old) {
-    Systems.await("b votes as a new member", () -> !List.of(0L, old).contains(voter(asked, "b")));
+    Systems.await("b votes as a new member", () -> !List.of(0L, old).contains(voterIncarnation(asked, "b")));
   }
 
   @Test
-  void a_member_that_meets_a_flipped_bit_is_whole_again_without_a_restart() throws Exception {
+  void a_member_recovers_from_a_flipped_bit_without_a_restart() throws Exception {
     try (Systems systems = new Systems(directory, "a", "b", "c")) {
       Shop a = Shop.start(systems, "a");
       Shop b = Shop.start(systems, "b");
       Shop.start(systems, "c");
       assertThat(Systems.count(b.quiet(), "a quiet order")).isEqualTo(1);
       assertThat(Systems.count(a.busy(), "order 0")).isEqualTo(1);
-      long inBusy = voter(a.busy(), "b");
-      long inQuiet = voter(a.quiet(), "b");
+      long inBusy = voterIncarnation(a.busy(), "b");
+      long inQuiet = voterIncarnation(a.quiet(), "b");
       assertThat(List.of(inBusy, inQuiet)).doesNotContain(0L);
       flip(systems.data("b").resolve("journal"), "a quiet order");
 
       int orders = 1;
-      while (voter(a.quiet(), "b") == inQuiet && orders < 1_000) {
+      while (voterIncarnation(a.quiet(), "b") == inQuiet && orders < 1_000) {
         assertThat(Systems.count(a.busy(), "order " + orders)).isEqualTo(++orders);
       }
       awaitNewVoter(a.quiet(), inQuiet);
       assertThat(Systems.count(a.quiet(), "another order")).isEqualTo(2);
-      // The busy member has lost nothing. It returns only if one of its writes met the failed log.
+      // The busy member has lost no data. It rejoins only if it wrote while the log was failing.
       assertThat(Systems.count(b.busy(), "order " + orders)).isEqualTo(++orders);
-      Systems.await("b votes", () -> voter(a.busy(), "b") == b.busy().identity().incarnation());
+      Systems.await("b votes", () -> voterIncarnation(a.busy(), "b") == b.busy().identity().incarnation());
 
-      systems.kill("c"); // so that b counts
+      systems.kill("c"); // so that the majority needs b
       assertThat(Systems.count(b.quiet(), "a third order")).isEqualTo(3);
       assertThat(Systems.count(b.busy(), "order " + orders)).isEqualTo(orders + 1);
     }

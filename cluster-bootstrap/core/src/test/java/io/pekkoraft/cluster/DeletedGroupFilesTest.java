@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a deletion leaves in a real data directory, and what the offline tools make of it. */
+/** The offline tools ignore deleted groups in a real data directory. */
 @Tag("slow")
 class DeletedGroupFilesTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -68,10 +68,10 @@ class DeletedGroupFilesTest {
       assertThat(data.resolve("group-counter")).doesNotExist();
     }
 
-    ByteArrayOutputStream said = new ByteArrayOutputStream();
-    PrintStream out = new PrintStream(said, true, UTF_8);
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    PrintStream out = new PrintStream(output, true, UTF_8);
     assertThat(LogTool.run(new String[] {"verify", data.toString()}, out, out))
-        .as(() -> said.toString(UTF_8))
+        .as(() -> output.toString(UTF_8))
         .isZero();
     LocalNode owner;
     try (Survivor survivor = Survivor.open(data, out)) {
@@ -85,7 +85,7 @@ class DeletedGroupFilesTest {
       owner = survivor.owner();
     }
 
-    // A process that ends right after the mark leaves the whole log.
+    // A crash right after the group is marked as deleted leaves its whole log on disk.
     Ownership.Claim claim = new Ownership.Claim(owner.cluster(), owner.id(), false, false, false);
     try (DataDirectory directory =
         DataDirectory.open(new DirectoryStorageProvider(), data, claim, () -> 1)) {

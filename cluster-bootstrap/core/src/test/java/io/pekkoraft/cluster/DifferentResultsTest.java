@@ -16,23 +16,23 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A state machine that is not deterministic, in processes of an application. */
+/** A group in real actor systems detects a state machine that is not deterministic. */
 @Tag("slow")
 class DifferentResultsTest {
   @TempDir Path temp;
 
-  /** On one member it counts something else from the fifth command on. */
-  private static final class Moody extends Counter {
-    private final boolean odd;
+  /** A counter that can be made to return a wrong result for the command "fifth". */
+  private static final class DivergingCounter extends Counter {
+    private final boolean diverges;
 
-    Moody(boolean odd) {
-      this.odd = odd;
+    DivergingCounter(boolean diverges) {
+      this.diverges = diverges;
     }
 
     @Override
     public byte[] apply(long index, byte[] command) {
       byte[] result = super.apply(index, command);
-      return odd && new String(command, UTF_8).equals("fifth") ? new byte[] {1} : result;
+      return diverges && new String(command, UTF_8).equals("fifth") ? new byte[] {1} : result;
     }
   }
 
@@ -41,12 +41,12 @@ class DifferentResultsTest {
   }
 
   @Test
-  void the_first_command_with_another_result_is_named() throws IOException {
+  void the_leader_reports_the_first_command_whose_results_differ() throws IOException {
     try (Systems systems = new Systems(temp, "a", "b", "c")) {
       Map<String, RaftMember> members = new HashMap<>();
       for (String id : new String[] {"a", "b", "c"}) {
         members.put(
-            id, PekkoRaft.get(systems.start(id, "")).start("counter", new Moody(id.equals("c"))));
+            id, PekkoRaft.get(systems.start(id, "")).start("counter", new DivergingCounter(id.equals("c"))));
       }
       RaftMember first = Objects.requireNonNull(members.get("a"));
       Systems.count(first, "the group is formed");

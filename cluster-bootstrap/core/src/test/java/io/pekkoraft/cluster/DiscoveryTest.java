@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members that Pekko Discovery finds, by its method that reads configuration. */
+/** Members find each other through the {@code config} method of Pekko Discovery. */
 @Tag("slow")
 class DiscoveryTest {
   @TempDir Path temp;
@@ -45,7 +45,7 @@ class DiscoveryTest {
   @Test
   void members_find_each_other_and_need_no_discovery_afterwards() throws IOException {
     try (Systems systems = new Systems(temp, "a", "b", "c")) {
-      // Nobody is told of all: who asks is known to whom it asks.
+      // No node discovers a. The others learn its address when it contacts them.
       RaftGroup onA = counter(systems.start("a", discovering(systems, "b", "c")));
       RaftGroup onB = counter(systems.start("b", discovering(systems, "b", "c")));
       RaftGroup onC = counter(systems.start("c", discovering(systems, "c", "b")));
@@ -61,7 +61,7 @@ class DiscoveryTest {
   }
 
   @Test
-  void a_process_joins_that_names_no_member() throws IOException {
+  void a_process_joins_without_listing_any_existing_member() throws IOException {
     try (Systems systems = new Systems(temp, "a", "b", "c", "d")) {
       String founders = Systems.named("a", "b", "c");
       RaftGroup onA = counter(systems.start("a", discovering(systems, "b", "c") + founders));
@@ -76,9 +76,9 @@ class DiscoveryTest {
     }
   }
 
-  /** It does not ask the leader, whose name is its own, and no other member decides on it. */
+  /** The duplicate never contacts the leader, because they share an id, and only the leader decides on a join. */
   @Test
-  void a_second_process_of_the_leaders_id_is_refused_also_when_it_has_begun_to_come_back() {
+  void a_duplicate_of_the_leader_is_refused_even_after_it_has_begun_to_rejoin() {
     try (Systems systems = new Systems(temp, "a", "b", "twin")) {
       String founders = Systems.named("a", "b");
       RaftGroup onA = counter(systems.start("a", discovering(systems, "b") + founders));
@@ -112,7 +112,7 @@ class DiscoveryTest {
   }
 
   @Test
-  void a_client_without_a_member_finds_them_too() {
+  void a_remote_client_discovers_the_members() {
     try (Systems systems = new Systems(temp, "a", "client")) {
       String member = Systems.named("a") + "pekko-raft.coordination.start = at-once\n";
       counter(systems.start("a", discovering(systems, "a") + member));

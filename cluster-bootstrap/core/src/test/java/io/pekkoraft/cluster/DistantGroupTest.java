@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A client of a group in a process without a member, on virtual time. */
+/** Tests a remote client, which runs in a process without a member, on virtual time. */
 @Tag("slow")
 class DistantGroupTest {
   private static final Duration SOON = Duration.ofSeconds(20);
@@ -121,7 +121,7 @@ class DistantGroupTest {
 
   private static List<String> commands(
       ApplicationCluster cluster, String process, RaftClient client) {
-    return shown(
+    return answerLines(
         await(
             cluster,
             cluster.on(
@@ -129,7 +129,7 @@ class DistantGroupTest {
                 system -> client.read(new byte[0], ReadConsistency.linearizable(), SOON))));
   }
 
-  private static List<String> shown(ReadOutcome outcome) {
+  private static List<String> answerLines(ReadOutcome outcome) {
     assertThat(outcome).isInstanceOf(ReadOutcome.Answered.class);
     return new String(((ReadOutcome.Answered) outcome).answer(), UTF_8).lines().toList();
   }
@@ -146,7 +146,7 @@ class DistantGroupTest {
   }
 
   @Test
-  void each_command_takes_effect_once_though_the_leader_dies_under_them() {
+  void pending_commands_take_effect_once_when_the_leader_crashes() {
     try (ApplicationCluster cluster = kit(4).seed(1).start()) {
       DistantGroup client = client(cluster, "d", "a", "b", "c");
       assertAllDone(cluster, proposeAll(cluster, "d", client, "first ", 1));
@@ -163,7 +163,7 @@ class DistantGroupTest {
   }
 
   @Test
-  void a_leader_that_stands_still_is_left() {
+  void the_client_switches_away_from_a_paused_leader() {
     try (ApplicationCluster cluster = kit(4).seed(2).start()) {
       DistantGroup client = client(cluster, "d", "a", "b", "c");
       assertAllDone(cluster, proposeAll(cluster, "d", client, "first ", 1));
@@ -180,7 +180,7 @@ class DistantGroupTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void it_follows_the_group_to_other_processes(boolean missesTheMove) {
+  void the_client_follows_the_group_to_other_processes(boolean missesTheMove) {
     String joining = listed("a", "d", "e", "f") + "pekko-raft.node.join = true\n";
     List<String> newcomers = List.of("d", "e", "f");
     try (ApplicationCluster cluster =
@@ -287,7 +287,7 @@ class DistantGroupTest {
   }
 
   @Test
-  void with_nobody_there_it_says_so_when_the_time_is_over() {
+  void requests_report_the_unreachable_members_when_they_time_out() {
     try (ApplicationCluster cluster = kit(4).seed(4).start()) {
       Stream.of(MEMBERS).forEach(cluster::crash);
       DistantGroup client = client(cluster, "d", "a", "b");
@@ -316,7 +316,7 @@ class DistantGroupTest {
   }
 
   @Test
-  void members_that_are_overloaded_are_given_less() {
+  void the_client_backs_off_from_overloaded_members() {
     try (ApplicationCluster cluster =
         kit(4)
             .config("a", "pekko-raft.max-requests = 20")
@@ -334,12 +334,12 @@ class DistantGroupTest {
   }
 
   @Test
-  void when_its_session_is_over_it_opens_another() {
+  void the_client_opens_a_new_session_when_its_session_has_expired() {
     try (ApplicationCluster cluster = kit(4).seed(6).start()) {
       DistantGroup client = client(cluster, "d", "a", "b", "c");
       assertAllDone(cluster, proposeAll(cluster, "d", client, "first ", 1));
       cluster.isolate("d");
-      cluster.elapse(Duration.ofSeconds(90)); // the group ends it
+      cluster.elapse(Duration.ofSeconds(90)); // the session expires
       cluster.heal();
       assertAllDone(cluster, proposeAll(cluster, "d", client, "second ", 3));
       assertThat(commands(cluster, "d", client))
@@ -348,7 +348,7 @@ class DistantGroupTest {
   }
 
   @Test
-  void reads_see_what_they_ask_for_and_members_take_turns() {
+  void reads_of_every_consistency_level_return_the_committed_command() {
     try (ApplicationCluster cluster = kit(4).seed(7).start()) {
       DistantGroup client = client(cluster, "d", "a", "b", "c");
       Outcome.Committed done =
@@ -361,7 +361,7 @@ class DistantGroupTest {
               ReadConsistency.notBefore(done.index()),
               ReadConsistency.notBefore(done.index()))) {
         assertThat(
-                shown(
+                answerLines(
                     await(
                         cluster,
                         cluster.on("d", system -> client.read(new byte[0], consistency, SOON)))))
@@ -371,7 +371,7 @@ class DistantGroupTest {
       for (ReadConsistency consistency :
           List.of(ReadConsistency.atMost(Duration.ofMillis(500)), ReadConsistency.local())) {
         assertThat(
-                shown(
+                answerLines(
                     await(
                         cluster,
                         cluster.on("d", system -> client.read(new byte[0], consistency, SOON)))))
@@ -381,7 +381,7 @@ class DistantGroupTest {
   }
 
   @Test
-  void large_commands_and_larger_answers_travel_too() {
+  void large_commands_and_answers_are_delivered_and_oversized_commands_are_rejected() {
     try (ApplicationCluster cluster = kit(4).seed(8).start()) {
       DistantGroup client = client(cluster, "d", "a", "b", "c");
       String large = "x".repeat(1 << 20);
@@ -403,7 +403,7 @@ class DistantGroupTest {
   }
 
   @Test
-  void a_process_of_another_version_is_named_and_told_ours() {
+  void another_protocol_version_is_reported_and_answered_with_the_local_version() {
     try (ApplicationCluster cluster =
         ApplicationTestKit.of(system -> {})
             .config("include classpath(\"pekko-raft-application.conf\")\npekko.loglevel = ERROR")
@@ -460,12 +460,12 @@ class DistantGroupTest {
   }
 
   @Test
-  void without_a_session_a_command_is_asked_no_more_once_it_may_have_acted() {
+  void without_a_session_a_command_is_not_retried_once_it_may_have_taken_effect() {
     try (ApplicationCluster cluster = kit(4).seed(10).start()) {
       DistantGroup client = client(cluster, "d", "a", "b", "c");
-      RaftClient twice = client.withoutSession();
-      assertAllDone(cluster, proposeAll(cluster, "d", twice, "first ", 1));
-      List<CompletionStage<Outcome>> asked = proposeAll(cluster, "d", twice, "under way ", 500);
+      RaftClient sessionless = client.withoutSession();
+      assertAllDone(cluster, proposeAll(cluster, "d", sessionless, "first ", 1));
+      List<CompletionStage<Outcome>> asked = proposeAll(cluster, "d", sessionless, "under way ", 500);
       cluster.elapse(Duration.ofMillis(1));
       Duration begin = cluster.now();
       cluster.crash(leader(cluster));
@@ -482,7 +482,7 @@ class DistantGroupTest {
   }
 
   @Test
-  void no_more_wait_in_it_than_may() {
+  void the_client_rejects_requests_beyond_max_requests() {
     try (ApplicationCluster cluster =
         kit(4)
             .config("d", "pekko-raft.node { id = \"\", data-dir = \"\" }")

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** What somebody reads who starts members for the first time: a warning is there to be acted on. */
+/** Checks the log output of a first start. Only problems that need action are warnings. */
 @Tag("slow")
 class FirstStartTest {
   private static final String INCLUDE = "include classpath(\"pekko-raft-application.conf\")\n";
@@ -62,7 +62,7 @@ class FirstStartTest {
     }
   }
 
-  private boolean says(String text) {
+  private boolean logged(String text) {
     return log.stream().anyMatch(event -> event.getFormattedMessage().contains(text));
   }
 
@@ -74,23 +74,24 @@ class FirstStartTest {
   }
 
   @Test
-  void remoting_warns_of_nothing_while_members_start_one_after_the_other(@TempDir Path temp)
+  void remoting_logs_no_warning_while_members_start_one_after_the_other(@TempDir Path temp)
       throws IOException {
     try (Systems systems = new Systems(temp, "a", "b")) {
       PekkoRaft.get(systems.start("a", "pekko.loglevel = INFO")).start("counter", new Counter());
-      Systems.await("a finds nobody at b's port", () -> says("Connection refused"));
+      Systems.await("a finds nobody at b's port", () -> logged("Connection refused"));
       RaftMember b =
           PekkoRaft.get(systems.start("b", "pekko.loglevel = INFO"))
               .start("counter", new Counter());
       assertThat(Systems.count(b, "one")).isEqualTo(1);
-      assertThat(says("Pekko Cluster not in use")).isTrue();
-      log.removeIf(event -> event.getLoggerName().startsWith("io.pekkoraft")); // time counts there
+      assertThat(logged("Pekko Cluster not in use")).isTrue();
+      // The warnings of pekko-raft itself depend on timing.
+      log.removeIf(event -> event.getLoggerName().startsWith("io.pekkoraft"));
       assertThat(warnings()).isEmpty();
     }
   }
 
   @Test
-  void members_whose_actor_systems_have_other_names_are_told_so_once(@TempDir Path temp)
+  void a_mismatch_of_actor_system_names_is_logged_once(@TempDir Path temp)
       throws IOException {
     try (Systems systems = new Systems(temp, "a", "b")) {
       ActorSystem<Void> a = systems.start("a", "pekko.loglevel = WARNING");
@@ -101,7 +102,7 @@ class FirstStartTest {
           "pekko://store@127.0.0.1:" + systems.port("b") + " cannot reach this actor system";
       String toB =
           "pekko://shop@127.0.0.1:" + systems.port("a") + " cannot reach this actor system";
-      Systems.await("both say it", () -> says(toA) && says(toB));
+      Systems.await("both say it", () -> logged(toA) && logged(toB));
 
       ILoggingEvent said =
           log.stream()
@@ -126,9 +127,9 @@ class FirstStartTest {
       a.classicSystem()
           .eventStream()
           .publish(new Logging.Warning("test", Slf4jLogger.class, "the last"));
-      Systems.await("all before the last is logged", () -> says("the last"));
+      Systems.await("all before the last is logged", () -> logged("the last"));
       assertThat(warnings()).filteredOn(text -> text.startsWith(toA)).hasSize(1);
-      assertThat(says("Dropping Handshake Request")).isFalse();
+      assertThat(logged("Dropping Handshake Request")).isFalse();
       assertThat(warnings())
           .filteredOn(text -> text.contains("PKIX path building failed"))
           .singleElement()
@@ -139,13 +140,13 @@ class FirstStartTest {
 
   private record Question() {}
 
-  /** Java's own serialization could send it, which Pekko has turned off. */
+  /** Only Java serialization could send this enum, and Pekko disables it. */
   private enum Command {
     STOP
   }
 
   @Test
-  void a_message_that_has_no_serializer_is_named_with_the_remedy(@TempDir Path temp)
+  void a_missing_serializer_is_logged_with_the_remedy(@TempDir Path temp)
       throws IOException {
     try (Systems systems = new Systems(temp, "a", "b")) {
       ActorRefResolver a = ActorRefResolver.get(systems.start("a", ""));
@@ -154,7 +155,7 @@ class FirstStartTest {
       for (Object message : List.of(new Question(), Command.STOP)) {
         a.resolveActorRef(singleton).tell(message);
         String named = "Failed to serialize message [" + message.getClass().getName();
-        Systems.await("it is named", () -> says(named));
+        Systems.await("it is named", () -> logged(named));
         assertThat(warnings())
             .filteredOn(text -> text.startsWith(named))
             .singleElement()
@@ -165,7 +166,7 @@ class FirstStartTest {
   }
 
   @Test
-  void a_member_warns_of_who_is_missing_when_all_others_have_had_time_to_start() {
+  void a_member_warns_about_missing_founders_only_after_they_have_had_time_to_start() {
     try (ApplicationCluster cluster =
         ApplicationTestKit.of(system -> PekkoRaft.get(system).start("counter", new Counter()))
             .config(INCLUDE)
@@ -173,7 +174,7 @@ class FirstStartTest {
             .start()) {
       cluster.crash("c");
       cluster.elapse(Duration.ofSeconds(9));
-      assertThat(says("the group 'counter' is not formed yet")).isTrue();
+      assertThat(logged("the group 'counter' is not formed yet")).isTrue();
       assertThat(warnings()).isEmpty();
       cluster.elapse(Duration.ofSeconds(2));
       assertThat(warnings())
@@ -182,7 +183,7 @@ class FirstStartTest {
       log.clear();
       cluster.start("c");
       cluster.elapse(Duration.ofSeconds(20));
-      assertThat(says("is formed of")).isTrue();
+      assertThat(logged("is formed of")).isTrue();
     }
   }
 }

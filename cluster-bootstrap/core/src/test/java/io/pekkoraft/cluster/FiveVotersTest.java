@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class FiveVotersTest {
   @Test
-  void replace_after_alone_does_not_lower_the_number_of_failures_that_the_group_survives() {
+  void setting_only_replace_after_does_not_reduce_the_number_of_voters() {
     try (OperatedGroup group = new OperatedGroup(5, "pekko-raft.autopilot.replace-after = 5 s")) {
       group.form("a", "b", "c", "d", "e");
       group.elapse(12);

@@ -6,21 +6,18 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Ports on loopback for processes that a test starts. They are below those that the system gives to
- * connections and to any process that asks for any port, so that nobody takes them meanwhile.
- */
+/** Finds free loopback ports for the processes of a test. The ports lie below the ephemeral range, so the operating system does not assign them to other sockets before they are used. */
 public final class FreePorts {
   private static final int FIRST = 10_000;
   private static final int COUNT = 20_000;
   private static final int EACH_PROCESS = 97;
 
-  /** Other processes of tests begin elsewhere. */
+  /** The next offset to try. It depends on the process id, so that concurrent JVMs differ. */
   private static int next = (int) (ProcessHandle.current().pid() * EACH_PROCESS % COUNT);
 
   private FreePorts() {}
 
-  /** Each port is given once. */
+  /** Returns free ports that earlier calls have not returned. */
   public static synchronized List<Integer> take(int count) {
     List<Integer> ports = new ArrayList<>();
     while (ports.size() < count) {
@@ -37,7 +34,7 @@ public final class FreePorts {
     return take(1).get(0);
   }
 
-  /** Returns the first of so many that are one after the other. */
+  /** Returns the first of {@code count} consecutive free ports. */
   public static int takeInARow(int count) {
     List<Integer> ports = take(count);
     return ports.get(count - 1) - ports.get(0) == count - 1 ? ports.get(0) : takeInARow(count);

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Stopping a group, starting it again and deleting it, in processes that go on running. */
+/** Tests stopping, restarting and deleting a group while its processes keep running. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class GroupLifecycleTest {
@@ -70,7 +70,7 @@ class GroupLifecycleTest {
     on(machine, raft -> raft.start(GROUP, new Counter()));
   }
 
-  /** What the call throws or fails with; empty if it succeeds. */
+  /** Returns the exception of the call as text, or an empty string if the call succeeds. */
   private String refusal(String machine, Function<PekkoRaft, CompletionStage<?>> call) {
     return await(
         on(
@@ -134,7 +134,7 @@ class GroupLifecycleTest {
     assertThat(health("a").alive()).isTrue();
     assertThat(health("a").ready()).isFalse();
     start("a");
-    group.cluster.crash("c"); // so that a's vote and disk count
+    group.cluster.crash("c"); // so that the majority needs a
 
     assertThat(count("a")).isEqualTo(2);
     assertThat(member("a").identity()).isEqualTo(old.identity());
@@ -243,9 +243,9 @@ class GroupLifecycleTest {
   }
 
   @Test
-  void a_formation_actor_that_ends_is_reported_until_the_group_is_started_again() {
+  void a_terminated_formation_actor_is_reported_until_the_group_is_started_again() {
     group.form("a");
-    // Pekko stops a persistent actor whose write has failed, and says nothing else.
+    // Simulates a failed write, after which Pekko simply stops a persistent actor.
     group.cluster.on(
         "a",
         system -> {
@@ -291,7 +291,7 @@ class GroupLifecycleTest {
   }
 
   @Test
-  void a_deletion_is_refused_while_the_group_runs_here_or_counts_on_this_member() {
+  void a_deletion_is_refused_while_the_member_runs_or_still_belongs_to_a_running_group() {
     group.form("a", "b", "c");
     assertThat(refusalToDelete("c")).contains("IllegalState", "Stop its member first");
     stop("c");
@@ -320,7 +320,7 @@ class GroupLifecycleTest {
   }
 
   @Test
-  void the_address_of_a_stranger_does_not_let_a_restarted_founder_delete_a_grown_group() {
+  void listing_a_non_member_does_not_let_a_restarted_founder_delete_a_group_that_has_grown() {
     group.form("a");
     group.start("d", OperatedGroup.JOIN + group.listing("a", "d"));
     group.awaitVoter("d");
@@ -331,7 +331,7 @@ class GroupLifecycleTest {
   }
 
   @Test
-  void a_restarted_founder_does_not_delete_a_grown_group_before_it_knows_whom_to_ask() {
+  void a_restarted_founder_cannot_delete_a_group_until_it_knows_the_members_that_joined() {
     group.form("a");
     group.start("d", OperatedGroup.JOIN + group.listing("a", "d"));
     group.awaitVoter("d");
@@ -431,7 +431,7 @@ class GroupLifecycleTest {
   }
 
   @Test
-  void a_start_during_a_deletion_is_refused_and_a_deletion_outlasts_its_timeout() {
+  void a_start_during_a_deletion_is_refused_and_a_deletion_continues_after_its_timeout() {
     group.form("a", "b");
     group.cluster.crash("b");
     stop("a");
@@ -446,7 +446,7 @@ class GroupLifecycleTest {
   }
 
   @Test
-  void after_a_power_loss_at_any_step_of_a_deletion_the_group_is_whole_or_empty() {
+  void after_a_power_loss_at_any_step_of_a_deletion_the_group_is_intact_or_empty() {
     group.form("a");
     Machine machine = group.cluster.machine("a");
     Set<Boolean> outcomes = new HashSet<>();

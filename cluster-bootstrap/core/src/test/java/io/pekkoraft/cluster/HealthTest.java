@@ -36,7 +36,7 @@ class HealthTest {
   }
 
   @Test
-  void a_member_is_ready_while_a_majority_is_there_and_it_has_caught_up() throws Exception {
+  void a_member_is_ready_while_it_reaches_a_majority_and_has_caught_up() throws Exception {
     try (Systems systems = new Systems(directory, "a", "b", "c")) {
       String checks = Page.of("docs/operations/metrics.md").blocks("hocon").get(0);
       ActorSystem<Void> a = systems.start("a", checks + MANAGEMENT);

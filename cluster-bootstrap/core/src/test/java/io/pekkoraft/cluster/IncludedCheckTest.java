@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The health checks of the included files, as Pekko Management loads and runs them. */
+/** Runs the health checks that the included configuration files register with Pekko Management. */
 @Tag("slow")
 class IncludedCheckTest {
   private static final String CLUSTER = "include classpath(\"pekko-raft-cluster.conf\")\n";

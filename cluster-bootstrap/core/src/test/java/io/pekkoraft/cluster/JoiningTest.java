@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** Processes join a group that exists, by their configuration alone. */
+/** Processes join an existing group through their settings, without an operator's command. */
 @Tag("slow")
 class JoiningTest {
   private static final Duration SOON = Duration.ofSeconds(20);
@@ -82,7 +82,7 @@ class JoiningTest {
   }
 
   @Test
-  void a_process_that_joins_stands_by_and_replaces_who_is_gone_in_all_groups() {
+  void a_joining_process_becomes_a_standby_and_replaces_a_lost_voter_in_all_groups() {
     try (ApplicationCluster cluster =
         kit(4, "a", "b", "c")
             .config("pekko-raft.coordination.start = at-once")
@@ -122,7 +122,7 @@ class JoiningTest {
     assertThat(voters(cluster, name)).as("voters, says " + name).containsExactly(voters);
   }
 
-  /** Asks until it is committed; a command that is counted twice counts once. */
+  /** Retries the command until it is committed, and returns the count. Duplicates count once. */
   private static long count(ApplicationCluster cluster, String name, String command) {
     for (int i = 0; i < 200; i++) {
       Outcome outcome = ask(cluster, name, member -> member.propose(command.getBytes(UTF_8), SOON));
@@ -146,7 +146,7 @@ class JoiningTest {
   }
 
   @Test
-  void a_process_joins_that_the_others_do_not_list() {
+  void a_process_joins_although_the_members_do_not_list_it() {
     try (ApplicationCluster cluster =
         kit(4, "a", "b", "c").config("d", joining("b", "d")).start()) {
       awaitVoters(cluster, "d", "a", "b", "c", "d");
@@ -165,11 +165,12 @@ class JoiningTest {
   }
 
   @Test
-  void who_has_just_joined_learns_if_told_so_though_it_hears_of_both_at_once() {
+  void a_newcomer_that_is_demoted_before_it_sees_its_promotion_complete_stays_a_learner() {
     try (ApplicationCluster cluster =
         kit(4, "a", "b", "c").config("d", joining("b", "d")).seed(7).start()) {
       NodeId d = NodeId.of("d");
-      cluster.delay(PeerMessage.AppendReply.class, Duration.ofMillis(50)); // so it is joint as long
+      // Prolongs the joint configuration.
+      cluster.delay(PeerMessage.AppendReply.class, Duration.ofMillis(50));
       for (int i = 0; i < 20_000 && !status(cluster, "d").configuration().isJoint(); i++) {
         cluster.elapse(Duration.ofMillis(1));
       }
@@ -190,7 +191,7 @@ class JoiningTest {
   }
 
   @Test
-  void who_joins_as_a_learner_votes_only_when_somebody_says_so() {
+  void a_member_that_joins_as_a_learner_votes_only_after_an_explicit_promotion() {
     try (ApplicationCluster cluster =
         kit(4, "a", "b", "c")
             .config("pekko-raft.coordination.start = at-once")
@@ -222,7 +223,7 @@ class JoiningTest {
   }
 
   @Test
-  void who_has_yet_to_catch_up_never_votes_if_it_is_told_to_learn() {
+  void a_newcomer_that_is_made_a_permanent_learner_while_catching_up_never_votes() {
     try (ApplicationCluster cluster =
         kit(4, "a", "b", "c").config("d", joining("b", "d")).seed(9).start()) {
       NodeId d = NodeId.of("d");
@@ -273,7 +274,7 @@ class JoiningTest {
   }
 
   @Test
-  void a_process_joins_no_cluster_but_its_own_though_all_names_are_the_same() { // NU-12
+  void a_process_does_not_join_a_group_with_a_different_cluster_name() {
     try (ApplicationCluster cluster =
         kit(4, "a", "b", "c")
             .config("d", joining("b", "d") + "pekko-raft.node.cluster = another\n")
@@ -287,7 +288,7 @@ class JoiningTest {
   }
 
   @Test
-  void one_that_joined_and_is_listed_since_comes_back_after_the_loss_of_its_disk() {
+  void a_joined_member_that_is_now_configured_as_a_founder_rejoins_after_losing_its_disk() {
     try (ApplicationCluster cluster =
         kit(4, "a", "b", "c").config("d", joining("b", "d")).seed(9).start()) {
       awaitVoters(cluster, "a", "a", "b", "c", "d");
@@ -317,7 +318,7 @@ class JoiningTest {
   }
 
   @Test
-  void a_member_is_replaced_by_a_process_of_its_name_with_an_empty_disk() {
+  void a_member_is_replaced_by_a_process_with_the_same_id_and_an_empty_disk() {
     try (ApplicationCluster cluster = kit(3, "a", "b", "c").seed(3).start()) {
       assertThat(count(cluster, "c", "one")).isEqualTo(1);
       cluster.crash("c");
@@ -361,12 +362,12 @@ class JoiningTest {
   }
 
   @Test
-  void a_removed_member_with_an_empty_disk_is_told_what_to_do_and_disturbs_nobody() {
+  void a_removed_member_with_an_empty_disk_reports_the_remedy_and_does_not_disturb_the_group() {
     Logger formation = (Logger) LoggerFactory.getLogger("io.pekkoraft.cluster.formation");
-    ListAppender<ILoggingEvent> said = new ListAppender<>();
-    said.start();
+    ListAppender<ILoggingEvent> logged = new ListAppender<>();
+    logged.start();
     formation.setLevel(Level.INFO);
-    formation.addAppender(said);
+    formation.addAppender(logged);
     try (ApplicationCluster cluster = kit(3, "a", "b", "c").seed(8).start()) {
       assertThat(count(cluster, "c", "one")).isEqualTo(1);
       cluster.crash("c");
@@ -380,10 +381,10 @@ class JoiningTest {
         assertThat(members(cluster, "a", "counter").describe()).isEqualTo("a, b");
       }
       assertThat(member(cluster, "c").whyNotStarted()).contains("pekko-raft.node.join = true");
-      assertThat(said.list).hasSizeLessThanOrEqualTo(2); // a and b, once each
-      assertThat(said.list).allMatch(line -> line.getLevel() == Level.INFO);
+      assertThat(logged.list).hasSizeLessThanOrEqualTo(2); // a and b, once each
+      assertThat(logged.list).allMatch(line -> line.getLevel() == Level.INFO);
     } finally {
-      formation.detachAppender(said);
+      formation.detachAppender(logged);
       formation.setLevel(null);
     }
   }

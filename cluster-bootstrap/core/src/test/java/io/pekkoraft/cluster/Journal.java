@@ -11,7 +11,7 @@ import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Keeps all commands in their order, also one that comes twice, and shows them. */
+/** Records all commands in order, including duplicates. */
 final class Journal implements StateMachine {
   private final List<String> commands = new ArrayList<>();
 
@@ -21,7 +21,7 @@ final class Journal implements StateMachine {
     return Integer.toString(commands.size()).getBytes(UTF_8);
   }
 
-  /** Empty: all of them, a line each. A number: so many bytes. */
+  /** Returns all commands, one per line. If the query is a number, returns that many zero bytes. */
   @Override
   public byte[] query(byte[] query) {
     return query.length == 0

@@ -18,10 +18,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A program with many groups relies on a lease, and says nothing about sleep. */
+/** An application with many groups can use a leader's lease without configuring sleep. */
 @Tag("slow")
 final class LeaseAfterSleepTest {
-  /** It is long, so that a busy machine does not cost the lease. */
+  /** Long enough that a busy machine does not cause the lease to expire. */
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(4);
 
   private final Map<String, Long> asleepSince = new ConcurrentHashMap<>();

@@ -30,10 +30,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The timers that remote clients share, on real threads. The member is in a, the clients in b. */
+/** Tests the timers that remote clients share, on real threads. Node a runs the member, and node b runs the clients. */
 @Tag("slow")
 final class ManyClientsOnThreadsTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final byte[] ALL = {};
   private static final Pattern CLIENT = Pattern.compile("raft\\.client-\\d");
 
@@ -69,7 +69,7 @@ final class ManyClientsOnThreadsTest {
     return client.read(ALL, ReadConsistency.notBefore(1L << 40), Duration.ofMillis(millis));
   }
 
-  /** The short election timeout has the clients rest after 0.4 s. */
+  /** With the short election timeout, an idle client reduces its polling after 0.4 s. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void clients_are_opened_used_and_closed_by_several_threads(boolean sleeps) throws Exception {
@@ -97,9 +97,9 @@ final class ManyClientsOnThreadsTest {
               String command = prefix + step;
               switch (random.nextInt(4)) {
                 case 0 -> asked.add(neverAnswered(client, 1 + random.nextInt(50)));
-                case 1 -> asked.add(client.whenReady(PATIENCE).handle((done, closed) -> done));
+                case 1 -> asked.add(client.whenReady(TIMEOUT).handle((done, closed) -> done));
                 case 2 -> {
-                  assertThat(await(client.propose(command.getBytes(UTF_8), PATIENCE)))
+                  assertThat(await(client.propose(command.getBytes(UTF_8), TIMEOUT)))
                       .isInstanceOf(Outcome.Committed.class);
                   committed.add(command);
                 }
@@ -108,7 +108,7 @@ final class ManyClientsOnThreadsTest {
                   clients[at] = null;
                 }
               }
-              // Spreads the calls over the clients' rests.
+              // Spreads the calls, so that some of them reach an idle client.
               Waiting.letPass(Duration.ofMillis(20));
             }
             Stream.of(clients).filter(client -> client != null).forEach(DistantGroup::close);
@@ -126,7 +126,7 @@ final class ManyClientsOnThreadsTest {
 
     assertThat(failures).isEmpty();
     ReadOutcome all =
-        await(DistantGroup.find(system, "g").read(ALL, ReadConsistency.linearizable(), PATIENCE));
+        await(DistantGroup.find(system, "g").read(ALL, ReadConsistency.linearizable(), TIMEOUT));
     assertThat(new String(((ReadOutcome.Answered) all).answer(), UTF_8).lines().sorted().toList())
         .isNotEmpty()
         .isEqualTo(committed.stream().sorted().toList());
@@ -134,11 +134,11 @@ final class ManyClientsOnThreadsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void deadlines_come_while_a_callback_and_the_thread_of_the_members_block(boolean isDirect) {
+  void requests_time_out_while_a_callback_and_the_member_dispatcher_are_blocked(boolean isDirect) {
     ActorSystem<Void> system = startClients("pekko-raft.direct-completion = " + isDirect);
     DistantGroup first = DistantGroup.find(system, "g");
     DistantGroup second = DistantGroup.find(system, "g");
-    await(second.whenReady(PATIENCE));
+    await(second.whenReady(TIMEOUT));
     system
         .dispatchers()
         .lookup(DispatcherSelector.fromConfig(RaftNode.DISPATCHER))

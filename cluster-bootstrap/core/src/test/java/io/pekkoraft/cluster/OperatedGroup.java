@@ -21,7 +21,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The machines a, b, c… on virtual time, on which a test starts members as an operator would. */
+/** Simulated machines, named a, b, c and so on, on which a test starts members as an operator would. */
 public final class OperatedGroup implements AutoCloseable {
   public static final String JOIN = "pekko-raft.node.join = true\n";
   static final Duration SOON = Duration.ofSeconds(20);
@@ -29,14 +29,14 @@ public final class OperatedGroup implements AutoCloseable {
 
   public final ApplicationCluster cluster;
 
-  /** What the processes have told their applications. */
+  /** The messages of all failures that members have reported through {@code onFailure}. */
   public final List<String> failures = new ArrayList<>();
 
   private boolean startsGroup;
   private int writes;
 
   /**
-   * @param settings of all processes
+   * @param settings the settings that all processes share
    */
   public OperatedGroup(int machines, String settings) {
     cluster =
@@ -58,8 +58,10 @@ public final class OperatedGroup implements AutoCloseable {
   }
 
   /**
-   * @param members each as {@code id}, or {@code id@machine} if it is on a machine of another name
-   */
+  * Returns the setting {@code pekko-raft.node.members}.
+  *
+  * @param members each as {@code id}, or as {@code id@machine} if the machine has a different name
+  */
   public String listing(String... members) {
     return Stream.of(members)
         .map(member -> member.split("@", -1))
@@ -73,7 +75,7 @@ public final class OperatedGroup implements AutoCloseable {
         .collect(Collectors.joining(", ", "pekko-raft.node.members = [", "]\n"));
   }
 
-  /** Starts the process of a machine with these settings; one that runs is killed first. */
+  /** Starts a machine's process with these settings. A running process is killed first. */
   public void start(String machine, String settings) {
     cluster.crash(machine);
     cluster.configure(machine, settings);
@@ -104,7 +106,7 @@ public final class OperatedGroup implements AutoCloseable {
     cluster.start(machine);
   }
 
-  /** The other files of the data directory stay. */
+  /** Restarts a process after deleting its write-ahead log segment. Its other files remain. */
   public void restartWithoutLog(String machine) {
     cluster.crash(machine);
     cluster.machine(machine).disk().lose("/data/journal", "0000000000000001.wal");
@@ -154,12 +156,12 @@ public final class OperatedGroup implements AutoCloseable {
     return status(machine).configuration().describe();
   }
 
-  /** As {@link Configuration#describe} names them. */
+  /** Waits for the given members, in the format of {@link Configuration#describe}. */
   void awaitMembers(String machine, String members) {
     await(machine + " has the members " + members, () -> members(machine).equals(members));
   }
 
-  /** Waits until the process votes with the data directory that it has now. */
+  /** Waits until the process is a voter under its current incarnation. */
   public void awaitVoter(String machine) {
     await(
         machine + " votes",
@@ -177,7 +179,7 @@ public final class OperatedGroup implements AutoCloseable {
         });
   }
 
-  /** Unlike a condition of the cluster, this one may ask the processes. */
+  /** Waits for a condition. Unlike in {@code ApplicationCluster.await}, the condition may wait for replies from the processes. */
   public void await(String what, BooleanSupplier condition) {
     Duration end = cluster.now().plus(SOON);
     while (!condition.getAsBoolean()) {

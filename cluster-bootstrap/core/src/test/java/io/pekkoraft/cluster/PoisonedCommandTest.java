@@ -21,13 +21,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A command at which the state machine throws, in processes of an application. */
+/** Tests a command that makes the state machine throw, in real actor systems. */
 @Tag("slow")
 class PoisonedCommandTest {
   @TempDir Path temp;
 
-  /** The mistake: it counts first, and then has no code for a word. */
-  private static final class Superstitious implements StateMachine {
+  /** A faulty counter that throws on the command "thirteen", after it has changed its state. */
+  private static final class ThrowingCounter implements StateMachine {
     private final Counter counter = new Counter();
 
     @Override
@@ -58,7 +58,7 @@ class PoisonedCommandTest {
         id,
         PekkoRaft.get(systems.start(id, ""))
             .start(
-                RaftGroupSetup.of("counter", new Superstitious())
+                RaftGroupSetup.of("counter", new ThrowingCounter())
                     .onFailure(toldOfFailure::complete)));
   }
 
@@ -80,7 +80,7 @@ class PoisonedCommandTest {
   }
 
   @Test
-  void the_group_votes_on_through_restarts_and_applies_again_once_the_command_is_skipped()
+  void the_group_still_elects_leaders_and_resumes_applying_once_the_command_is_skipped()
       throws IOException {
     try (Systems systems = new Systems(temp, "a", "b", "c")) {
       CompletableFuture<OperatorException> told = new CompletableFuture<>();

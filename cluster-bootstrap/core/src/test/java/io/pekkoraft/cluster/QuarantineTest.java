@@ -43,7 +43,7 @@ class QuarantineTest {
   }
 
   @Test
-  void founders_and_members_name_a_quarantine_and_its_remedy() {
+  void founders_and_members_report_a_quarantine_and_its_remedy() {
     try (Systems systems = new Systems(temp, "a", "b", "c")) {
       RaftMember a = start(systems, "a");
       RaftMember b = start(systems, "b");

@@ -37,7 +37,7 @@ class RaftMetricsTest {
     return PekkoRaft.get(system).start("counter", new Counter());
   }
 
-  /** Over all that have the tags. */
+  /** Returns the sum of all gauges with this name, whatever their tags. */
   private static double sum(MeterRegistry registry, String name) {
     return registry.find("pekko.raft." + name).gauges().stream().mapToDouble(Gauge::value).sum();
   }
@@ -47,7 +47,7 @@ class RaftMetricsTest {
         .anyMatch(timer -> timer.count() > 0);
   }
 
-  /** As Prometheus has them. */
+  /** Returns the Prometheus metric names that a file mentions. */
   private static List<String> namesIn(String file) throws IOException {
     return Pattern.compile("pekko_raft_\\w+")
         .matcher(Files.readString(Checkout.file(file)))
@@ -77,7 +77,7 @@ class RaftMetricsTest {
   }
 
   @Test
-  void a_damaged_record_of_the_last_backup_counts_as_none() throws IOException {
+  void a_damaged_record_of_the_last_backup_is_treated_as_missing() throws IOException {
     String hourly = "pekko-raft.backup.fetched-every = 1 hour";
     MeterRegistry registry = new SimpleMeterRegistry();
     try (Systems systems = new Systems(directory, "a")) {
@@ -102,7 +102,7 @@ class RaftMetricsTest {
   }
 
   @Test
-  void what_members_do_is_measured() throws IOException {
+  void the_activity_of_members_is_measured() throws IOException {
     PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     try (Systems systems = new Systems(directory, "a", "b")) {
       String schedule =

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Three members, and a client in a fourth process, on virtual time; all export to one place. */
+/** Traces requests among three simulated members and a remote client, which share one span exporter. */
 @Tag("slow")
 class RaftTracingTest {
   private static final Duration SOON = Duration.ofSeconds(20);
@@ -122,7 +122,7 @@ class RaftTracingTest {
     return within(span, process, RaftTracingTest::orders, ask);
   }
 
-  /** What a process asks within a span of the application. */
+  /** Sends a request from a process within an application span, and returns the answer. */
   private <T, C> T within(
       Span span,
       String process,
@@ -146,7 +146,7 @@ class RaftTracingTest {
     return client.propose("book".getBytes(UTF_8), SOON);
   }
 
-  /** All spans, each below its parent: who, how it ended, and what happened meanwhile. */
+  /** Renders all spans as a tree, with the node, events and outcome of each. */
   private String trace() {
     List<SpanData> all = new ArrayList<>(spans.getFinishedSpanItems());
     all.sort(Comparator.comparingLong(SpanData::getStartEpochNanos));
@@ -190,7 +190,7 @@ class RaftTracingTest {
   }
 
   @Test
-  void a_read_of_a_follower_shows_whom_it_asks() {
+  void a_read_at_a_follower_has_a_span_for_the_confirmation_by_the_leader() {
     String follower = follower();
     within(
         tracer.spanBuilder("look").startSpan(),
@@ -207,7 +207,7 @@ class RaftTracingTest {
   }
 
   @Test
-  void a_client_without_a_member_goes_on_with_the_trace_and_opens_a_session_first() {
+  void a_remote_client_traces_the_opening_of_its_session_and_its_command() {
     String leader = leader();
     within(
         tracer.spanBuilder("buy").startSpan(),
@@ -224,7 +224,7 @@ class RaftTracingTest {
   }
 
   @Test
-  void what_is_not_sampled_is_not_traced() {
+  void an_unsampled_request_is_not_traced() {
     String follower = follower();
     within(Span.getInvalid(), follower, RaftTracingTest::propose);
     within(
@@ -240,7 +240,7 @@ class RaftTracingTest {
   }
 
   @Test
-  void a_request_that_is_refused_is_an_error() {
+  void the_span_of_a_refused_request_has_error_status() {
     String follower = follower();
     within(
         tracer.spanBuilder("buy").startSpan(),

@@ -29,14 +29,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A member whose disk is lost or damaged comes back by itself, as a new one. */
+/** A member whose disk is lost or damaged rejoins automatically, with a new incarnation. */
 @Tag("slow")
 class ReadmissionTest {
   private static final Duration SOON = Duration.ofSeconds(20);
 
   private static final String JOURNAL = "/data/journal";
 
-  /** Behind singletons and leases. */
+  /** The group that singletons and leases use. */
   private static final String COORDINATION = "coordination";
 
   private static ApplicationCluster cluster(long seed) {
@@ -108,9 +108,11 @@ class ReadmissionTest {
   }
 
   /**
-   * @param before what it was, in the group 'counter'
-   */
-  private static void awaitWhole(ApplicationCluster cluster, String name, long before) {
+  * Waits until the node has a new incarnation and is a voter in all groups.
+  *
+  * @param before its previous incarnation in the group 'counter'
+  */
+  private static void awaitReadmitted(ApplicationCluster cluster, String name, long before) {
     String asked = cluster.others(name).get(0);
     for (int i = 0; i < 300 && incarnation(cluster, asked, name) == before; i++) {
       cluster.elapse(Duration.ofMillis(100));
@@ -128,8 +130,8 @@ class ReadmissionTest {
     }
   }
 
-  /** Nothing that was acknowledged is lost: the member that was lost counts with one other. */
-  private static void countsWithout(ApplicationCluster cluster, String gone, String back) {
+  /** Crashes another member, and asserts that the readmitted member has all acknowledged writes. */
+  private static void assertCommitsWithout(ApplicationCluster cluster, String gone, String back) {
     cluster.crash(gone);
     assertThat(count(cluster, back, "counter", "three")).isEqualTo(3);
     assertThat(count(cluster, back, "other", "two")).isEqualTo(2);
@@ -146,12 +148,12 @@ class ReadmissionTest {
       assertThat(count(cluster, "a", "counter", "two")).isEqualTo(2);
       cluster.machine("c").disk().wipe();
       cluster.start("c");
-      awaitWhole(cluster, "c", before);
-      countsWithout(cluster, "a", "c");
+      awaitReadmitted(cluster, "c", before);
+      assertCommitsWithout(cluster, "a", "c");
     }
   }
 
-  /** A rolling restart would stop the next member, and leave one voter. */
+  /** Otherwise a rolling restart would stop the next member, and leave only one voter. */
   @Test
   void a_member_that_comes_back_is_not_ready_before_it_votes() {
     try (ApplicationCluster cluster = cluster(1)) {
@@ -159,7 +161,7 @@ class ReadmissionTest {
       cluster.crash("c");
       cluster.machine("c").disk().wipe();
       cluster.start("c");
-      cluster.delay(AppendReply.class, Duration.ofMillis(200)); // it has all long before it votes
+      cluster.delay(AppendReply.class, Duration.ofMillis(200)); // c catches up long before it votes
       RaftStatus status = status(cluster, "c", "counter");
       for (int i = 0; i < 2_000 && !RaftHealth.of(status).ready(); i++) {
         cluster.elapse(Duration.ofMillis(10));
@@ -180,10 +182,10 @@ class ReadmissionTest {
       cluster.machine("b").disk().damage();
       assertThat(count(cluster, "a", "counter", "two")).isEqualTo(2);
       cluster.start("b");
-      awaitWhole(cluster, "b", before);
-      countsWithout(cluster, "c", "b");
+      awaitReadmitted(cluster, "b", before);
+      assertCommitsWithout(cluster, "c", "b");
 
-      // A restart finds what it has become.
+      // The new incarnation survives a restart.
       cluster.start("c");
       cluster.crash("b");
       cluster.start("b");
@@ -210,13 +212,13 @@ class ReadmissionTest {
       cluster.crash(follower);
       cluster.machine(follower).disk().putBack(backup);
       cluster.start(follower);
-      awaitWhole(cluster, follower, before);
-      countsWithout(cluster, cluster.others(leader, follower).get(0), follower);
+      awaitReadmitted(cluster, follower, before);
+      assertCommitsWithout(cluster, cluster.others(leader, follower).get(0), follower);
     }
   }
 
   @Test
-  void a_process_with_the_name_of_a_member_that_runs_stops_for_good() {
+  void a_process_with_the_id_of_a_running_member_stops_permanently() {
     try (ApplicationCluster cluster = cluster(4)) {
       assertThat(count(cluster, "a", "counter", "one")).isEqualTo(1);
       long before = incarnation(cluster, "a", "c");
@@ -240,7 +242,7 @@ class ReadmissionTest {
   }
 
   @Test
-  void where_no_majority_is_left_it_says_so_and_waits() {
+  void without_a_majority_a_rejoining_member_reports_its_state_and_waits() {
     try (ApplicationCluster cluster = cluster(5)) {
       assertThat(count(cluster, "a", "counter", "one")).isEqualTo(1);
       assertThat(count(cluster, "a", "other", "one")).isEqualTo(1);
@@ -253,7 +255,7 @@ class ReadmissionTest {
       cluster.elapse(SOON);
       assertThat(status(cluster, "c", "counter").reason()).contains("comes back as a new one");
       cluster.start("b");
-      awaitWhole(cluster, "c", before);
+      awaitReadmitted(cluster, "c", before);
       assertThat(count(cluster, "c", "counter", "two")).isEqualTo(2);
     }
   }
@@ -280,12 +282,12 @@ class ReadmissionTest {
       List<String> left = logFiles(cluster, "b");
       assertThat(count(cluster, "a", "counter", "two")).isEqualTo(2);
       cluster.start("b");
-      awaitWhole(cluster, "b", before);
+      awaitReadmitted(cluster, "b", before);
       assertThat(logFiles(cluster, "b"))
           .containsAll(left.stream().map(file -> file + ".set-aside-1").toList());
-      countsWithout(cluster, "c", "b");
+      assertCommitsWithout(cluster, "c", "b");
 
-      // A restart finds what it has become.
+      // The new incarnation survives a restart.
       cluster.start("c");
       cluster.crash("b");
       cluster.start("b");
@@ -296,7 +298,7 @@ class ReadmissionTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 100, 300, 1_000, 100_000})
-  void a_member_whose_disk_fills_during_its_return_goes_on_when_there_is_room(int freeBytes) {
+  void a_member_whose_disk_fills_while_it_rejoins_continues_when_space_is_freed(int freeBytes) {
     try (ApplicationCluster cluster = cluster(11)) {
       assertThat(count(cluster, "a", "counter", "one")).isEqualTo(1);
       assertThat(count(cluster, "a", "other", "one")).isEqualTo(1);
@@ -318,20 +320,20 @@ class ReadmissionTest {
 
       disk.heal();
 
-      awaitWhole(cluster, "c", before);
+      awaitReadmitted(cluster, "c", before);
     }
   }
 
   @Test
-  void a_group_can_be_formed_again_where_the_log_was_damaged_once() {
+  void a_node_whose_log_was_once_damaged_can_form_a_new_group() {
     try (ApplicationCluster cluster = cluster(7)) {
       assertThat(count(cluster, "b", "counter", "one")).isEqualTo(1);
-      String proposer = "a"; // of the least name
+      String proposer = "a"; // the founder with the lowest id
       long before = incarnation(cluster, "b", proposer);
       cluster.crash(proposer);
       cluster.machine(proposer).disk().damage();
       cluster.start(proposer);
-      awaitWhole(cluster, proposer, before);
+      awaitReadmitted(cluster, proposer, before);
       for (String name : cluster.names()) {
         cluster.on(name, system -> PekkoRaft.get(system).start("later", new Counter()));
       }
@@ -365,7 +367,7 @@ class ReadmissionTest {
   }
 
   @Test
-  void a_learner_that_lost_its_disk_learns_again() {
+  void a_learner_that_lost_its_disk_rejoins_as_a_learner() {
     try (ApplicationCluster cluster = cluster(8)) {
       assertThat(count(cluster, "a", "counter", "one")).isEqualTo(1);
       NodeId c = NodeId.of("c");
@@ -380,7 +382,7 @@ class ReadmissionTest {
         assertThat(incarnation(cluster, "a", "c")).isNotEqualTo(before);
         assertThat(status(cluster, "c", "counter").reason()).isEmpty();
         before = incarnation(cluster, "a", "c");
-        for (String name : List.of("a", "b")) { // they hear anew that it asks for no vote
+        for (String name : List.of("a", "b")) { // c must stay a learner after they restart
           cluster.crash(name);
           cluster.start(name);
         }
@@ -398,14 +400,14 @@ class ReadmissionTest {
   }
 
   @Test
-  void a_member_that_loses_its_disk_again_before_it_is_admitted_goes_on() {
+  void a_member_that_loses_its_disk_again_before_it_is_admitted_still_rejoins() {
     try (ApplicationCluster cluster = cluster(9)) {
       assertThat(count(cluster, "a", "counter", "one")).isEqualTo(1);
       long before = incarnation(cluster, "a", "c");
       cluster.crash("c");
       cluster.machine("c").disk().wipe();
       cluster.start("c");
-      for (String name : List.of("a", "b")) { // so that one sees what happens
+      for (String name : List.of("a", "b")) { // slow disks let the test observe the removal
         cluster.machine(name).disk().setLatency(Duration.ofMillis(50), Duration.ofMillis(50));
       }
       for (int i = 0; i < 1000 && members(cluster, "a").contains("c"); i++) {
@@ -415,13 +417,13 @@ class ReadmissionTest {
       cluster.crash("c");
       cluster.machine("c").disk().wipe();
       cluster.start("c");
-      awaitWhole(cluster, "c", before);
+      awaitReadmitted(cluster, "c", before);
       awaitMembers(cluster, "a", "a, b, c");
     }
   }
 
   private static void removeAndLoseTheLeader(ApplicationCluster cluster) {
-    for (String name : List.of("a", "b")) { // so that one sees what happens
+    for (String name : List.of("a", "b")) { // slow disks let the test observe the removal
       cluster.machine(name).disk().setLatency(Duration.ofMillis(50), Duration.ofMillis(50));
     }
     for (int i = 0; i < 1000 && members(cluster, "a").contains("c"); i++) {
@@ -433,9 +435,9 @@ class ReadmissionTest {
     cluster.start(leader);
   }
 
-  /** As a member that joins would be a standby. */
+  /** The group has enough voters without c, so an ordinary newcomer would become a standby. */
   @Test
-  void a_lost_voter_votes_again_also_where_the_others_would_do_and_the_leader_is_lost_too() {
+  void a_readmitted_voter_votes_again_despite_enough_voters_and_a_leader_crash() {
     try (ApplicationCluster cluster =
         cluster(10, "pekko-raft.autopilot { replace-after = 1 hour, voters = 2 }")) {
       assertThat(count(cluster, "a", "counter", "one")).isEqualTo(1);
@@ -444,7 +446,7 @@ class ReadmissionTest {
       cluster.machine("c").disk().wipe();
       cluster.start("c");
       removeAndLoseTheLeader(cluster);
-      awaitWhole(cluster, "c", before);
+      awaitReadmitted(cluster, "c", before);
     }
   }
 }

@@ -45,7 +45,7 @@ class ReadyAfterStartTest {
   }
 
   @Test
-  void a_member_waits_for_a_first_group_and_after_a_restart_for_all_that_it_had() {
+  void readiness_needs_one_group_at_first_and_all_stored_groups_after_a_restart() {
     assertThat(health("a").ready()).isFalse();
     assertThat(health("a").alive()).isTrue();
     assertThat(health("a").reason()).contains("has not started a group");

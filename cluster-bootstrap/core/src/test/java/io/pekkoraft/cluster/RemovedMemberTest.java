@@ -15,7 +15,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The others leave the address of a removed member alone. */
+/** Members stop connecting to the address of a removed member. */
 @Tag("slow")
 class RemovedMemberTest {
   private static final Duration SOON = Duration.ofSeconds(20);
@@ -30,8 +30,8 @@ class RemovedMemberTest {
     }
   }
 
-  /** Puts a process that calls nobody in the place of c, and names those that connect to it. */
-  private List<String> callersOfC(ApplicationCluster cluster) {
+  /** Replaces c with a process that opens no connections, and returns the nodes that connect to it. */
+  private List<String> nodesConnectingToC(ApplicationCluster cluster) {
     cluster.crash("c");
     joinsGroup = false;
     cluster.start("c");
@@ -54,23 +54,23 @@ class RemovedMemberTest {
   }
 
   @Test
-  void leader_and_follower_call_a_member_until_it_is_removed() {
+  void leader_and_follower_connect_to_a_member_until_it_is_removed() {
     try (ApplicationCluster cluster =
         ApplicationTestKit.of(this::start)
             .config("include classpath(\"pekko-raft-application.conf\")")
             .processes(3)
             .start()) {
       cluster.elapse(SOON);
-      assertThat(callersOfC(cluster)).containsExactly("a", "b");
+      assertThat(nodesConnectingToC(cluster)).containsExactly("a", "b");
 
       remove(cluster, "c");
       cluster.elapse(SOON);
-      assertThat(callersOfC(cluster)).isEmpty();
+      assertThat(nodesConnectingToC(cluster)).isEmpty();
 
       cluster.crash("b");
       cluster.start("b");
       cluster.elapse(SOON);
-      assertThat(callersOfC(cluster)).as("though the settings still list it").isEmpty();
+      assertThat(nodesConnectingToC(cluster)).as("though the settings still list it").isEmpty();
     }
   }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The group has grown from a to three voters and two standbys. Then its leader c is cut off. */
+/** A group grows from one founder to three voters and two standbys. Then its leader c is cut off, and the standby d replaces it. */
 @Tag("slow")
 class ReplacedVoterTest {
   private static final String REPLACED = "a, b, c (learns), d, e (learns)";
@@ -52,7 +52,7 @@ class ReplacedVoterTest {
 
   @ParameterizedTest
   @MethodSource("returns")
-  void it_comes_back_as_a_standby(Consumer<OperatedGroup> how) {
+  void the_replaced_voter_comes_back_as_a_standby(Consumer<OperatedGroup> how) {
     how.accept(group);
     group.cluster.heal();
     group.cluster.isolate("e");
@@ -60,7 +60,7 @@ class ReplacedVoterTest {
   }
 
   @Test
-  void it_stands_by_although_an_outdated_member_has_told_it_that_it_votes() {
+  void the_replaced_voter_becomes_a_standby_although_a_stale_member_lists_it_as_a_voter() {
     group.restartOnEmptyDisk("c");
     group.await("c has found the group", () -> group.status("c").group().incarnation() != 0);
     group.cluster.heal();

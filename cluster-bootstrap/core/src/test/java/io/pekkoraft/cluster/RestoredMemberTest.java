@@ -15,17 +15,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Somebody puts a backup of a member's data directory back, and starts the member on it. */
+/** Starts a member on a copy of its data directory. */
 @Tag("slow")
 public class RestoredMemberTest {
-  /** Only the leader that the lost part was acknowledged to notices: it has to stay. */
+  /** Keeps the leader stable, because only the leader that received the member's acknowledgements can detect that entries are missing. */
   private static final String ONE_LEADER =
       "pekko-raft { election-timeout = 3s, node.readmission = by-operator }";
 
   @TempDir Path temp;
 
   @Test
-  void it_is_refused_for_good_and_costs_nothing_that_was_acknowledged() throws IOException {
+  void a_member_on_an_old_copy_is_refused_permanently_and_no_acknowledged_write_is_lost() throws IOException {
     try (Systems systems = new Systems(temp, "a", "b", "c")) {
       RaftMember a = start(systems, "a", new CompletableFuture<>());
       RaftMember b = start(systems, "b", new CompletableFuture<>());
@@ -67,7 +67,7 @@ public class RestoredMemberTest {
   }
 
   @Test
-  void a_copy_that_runs_beside_its_member_stops_for_good() throws IOException {
+  void a_copy_that_runs_beside_the_original_member_stops_permanently() throws IOException {
     try (Systems systems = new Systems(temp, "a", "b", "c")) {
       RaftMember a = start(systems, "a", new CompletableFuture<>());
       RaftMember b = start(systems, "b", new CompletableFuture<>());

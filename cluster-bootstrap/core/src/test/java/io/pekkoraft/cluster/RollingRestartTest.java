@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three processes are shut down in order and started again, one after the other, under load. */
+/** Three processes are shut down gracefully and restarted one after the other, under load. */
 @Tag("slow")
 class RollingRestartTest {
   private static final Duration DEADLINE = Duration.ofMinutes(1);
@@ -66,7 +66,7 @@ class RollingRestartTest {
   @Test
   void a_process_that_is_shut_down_hands_its_leadership_over() throws IOException {
     try (Systems systems = new Systems(temp, "a", "b", "c")) {
-      // Far above what a busy machine delays.
+      // These timeouts are far longer than the delays of a busy machine.
       String patient =
           "pekko-raft { election-timeout = 3 s, heartbeat-interval = 100 ms }\n"
               + "pekko.coordinated-shutdown.default-phase-timeout = 60 s";
@@ -100,7 +100,7 @@ class RollingRestartTest {
     members.put(id, PekkoRaft.get(systems.start(id, more)).start("counter", new Counter()));
   }
 
-  /** Asks one member after the other until a request is committed, or its deadline is over. */
+  /** Returns a thread that proposes commands. It retries each command at the members in turn, until the command is committed or its deadline has passed. */
   private Thread client(
       String name, AtomicBoolean goOn, Queue<String> committed, Queue<String> lost) {
     AtomicLong number = new AtomicLong();

@@ -81,7 +81,7 @@ class SharedLogBudgetTest {
     }
   }
 
-  /** No snapshot can make room there, because the newest one covers the whole log. */
+  /** A new snapshot would free no space, because the latest one already covers the whole log. */
   @Test
   void an_idle_group_gives_up_the_entries_that_it_kept_for_slow_followers() {
     process.form("a");
@@ -97,7 +97,7 @@ class SharedLogBudgetTest {
   }
 
   @Test
-  void a_group_takes_writes_beside_one_that_cannot_cut_its_log_and_gets_its_room_when_that_stops() {
+  void a_group_that_cannot_compact_its_log_blocks_no_other_group_and_frees_its_share_on_stop() {
     process.form("a");
     process.cluster.on(
         "a", system -> PekkoRaft.get(system).start("stuck", new CounterWithoutSnapshots()));

@@ -63,7 +63,7 @@ class SharedRequestCreditsTest {
   }
 
   @Test
-  void a_member_gets_what_the_others_leave_and_at_least_an_equal_share() {
+  void a_member_gets_the_unused_credits_and_at_least_an_equal_share() {
     start("first", "second", "third");
     assertThat(fill("first")).isEqualTo(10);
     assertThat(fill("second")).isEqualTo(12 / 2);

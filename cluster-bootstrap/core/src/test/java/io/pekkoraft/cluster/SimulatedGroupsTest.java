@@ -21,7 +21,7 @@ class SimulatedGroupsTest {
   private static final String CONFIG = "include classpath(\"pekko-raft-application.conf\")";
 
   @Test
-  void an_application_hears_of_its_group_from_its_start_to_its_end() {
+  void a_subscriber_receives_group_events_from_startup_to_termination() {
     Map<String, List<GroupEvent>> heard = new HashMap<>();
     try (ApplicationCluster cluster =
         ApplicationTestKit.of(

@@ -29,18 +29,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
-/** A process that is let in speaks for itself alone, whatever its messages say. */
+/** A connected process cannot send messages in the name of another process. */
 @Tag("slow")
 class SpeakersTest {
   private static final NodeId A = NodeId.of("a");
 
   @TempDir Path temp;
 
-  /** Warnings that messages are dropped. */
+  /** Collects the warnings about dropped messages. */
   private static final class Warnings extends AppenderBase<ILoggingEvent> implements AutoCloseable {
     private final Logger logger =
         (Logger) LoggerFactory.getLogger("io.pekkoraft.transport.MessageFrames");
-    private final Queue<String> said = new ConcurrentLinkedQueue<>();
+    private final Queue<String> messages = new ConcurrentLinkedQueue<>();
 
     Warnings() {
       start();
@@ -49,11 +49,11 @@ class SpeakersTest {
 
     @Override
     protected void append(ILoggingEvent event) {
-      said.add(event.getFormattedMessage());
+      messages.add(event.getFormattedMessage());
     }
 
-    boolean nameActor(String actor) {
-      return said.stream().anyMatch(warning -> warning.contains("to " + actor + " "));
+    boolean mentionActor(String actor) {
+      return messages.stream().anyMatch(warning -> warning.contains("to " + actor + " "));
     }
 
     @Override
@@ -64,7 +64,7 @@ class SpeakersTest {
 
   @ParameterizedTest(name = "connections: {0}")
   @ValueSource(booleans = {true, false})
-  void a_client_can_speak_neither_as_a_member_nor_as_the_session_of_another_process(
+  void a_client_cannot_impersonate_a_member_or_the_session_of_another_process(
       boolean connections) throws IOException {
     String tcp = "pekko-raft.lane.enabled = " + connections + "\n";
     try (Warnings warnings = new Warnings();
@@ -80,7 +80,7 @@ class SpeakersTest {
       String atA = "pekko://" + Systems.NAME + "@127.0.0.1:" + systems.port("a");
       Transport transport = Transport.of(client);
       Systems.await("the client is connected", () -> !connections || transport.isConnected(atA));
-      assertThat(warnings.said).isEmpty();
+      assertThat(warnings.messages).isEmpty();
 
       Header header = new Header(new GroupIdentity("pekko-raft", "counter", 1), A, 1, 1, A, 1, 1);
       transport
@@ -103,7 +103,7 @@ class SpeakersTest {
               "pekko-raft-counter",
               "pekko-raft-coordinator-coordination",
               "raft-formation-counter")) {
-        Systems.await(actor + " does not hear it", () -> warnings.nameActor(actor));
+        Systems.await(actor + " does not hear it", () -> warnings.mentionActor(actor));
       }
       assertThat(counter.status().toCompletableFuture().join().term()).isLessThan(9);
     }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Three voters and the standby d; c loses its disk, and is slow to catch up. */
+/** The group has three voters and the standby d. Voter c loses its disk and catches up slowly. */
 @Tag("slow")
 class StandbyTest {
   private static final String REPLACED = "a, b, c (learns), d";

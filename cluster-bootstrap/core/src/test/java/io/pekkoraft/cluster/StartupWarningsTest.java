@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** Settings that work until the first failover are warned of when the process starts. */
+/** A process warns at startup about settings that work only until the first failover. */
 class StartupWarningsTest {
   private static final String DEFAULT_JOURNAL =
       "pekko.persistence.journal.plugin = \"pekko-raft.persistence.journal\"\n";
@@ -46,7 +46,7 @@ class StartupWarningsTest {
   }
 
   @Test
-  void the_local_journal_as_the_default_of_a_distributed_application_is_warned_of() {
+  void the_local_journal_as_the_default_of_a_distributed_application_causes_a_warning() {
     start(DEFAULT_JOURNAL);
     assertThat(warnings("pekko.persistence.journal.plugin"))
         .singleElement()
@@ -55,7 +55,7 @@ class StartupWarningsTest {
   }
 
   @Test
-  void the_local_journal_as_the_default_of_a_single_process_is_not_warned_of() {
+  void the_local_journal_as_the_default_of_a_single_process_causes_no_warning() {
     String settings = DEFAULT_JOURNAL + "pekko.actor.provider = local";
     ActorTestKit kit = ActorTestKit.create(ConfigFactory.load(ConfigFactory.parseString(settings)));
     try {
@@ -67,7 +67,7 @@ class StartupWarningsTest {
   }
 
   @Test
-  void a_lease_that_the_sharding_coordinator_inherits_is_warned_of() {
+  void a_lease_that_the_sharding_coordinator_inherits_causes_a_warning() {
     start(coordinatorLease("pekko.cluster.singleton.use-lease = \"pekko-raft.lease\""));
     assertThat(warnings(COORDINATOR_LEASE)).singleElement().asString().contains("shard region");
   }
@@ -90,7 +90,7 @@ class StartupWarningsTest {
     assertThat(warnings("pekko.persistence.journal.plugin")).isEmpty();
   }
 
-  /** As an {@code application.conf} is loaded: Pekko's own substitutions see its values. */
+  /** Loads the text like an {@code application.conf}, so that Pekko's substitutions use its values. */
   private static Config load(String application) {
     return ConfigFactory.load(ConfigFactory.parseString(application));
   }

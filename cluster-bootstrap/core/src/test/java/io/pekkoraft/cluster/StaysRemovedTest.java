@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A removed member stays out, although its settings still say that it is to join. */
+/** A removed member does not rejoin, although {@code node.join} is still set. */
 @Tag("slow")
 class StaysRemovedTest {
   private static final NodeId D = NodeId.of("d");

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member is stopped at the moment at which its group was formed. */
+/** A member is stopped while it is starting, just after its group has formed. */
 @Tag("slow")
 class StopWhileStartingTest {
   private static final CountDownLatch OPENED = new CountDownLatch(1);
@@ -23,7 +23,7 @@ class StopWhileStartingTest {
 
   @TempDir Path temp;
 
-  /** Holds up the start of a member when the directory of its snapshots is open. */
+  /** Blocks the start of a member once its snapshot directory is open. */
   public static final class SlowProvider implements StorageProvider {
     @Override
     public Storage open(Path directory) throws IOException {
@@ -39,7 +39,7 @@ class StopWhileStartingTest {
   }
 
   @Test
-  void nothing_of_the_member_goes_on_when_it_is_said_to_have_stopped()
+  void stop_completes_only_after_the_starting_member_has_released_its_files()
       throws IOException, InterruptedException {
     try (Systems systems = new Systems(temp, "a")) {
       RaftMember member =
@@ -69,7 +69,7 @@ class StopWhileStartingTest {
 
       assertThat(early).as("it was said to have stopped while it was being started").isFalse();
       Path snapshots = systems.data("a").resolve("group-counter").resolve("snapshots");
-      DirectoryStorage.open(snapshots).close(); // nobody has it any more
+      DirectoryStorage.open(snapshots).close(); // fails if the directory is still locked
     } finally {
       GO_ON.countDown();
     }

@@ -25,10 +25,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.remote.RemoteActorRefProvider;
 import org.apache.pekko.remote.artery.ArteryTransport;
 
-/**
- * Processes of an application, each an actor system with a directory and a port of its own; all are
- * ended at the end.
- */
+/** Runs the nodes of an application as real actor systems, each with its own directory and port. Closing this object terminates them all. */
 public final class Systems implements AutoCloseable {
   public static final String NAME = "shop";
   private static final Duration DEADLINE = Duration.ofSeconds(60);
@@ -51,7 +48,7 @@ public final class Systems implements AutoCloseable {
     return ports.getOrDefault(id, 0);
   }
 
-  /** From now on the process listens at another port. */
+  /** Assigns a new port, which the process uses from its next start. */
   public void move(String id) {
     ports.put(id, FreePorts.take());
   }
@@ -60,7 +57,7 @@ public final class Systems implements AutoCloseable {
     return directory.resolve(id);
   }
 
-  /** The list of members, with hosts. */
+  /** Returns the HOCON list of all members, with addresses. */
   String listed() {
     return listed(ports.keySet().stream());
   }
@@ -70,19 +67,19 @@ public final class Systems implements AutoCloseable {
         .collect(Collectors.joining(", ", "[", "]"));
   }
 
-  /** The setting with these members alone, with hosts. */
+  /** Returns the setting that lists only these members, with addresses. */
   public String members(String... ids) {
     return "pekko-raft.node.members = " + listed(Stream.of(ids)) + '\n';
   }
 
-  /** The list of members, by name alone. */
+  /** Returns the HOCON list of all members, without addresses. */
   String named() {
     return ports.keySet().stream()
         .map(id -> "{ id = %s }".formatted(id))
         .collect(Collectors.joining(", ", "[", "]"));
   }
 
-  /** The setting with these members, by name alone. */
+  /** Returns the setting that lists only these members, without addresses. */
   static String named(String... ids) {
     return Stream.of(ids)
         .map("{ id = %s }"::formatted)
@@ -95,7 +92,7 @@ public final class Systems implements AutoCloseable {
         () -> group.status().toCompletableFuture().join().configuration().isVoter(NodeId.of(id)));
   }
 
-  /** Pekko Cluster with short times, and with the first process as its first seed node. */
+  /** Returns settings for Pekko Cluster with short intervals and all processes as seed nodes. */
   String clusterSeeds() {
     String seeds =
         ports.values().stream()
@@ -120,7 +117,7 @@ public final class Systems implements AutoCloseable {
   /**
    * Starts a process.
    *
-   * @param more configuration above the usual
+   * @param more settings that override the defaults
    */
   public ActorSystem<Void> start(String id, String more) {
     return start(id, port(id), more);
@@ -130,7 +127,7 @@ public final class Systems implements AutoCloseable {
     return start(NAME, id, port, more);
   }
 
-  /** Starts a process whose actor system has another name than those of the others. */
+  /** Starts a process whose actor system has the given name instead of {@link #NAME}. */
   ActorSystem<Void> startAs(String name, String id, String more) {
     return start(name, id, port(id), more);
   }
@@ -157,12 +154,12 @@ public final class Systems implements AutoCloseable {
     return system;
   }
 
-  /** The actor system of a process that runs. */
+  /** Returns the actor system of a running process. */
   ActorSystem<Void> running(String id) {
     return Objects.requireNonNull(running.get(id), id);
   }
 
-  /** Ends a process without a word, as far as an actor system can. */
+  /** Terminates a process's actor system, as the closest available substitute for a crash. */
   public void kill(String id) {
     ActorSystem<Void> system = running.remove(id);
     if (system != null) {
@@ -171,10 +168,7 @@ public final class Systems implements AutoCloseable {
     }
   }
 
-  /**
-   * Pekko 1.x waits without a limit for a stream of Artery whose TLS handshake was under way when
-   * the end began. So the streams are aborted if they hold up the end.
-   */
+  /** Waits for termination, and aborts Artery's streams if they delay it. Pekko 1.x waits forever for a stream whose TLS handshake was in progress when termination began. */
   private static void awaitEnd(ActorSystem<Void> system) {
     CompletableFuture<?> end = system.getWhenTerminated().toCompletableFuture();
     await(
@@ -193,7 +187,7 @@ public final class Systems implements AutoCloseable {
     return false;
   }
 
-  /** Ends a process in order. */
+  /** Stops a process gracefully, through coordinated shutdown. */
   void shutDown(String id) {
     ActorSystem<Void> system = running.remove(id);
     if (system != null) {
@@ -211,13 +205,9 @@ public final class Systems implements AutoCloseable {
     List.copyOf(running.keySet()).forEach(this::kill);
   }
 
-  // --- what a client does
+  // --- client operations
 
-  /**
-   * Proposes until it is committed; a command that is counted twice counts once.
-   *
-   * @return the count after it
-   */
+  /** Retries the command until it is committed, and returns the count. Duplicates count once. */
   public static long count(RaftGroup group, String command) {
     byte[] bytes = command.getBytes(StandardCharsets.UTF_8);
     Outcome outcome =

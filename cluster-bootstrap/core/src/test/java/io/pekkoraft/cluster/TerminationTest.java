@@ -27,7 +27,7 @@ class TerminationTest {
   }
 
   @Test
-  void the_data_directory_is_free_when_the_system_is_said_to_have_terminated() {
+  void the_data_directory_is_unlocked_when_termination_completes() {
     try (Systems systems = new Systems(temp, "a")) {
       ActorSystem<Void> system = systems.start("a", "");
       Systems.count(PekkoRaft.get(system).start("counter", new Counter()), "first");

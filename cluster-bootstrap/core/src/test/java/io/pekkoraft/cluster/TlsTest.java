@@ -29,17 +29,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members whose Artery uses TLS: what they say beside it is protected by the same keys. */
+/** When Artery uses TLS, the same keys protect the members' direct connections. */
 @Tag("slow")
 class TlsTest {
   private static final String[] TRUSTED = {"a", "b", "c", "shop", "elsewhere"};
 
   private static final double DAY = 86_400;
 
-  /** So that a busy machine changes no term. */
-  private static final String PATIENT = "pekko-raft.election-timeout = 2 s";
+  /** Prevents unwanted elections on a busy machine. */
+  private static final String LONG_TIMEOUT = "pekko-raft.election-timeout = 2 s";
 
-  /** By the certificate that is shown. */
+  /** TLS settings, keyed by the name of the certificate that the process presents. */
   private static final Map<String, String> CONFIGURATIONS = new HashMap<>();
 
   @TempDir static Path keys;
@@ -61,7 +61,7 @@ class TlsTest {
 
   private static RaftMember start(Systems systems, String id, String certificate) {
     String tls = Objects.requireNonNull(CONFIGURATIONS.get(certificate));
-    return PekkoRaft.get(systems.start(id, tls + PATIENT)).start("counter", new Counter());
+    return PekkoRaft.get(systems.start(id, tls + LONG_TIMEOUT)).start("counter", new Counter());
   }
 
   private static boolean areConnected(Systems systems, String one, String other) {
@@ -75,7 +75,7 @@ class TlsTest {
   }
 
   @Test
-  void who_has_a_foreign_certificate_gets_nothing_through() throws Exception {
+  void a_member_with_an_untrusted_certificate_cannot_reach_the_others() throws Exception {
     try (Systems systems = new Systems(temp, "a", "b", "c")) {
       List<RaftMember> members = new ArrayList<>();
       for (String id : List.of("a", "b", "c")) {
@@ -87,7 +87,7 @@ class TlsTest {
           () -> areConnected(systems, "c", "a") || areConnected(systems, "c", "b"));
 
       systems.kill("c");
-      Systems.count(members.get(0), "without c"); // there is a leader again if it was c
+      Systems.count(members.get(0), "without c"); // waits for a new leader if c was the leader
       long term = term(members.get(0));
       RaftMember foreign = start(systems, "c", "foreign");
       Systems.await("c wants votes", () -> role(foreign) == RaftStatus.Role.PRE_CANDIDATE);
@@ -109,11 +109,11 @@ class TlsTest {
     made.create("old", "ip:127.0.0.1", 2);
     made.create("renewed", "ip:127.0.0.1", 90);
     try (Systems systems = new Systems(temp, "a", "b")) {
-      ActorSystem<Void> system = systems.start("a", made.configuration("old", "b") + PATIENT);
+      ActorSystem<Void> system = systems.start("a", made.configuration("old", "b") + LONG_TIMEOUT);
       PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
       RaftMetrics.bind(system, registry);
       RaftMember a = PekkoRaft.get(system).start("counter", new Counter());
-      PekkoRaft.get(systems.start("b", made.configuration("b", "old") + PATIENT))
+      PekkoRaft.get(systems.start("b", made.configuration("b", "old") + LONG_TIMEOUT))
           .start("counter", new Counter());
       Systems.count(a, "first");
       Gauge expiry = registry.get("pekko.raft.certificate.expiry").gauge();
@@ -124,17 +124,17 @@ class TlsTest {
       Systems.await("the metric shows the renewal", () -> expiry.value() > 80 * DAY);
       shakeHands(systems.port("a"), made.keys("renewed"));
 
-      // As after the expiry: b no longer accepts the old certificate.
+      // Simulates the expiry: b no longer accepts the old certificate.
       systems.kill("b");
       RaftMember b =
-          PekkoRaft.get(systems.start("b", made.configuration("b", "renewed") + PATIENT))
+          PekkoRaft.get(systems.start("b", made.configuration("b", "renewed") + LONG_TIMEOUT))
               .start("counter", new Counter());
       Systems.count(b, "second");
       Systems.await("they are connected", () -> areConnected(systems, "b", "a"));
     }
   }
 
-  /** Fails unless the port shows a trusted certificate. */
+  /** Fails unless the process at this port presents a trusted certificate. */
   private static void shakeHands(int port, KeyStore trusted) throws Exception {
     TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
     trust.init(trusted);
@@ -166,16 +166,16 @@ class TlsTest {
     String tls =
         Certificates.configuration(temp.resolve("node.p12"), temp.resolve("authority.p12"));
     try (Systems systems = new Systems(temp, "a", "b")) {
-      PekkoRaft.get(systems.start("b", tls + PATIENT)).start("counter", new Counter());
+      PekkoRaft.get(systems.start("b", tls + LONG_TIMEOUT)).start("counter", new Counter());
       Systems.count(
-          PekkoRaft.get(systems.start("a", tls + PATIENT)).start("counter", new Counter()),
+          PekkoRaft.get(systems.start("a", tls + LONG_TIMEOUT)).start("counter", new Counter()),
           "first");
       Systems.await("they are connected", () -> areConnected(systems, "a", "b"));
     }
   }
 
   @Test
-  void one_certificate_for_all_will_do_and_one_for_another_host_leaves_artery() throws Exception {
+  void a_shared_certificate_works_and_a_certificate_for_another_host_falls_back_to_artery() throws Exception {
     try (Systems systems = new Systems(temp, "a", "b", "c")) {
       RaftMember a = start(systems, "a", "shop");
       start(systems, "b", "shop");

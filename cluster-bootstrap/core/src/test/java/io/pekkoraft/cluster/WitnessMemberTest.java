@@ -18,7 +18,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Whole processes: two that have all, {@code a} and {@code b}, and the witness {@code c}. */
+/** Simulates processes with the full members {@code a} and {@code b} and the witness {@code c}. */
 @Tag("slow")
 class WitnessMemberTest {
   private static final Duration SOON = Duration.ofSeconds(20);
@@ -46,7 +46,7 @@ class WitnessMemberTest {
     return ask(cluster, name, RaftMember::status);
   }
 
-  /** Asks until it is committed. */
+  /** Retries the command until it is committed, and returns the count. */
   private static long count(ApplicationCluster cluster, String name, String command) {
     for (int i = 0; i < 200; i++) {
       Outcome outcome = ask(cluster, name, member -> member.propose(command.getBytes(UTF_8), SOON));
@@ -135,7 +135,7 @@ class WitnessMemberTest {
   }
 
   @Test
-  void large_commands_cost_a_witness_hardly_a_byte() throws IOException {
+  void a_witness_stores_only_a_few_bytes_for_each_large_command() throws IOException {
     try (ApplicationCluster cluster =
         kit().config("a", ALL).config("b", ALL).config("c", ALL).start()) {
       String leader = leader(cluster);
@@ -148,7 +148,7 @@ class WitnessMemberTest {
     }
   }
 
-  /** Bytes in its log that are not zero: segments are filled with zeros before they are used. */
+  /** Counts the non-zero bytes in a node's write-ahead log, whose segments are pre-filled with zeros. */
   private static long written(ApplicationCluster cluster, String name) throws IOException {
     long bytes = 0;
     Storage journal = cluster.machine(name).disk().durable("/data/journal");

@@ -8,13 +8,11 @@ import io.pekkoraft.message.PeerMessage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/**
- * Three voters and the standby d, which is a witness; c loses its disk, and is slow to catch up.
- */
+/** The group has three voters and the standby d, which is a witness. Voter c loses its disk and catches up slowly. */
 @Tag("slow")
 class WitnessStandbyTest {
   @Test
-  void a_witness_does_not_keep_the_place_of_a_full_member() {
+  void a_witness_does_not_permanently_replace_a_full_member() {
     try (OperatedGroup group = new OperatedGroup(4, "pekko-raft.autopilot.replace-after = 5 s")) {
       group.form("a", "b", "c");
       group.start("d", JOIN + "pekko-raft.node.witness = true\n" + group.listing("a", "b", "d"));

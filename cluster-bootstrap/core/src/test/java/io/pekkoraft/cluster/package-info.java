@@ -1,4 +1,4 @@
-/** The extension in real actor systems, over Artery, with real journals. */
+/** Tests of the {@code PekkoRaft} extension, in real and simulated actor systems. */
 @NullMarked
 package io.pekkoraft.cluster;
 

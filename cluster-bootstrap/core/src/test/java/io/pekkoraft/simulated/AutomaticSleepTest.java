@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** With the default setting, a group sleeps only among many, and only if nobody uses its lease. */
+/** By default, a group sleeps only if its processes run many groups and its leader's lease is not used. */
 @Tag("slow")
 final class AutomaticSleepTest extends SleepFixture {
   private static final List<String> ALL = List.of("a", "b", "c");
@@ -61,7 +61,7 @@ final class AutomaticSleepTest extends SleepFixture {
   }
 
   @Test
-  void a_lease_that_was_checked_among_few_groups_is_kept_among_many() {
+  void a_group_whose_lease_was_checked_stays_awake_when_many_groups_are_added() {
     ApplicationCluster cluster = startAlone();
     assertThat(holdsLease()).isTrue();
 
@@ -73,7 +73,7 @@ final class AutomaticSleepTest extends SleepFixture {
   }
 
   @Test
-  void a_check_of_the_lease_wakes_the_group_for_good() {
+  void a_check_of_the_lease_wakes_the_group_permanently() {
     ApplicationCluster cluster = startAlone();
     growTo(FEW + 1);
     awaitSleepOf(ALL);

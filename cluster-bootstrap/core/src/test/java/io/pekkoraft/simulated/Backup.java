@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletionStage;
 
-/** The backup of a simulated group. Restoring it begins an epoch that replaces the group's. */
+/** The backup of a simulated group. Restoring it starts a new epoch, which replaces the old one. */
 public final class Backup {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
@@ -32,17 +32,17 @@ public final class Backup {
     cluster.await("a backup", LIMIT, written);
   }
 
-  /** Gives a process, which does not run, a disk with the restored group. */
+  /** Gives a stopped process a disk with the restored group. */
   public void restoreAt(String process) {
     restoreAt(process, process);
   }
 
-  /** The same, for a process whose node has another id than its machine. */
+  /** Restores the group for a node whose id differs from the name of its machine. */
   void restoreAt(String process, String id) {
     restoreAt(process, id, "");
   }
 
-  /** The same, under another cluster name. */
+  /** Restores the group under a different cluster name. */
   void restoreAt(String process, String id, String name) {
     try {
       Path disk = Files.createTempDirectory(directory, "restored");

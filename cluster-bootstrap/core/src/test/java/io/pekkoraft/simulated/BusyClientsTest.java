@@ -58,9 +58,9 @@ class BusyClientsTest {
         .allMatch(count -> count <= CLIENTS);
   }
 
-  /** Each member takes 1,200 messages a second, and the clients could send it 4,000 polls. */
+  /** Each member accepts 1,200 messages a second, and the clients could send it 4,000 polls a second. */
   @Test
-  void their_polls_do_not_crowd_out_their_requests() {
+  void polls_do_not_crowd_out_requests() {
     cluster
         .network()
         .hold(flight -> flight.message() instanceof ClientEnvelope sent && sent.fromClient());
@@ -82,7 +82,7 @@ class BusyClientsTest {
   }
 
   @Test
-  void left_out_rounds_do_not_delay_sending_through_a_follower() {
+  void skipped_poll_rounds_do_not_delay_sending_through_a_follower() {
     List<DistantGroup> clients = openClients();
     cluster.elapse(Duration.ofSeconds(1));
     cluster.cut("d", tallies.leader());
@@ -95,7 +95,7 @@ class BusyClientsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void their_unanswered_polls_do_not_hold_up_a_failover(boolean isKilled) {
+  void unanswered_polls_do_not_delay_a_failover(boolean isKilled) {
     List<DistantGroup> clients = openClients();
     cluster.elapse(Duration.ofSeconds(1));
     if (isKilled) {

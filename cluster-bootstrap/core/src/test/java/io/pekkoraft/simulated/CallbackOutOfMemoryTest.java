@@ -22,7 +22,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A callback can run out of memory, or of threads, while the rest of the process is well. */
+/** A callback can run out of memory or threads while the rest of the process is healthy. */
 class CallbackOutOfMemoryTest {
   private static final Duration LIMIT = ThreeMembers.TIMEOUT;
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A replicated state that Jackson does not give back as it was, in whole processes. */
+/** Tests a replicated state that changes in a Jackson round trip, in simulated processes. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 final class ChangedCopyTest {
@@ -40,7 +40,7 @@ final class ChangedCopyTest {
 
   record Lines(Map<String, Set<String>> lists) implements Ledger.Json {}
 
-  /** An empty line is stored under the key null, which Jackson cannot write. */
+  /** Adds a person to a waiting line. A line with an empty name is stored under the key null, which Jackson cannot write. */
   record Join(String line, String name) implements Command<String>, Ledger.Json {}
 
   record Serve() implements Command<String>, Ledger.Json {}
@@ -98,7 +98,7 @@ final class ChangedCopyTest {
     return Objects.requireNonNull(group.status("a").leader()).value();
   }
 
-  /** Eight wait, and the follower that is returned has read them from its snapshot. */
+  /** Queues eight people, restarts a follower from its snapshot, and returns that follower. */
   private String restoredFollower(ThreeMembers group) {
     String follower = group.cluster.others(leader(group)).get(0);
     NAMES.forEach(name -> ask(group, follower, new Join("tea", name)));
@@ -117,7 +117,7 @@ final class ChangedCopyTest {
   }
 
   @Test
-  void a_restored_member_knows_that_it_differs_before_it_answers_as_the_leader() {
+  void a_restored_member_detects_its_divergence_before_it_answers_as_the_leader() {
     try (ThreeMembers group = asInProduction("")) {
       String restored = restoredFollower(group);
       String leader = leader(group);
@@ -144,7 +144,7 @@ final class ChangedCopyTest {
   }
 
   @Test
-  void a_follower_that_differs_gives_its_callers_the_replies_of_the_leader() {
+  void a_diverged_follower_returns_the_replies_of_the_leader() {
     try (ThreeMembers group = asInProduction("")) {
       String restored = restoredFollower(group);
       ask(group, leader(group), new Serve());
@@ -156,7 +156,7 @@ final class ChangedCopyTest {
   }
 
   @Test
-  void members_without_single_results_work_beside_the_others() {
+  void a_member_without_the_single_results_feature_works_with_the_others() {
     String old = "pekko-raft.without-features = [single-results]";
     try (ThreeMembers group = new ThreeMembers(kit.config("b", old).toleratingLossyStates())) {
       for (String restored : group.cluster.names()) {
@@ -178,7 +178,7 @@ final class ChangedCopyTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "pekko-raft.sleep.after = 1 ms"})
-  void all_members_name_the_field_and_the_remedy_until_the_state_is_repaired(String config) {
+  void all_members_report_the_field_and_the_remedy_until_the_state_is_repaired(String config) {
     try (ThreeMembers group = asInProduction(config)) {
       ask(group, "a", new Close());
       ask(group, "a", new Join("tea", "zoe"));
@@ -196,7 +196,7 @@ final class ChangedCopyTest {
   }
 
   @Test
-  void the_error_of_the_serializer_is_named_before_any_snapshot_is_due() {
+  void a_serializer_error_is_reported_before_any_snapshot_is_due() {
     try (ThreeMembers group = asInProduction("")) {
       ask(group, "a", new Join("", "zoe"));
       group.cluster.elapse(Duration.ofSeconds(3));
@@ -231,7 +231,7 @@ final class ChangedCopyTest {
   }
 
   @Test
-  void both_test_kits_fail_at_the_command_that_has_made_such_a_state() {
+  void both_test_kits_fail_at_the_command_that_makes_the_state_lossy() {
     try (ThreeMembers group = new ThreeMembers(kit)) {
       Cluster cluster = RaftTestKit.replicating(new Waiting(), group.cluster.system("a")).start();
       assertThatThrownBy(() -> cluster.ask("a", new Join("tea", "zoe")))

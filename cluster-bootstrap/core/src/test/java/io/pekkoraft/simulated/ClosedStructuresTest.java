@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Structures that are closed, or whose client or member is. */
+/** Tests structures after they or their remote client have been closed, or their member has stopped. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 final class ClosedStructuresTest {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** A remote client fails over, whatever the other clients of its process wait for. */
+/** A remote client fails over even while other clients in its process wait for replies. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class DelayedPollRoundsTest {

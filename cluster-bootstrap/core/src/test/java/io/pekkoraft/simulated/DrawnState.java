@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/** A state whose parts are created by its commands. All handlers are deterministic. */
+/** A state for randomized tests, whose commands create collections of many kinds. All handlers are deterministic. */
 final class DrawnState extends Replicated<DrawnState.Parts> {
 
   /** The test binds this to a serializer. */
@@ -67,7 +67,7 @@ final class DrawnState extends Replicated<DrawnState.Parts> {
       Map<Part, Object> values)
       implements Stored {}
 
-  /** Adds a word to a part, and then takes the first one out if that is asked for. */
+  /** Adds a word to a part, and then removes the part's first word if {@code takes} is set. */
   record Step(Part part, String word, boolean takes) implements Command<String>, Stored {}
 
   DrawnState() {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What becomes of the requests of a remote client that is closed, or whose actor system ends. */
+/** Tests the requests of a remote client after it is closed or its actor system terminates. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class EndingClientsTest {
@@ -32,7 +32,7 @@ class EndingClientsTest {
   private final Tallies tallies = new Tallies(EndingClientsTest::withSmallAndSlowMembers);
   private final ApplicationCluster cluster = tallies.cluster;
 
-  /** Such a member takes one request, and asks the senders of further ones to wait a second. */
+  /** Makes each member accept one request at a time, and tell other senders to retry after 1 s. */
   private static ApplicationTestKit withSmallAndSlowMembers(ApplicationTestKit kit) {
     ApplicationTestKit result = kit;
     for (String member : Tallies.MEMBERS) {
@@ -79,7 +79,7 @@ class EndingClientsTest {
     assertClientFallsSilent();
   }
 
-  /** The command is tried after 0, 1, 3 and 7 s, which is later than the session would end. */
+  /** The command is sent after 0, 1, 3 and 7 s. Without keep-alives, the session would expire before the last attempt. */
   @Test
   void a_closed_client_keeps_a_session_alive_while_its_command_is_pending() {
     DistantGroup client = tallies.client();
@@ -107,7 +107,7 @@ class EndingClientsTest {
   }
 
   @Test
-  void a_closed_client_falls_silent_although_a_session_was_left_open() {
+  void a_closed_client_stops_sending_although_a_session_was_left_open() {
     DistantGroup client = tallies.client();
     RaftSession session = client.session(Duration.ofSeconds(3));
     assertThat(Tallies.count(tallies.in("d", () -> session.propose(ADD, PATIENCE)))).isEqualTo(1);

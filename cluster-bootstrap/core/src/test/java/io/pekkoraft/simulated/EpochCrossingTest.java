@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Restores meet other events. */
+/** Tests the requests of a remote client across leader changes and restores. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class EpochCrossingTest {
@@ -50,7 +50,7 @@ class EpochCrossingTest {
   }
 
   @Test
-  void a_pending_key_does_not_cross_a_restore() {
+  void a_pending_command_with_a_key_is_not_retried_after_a_restore() {
     try (Tallies tallies = new Tallies()) {
       ApplicationCluster cluster = tallies.cluster;
       DistantGroup client = tallies.client();

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients outlive their group, whose successor uses the same log indexes again. */
+/** Tests clients that keep running while their group enters a new epoch, which reuses log indexes. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class EpochTest {
@@ -177,7 +177,7 @@ class EpochTest {
   }
 
   @Test
-  void a_view_is_served_in_its_epoch_only() {
+  void a_client_bound_to_an_epoch_is_served_only_in_that_epoch() {
     DistantGroup client = tallies.client();
     RaftClient view = client.inEpoch(0);
     long index = ((Outcome.Committed) add(view)).index();

@@ -31,17 +31,17 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** The longest and the most negative durations, wherever a client or a state machine gives one. */
+/** Passes the longest and the most negative durations to the client and state machine APIs. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ExtremeTimesTest {
   private static final Duration LIMIT = Duration.ofSeconds(20);
   private static final List<Duration> LONG =
       List.of(ChronoUnit.FOREVER.getDuration(), Duration.ofNanos(Long.MAX_VALUE));
-  private static final List<Duration> OVER =
+  private static final List<Duration> NON_POSITIVE =
       List.of(Duration.ZERO, Duration.ofNanos(Long.MIN_VALUE), Duration.ofSeconds(Long.MIN_VALUE));
   private static final byte[] COMMAND = LONG.get(0).toString().getBytes(UTF_8);
 
-  /** A command is the duration of a timer; a read tells how many have fired. */
+  /** Each command starts a timer of the given duration. A query returns how many have fired. */
   private static final class Timers implements StateMachine {
     private int fired;
 
@@ -125,7 +125,7 @@ class ExtremeTimesTest {
   }
 
   @Test
-  void the_longest_times_are_served_and_survive_a_snapshot_and_a_restart() {
+  void the_longest_durations_are_accepted_and_survive_a_snapshot_and_a_restart() {
     for (RaftClient client : clients()) {
       for (Duration ever : LONG) {
         byte[] timer = ever.toString().getBytes(UTF_8);
@@ -139,7 +139,7 @@ class ExtremeTimesTest {
         assertThat(read).isInstanceOf(ReadOutcome.Refused.class);
       }
     }
-    for (Duration over : OVER) {
+    for (Duration over : NON_POSITIVE) {
       commit(() -> member().propose(over.toString().getBytes(UTF_8), LIMIT));
     }
     for (Duration ever : LONG) {
@@ -153,12 +153,12 @@ class ExtremeTimesTest {
     cluster.names().forEach(cluster::start);
     awaitLeader();
     ReadOutcome read = await(() -> member().read(COMMAND, ReadConsistency.linearizable(), LIMIT));
-    assertThat(((ReadOutcome.Answered) read).answer()).containsExactly(OVER.size());
+    assertThat(((ReadOutcome.Answered) read).answer()).containsExactly(NON_POSITIVE.size());
   }
 
   @Test
-  void a_timeout_that_is_over_ends_its_request_and_such_a_time_to_live_is_refused() {
-    for (Duration over : OVER) {
+  void a_non_positive_timeout_expires_and_a_non_positive_time_to_live_is_rejected() {
+    for (Duration over : NON_POSITIVE) {
       for (RaftClient client : clients()) {
         List<Outcome> outcomes =
             List.of(

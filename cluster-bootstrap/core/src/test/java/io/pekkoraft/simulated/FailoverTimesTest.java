@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The waits for slow members must not delay the election after a member that is gone. */
+/** The extra time granted to slow members must not delay an election when a member has failed. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class FailoverTimesTest extends SleepFixture {
@@ -27,7 +27,7 @@ class FailoverTimesTest extends SleepFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"off", "1 s"})
-  void a_restarted_process_that_still_reads_its_log_is_not_waited_for(String after) {
+  void the_election_does_not_wait_for_a_restarted_leader_that_is_still_reading_its_log(String after) {
     ApplicationCluster cluster = start(kit(AFTER + after));
     cluster.elapse(Duration.ofSeconds(3));
     String leader = leader();
@@ -40,7 +40,7 @@ class FailoverTimesTest extends SleepFixture {
   }
 
   @Test
-  void a_leader_that_has_sleep_off_is_not_waited_for_when_it_stops() {
+  void the_election_does_not_wait_for_a_stopped_leader_that_has_sleep_disabled() {
     ApplicationCluster cluster = start(kit(""));
     cluster.crash("a");
     cluster.configure("a", AFTER + "off");
@@ -60,7 +60,7 @@ class FailoverTimesTest extends SleepFixture {
 
   @ParameterizedTest
   @ValueSource(ints = {30, 32, 34})
-  void a_voter_that_is_restarted_after_its_disk_hung_is_asked_soon(int hangSeconds) {
+  void a_leader_is_elected_soon_after_a_voter_with_a_hung_disk_restarts(int hangSeconds) {
     ApplicationCluster cluster = start(kit(AFTER + "off"));
     cluster.elapse(Duration.ofSeconds(1));
     String leader = leader();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Setting {@code join} on all members leaves nobody worse off. */
+/** Setting {@code join} on all members does not impair recovery from lost files, upgrades or removals. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class FormingLimitsTest {
@@ -58,7 +58,7 @@ class FormingLimitsTest {
   }
 
   @Test
-  void the_only_member_waits_for_a_person_when_its_identity_is_missing() {
+  void the_only_member_needs_an_operator_when_its_identity_file_is_missing() {
     group.start("a", JOIN + group.listing("a"));
     form();
     group.write("a");
@@ -97,7 +97,7 @@ class FormingLimitsTest {
   }
 
   @Test
-  void a_group_that_a_new_version_adds_holds_up_only_a_process_without_data() {
+  void a_group_added_by_an_upgrade_blocks_readiness_only_on_a_process_without_data() {
     formThree();
     String added = "pekko-raft.coordination.start = at-once\n";
     for (String id : FOUNDERS) {
@@ -116,7 +116,7 @@ class FormingLimitsTest {
     assertThat(FOUNDERS).allMatch(id -> health(id).ready());
   }
 
-  /** These settings and an empty disk are also how an operator brings a removed member back. */
+  /** An operator brings a removed member back in the same way: with {@code join} and an empty disk. */
   @Test
   void a_removed_founder_stays_out_with_its_data_and_joins_again_on_an_empty_disk() {
     formThree();

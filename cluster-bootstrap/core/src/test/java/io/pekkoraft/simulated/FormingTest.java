@@ -35,7 +35,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When the processes a, b and c form a group, and when they must not. d and e join it later. */
+/** Tests when the founders a, b and c may form a group. The processes d and e join later. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class FormingTest {
@@ -98,7 +98,7 @@ class FormingTest {
   }
 
   @Test
-  void with_join_one_call_forms_all_groups_and_no_loss_of_disks_forms_them_again() {
+  void with_join_one_call_forms_all_groups_and_disk_loss_never_forms_them_again() {
     startFounders(JOIN + "pekko-raft.coordination.start = at-once\n");
     assertThatAllWait(FOUNDERS);
 
@@ -133,7 +133,7 @@ class FormingTest {
   }
 
   @Test
-  void nothing_is_permitted_while_a_founder_is_missing() {
+  void no_group_is_formed_while_a_founder_is_missing() {
     startFounders(JOIN);
     cluster.crash("c");
     assertThat(failureOf("a", raft -> raft.form(Duration.ofSeconds(5))))
@@ -218,7 +218,7 @@ class FormingTest {
   }
 
   @Test
-  void founders_that_cannot_form_the_group_are_named() {
+  void founders_that_cannot_form_the_group_are_reported() {
     startFounders(JOIN);
     group.start("c", JOIN + "pekko-raft.node.learner = true\n" + group.listing("a", "b", "c"));
     Duration brief = Duration.ofSeconds(2);
@@ -304,7 +304,7 @@ class FormingTest {
     assertThat(group.members("d")).isEqualTo("a, b");
   }
 
-  /** The founder that is left cannot know that the others have confirmed nothing without it. */
+  /** The remaining founder cannot know whether the others committed entries without it. */
   @Test
   void a_new_group_whose_majority_loses_its_logs_says_so_and_can_be_formed_again() {
     startFounders(JOIN);

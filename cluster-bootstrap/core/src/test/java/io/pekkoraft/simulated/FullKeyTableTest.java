@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The members a, b and c have room for 2, 3 and 4 MiB of keys. A large answer takes 1 MiB. */
+/** The idempotency tables of the members a, b and c are limited to 2, 3 and 4 MiB. The reply to the command "large" takes 1 MiB. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class FullKeyTableTest {
@@ -91,7 +91,7 @@ class FullKeyTableTest {
       once(tallies, "a", "x", "large");
       once(tallies, "a", "y", "large");
       tallies.in("c", () -> tallies.member("c").snapshot(PATIENCE));
-      tallies.cluster.elapse(SECOND); // until the journal refers to it
+      tallies.cluster.elapse(SECOND); // until the log refers to the snapshot
       tallies.cluster.crash("c");
       tallies.cluster.start("c");
       tallies.cluster.elapse(Duration.ofSeconds(5));
@@ -107,7 +107,7 @@ class FullKeyTableTest {
   }
 
   @Test
-  void the_log_names_no_limit_while_a_member_is_of_an_earlier_version() {
+  void no_limit_is_written_to_the_log_while_a_member_runs_an_earlier_version() {
     try (Tallies tallies = start("pekko-raft.without-features = [key-limit]")) {
       once(tallies, "a", "x", "large");
       tallies.cluster.elapse(Duration.ofSeconds(3));
@@ -124,7 +124,7 @@ class FullKeyTableTest {
 
   @ParameterizedTest
   @CsvSource({"'', 2", "key-limit, 64"})
-  void the_log_names_a_limit_beside_a_witness_only_if_that_can_read_it(String lacks, long limit) {
+  void a_limit_is_written_to_the_log_only_if_the_witness_supports_it(String lacks, long limit) {
     String members = Tallies.LISTED.replace("host = c,", "host = c, witness = true,");
     try (Tallies tallies =
         new Tallies(

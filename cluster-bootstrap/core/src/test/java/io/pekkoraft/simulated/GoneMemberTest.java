@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the users of a member or client are told when that member or its epoch is gone. */
+/** Tests how watches and requests end when their member is removed or its epoch is replaced. */
 @ExtendWith(QuietLog.class)
 @SuppressWarnings("NullAway.Init") // each test starts its own cluster
 @Tag("slow")
@@ -146,7 +146,7 @@ class GoneMemberTest {
   }
 
   @Test
-  void a_watch_at_a_leader_that_removes_itself() {
+  void a_watch_fails_at_a_leader_that_removes_itself() {
     start("");
     String leader = leader();
     watch(leader);
@@ -155,7 +155,7 @@ class GoneMemberTest {
   }
 
   @Test
-  void a_watch_at_a_removed_member_of_a_group_that_sleeps() {
+  void a_watch_fails_at_a_removed_member_of_a_sleeping_group() {
     start("pekko-raft.sleep.after = 2 s");
     String leader = leader();
     String gone = follower();
@@ -166,7 +166,7 @@ class GoneMemberTest {
   }
 
   @Test
-  void a_watch_at_a_member_that_was_removed_while_it_was_down() {
+  void a_watch_fails_at_a_member_that_was_removed_while_it_was_down() {
     start("");
     String leader = leader();
     String gone = follower();
@@ -178,7 +178,7 @@ class GoneMemberTest {
   }
 
   @Test
-  void a_watch_at_a_removed_member_that_restarts() {
+  void a_watch_fails_at_a_removed_member_that_restarts() {
     start("");
     String gone = follower();
     remove(leader(), gone);
@@ -190,7 +190,7 @@ class GoneMemberTest {
   }
 
   @Test
-  void a_watch_at_a_member_that_a_restore_replaces(@TempDir Path files) {
+  void a_watch_fails_at_a_member_that_a_restore_replaces(@TempDir Path files) {
     start("");
     Backup backup = new Backup(cluster, "a", member("a"), files);
     watch("b");

@@ -43,7 +43,7 @@ class GroupEventStreamTest {
   }
 
   @Test
-  void the_stream_has_what_a_listener_hears_and_completes_when_the_member_has_stopped() {
+  void the_stream_emits_the_same_events_as_a_listener_and_completes_when_the_member_stops() {
     String leader =
         cluster.names().stream()
             .filter(at -> three.member(at).leadership() != null)

@@ -12,18 +12,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/**
- * The coordination group loses its past. A database that keeps the greatest token that it has seen
- * does not, so tokens have to grow all the same.
- */
+/** Fencing tokens must keep growing after the coordination group has lost its data, because an external database still remembers the greatest token that it has seen. */
 @ExtendWith({QuietLog.class, PictureExtension.class})
 @Tag("slow")
 class GroupFormedAgainTest {
   private final Invoicing invoicing = new Invoicing(1);
   private final ApplicationCluster cluster = invoicing.cluster;
 
-  /** Some tenures, one after another. */
-  private void moveAbout(int times) {
+  /** Moves the singleton several times, by crashing its host. */
+  private void moveSingleton(int times) {
     for (int i = 0; i < times; i++) {
       String home = invoicing.awaitHome();
       cluster.crash(home);
@@ -41,7 +38,7 @@ class GroupFormedAgainTest {
 
   @Test
   void tokens_grow_though_the_group_was_formed_again_on_empty_disks() {
-    moveAbout(3);
+    moveSingleton(3);
     long token = invoicing.instances.newestToken();
     invoicing.formAgain();
     tokensHaveGrownFrom(token);
@@ -51,15 +48,15 @@ class GroupFormedAgainTest {
   void tokens_grow_though_all_members_were_put_back_to_older_copies() {
     invoicing.awaitHome();
     Map<String, Disk.Copy> backup = invoicing.backup();
-    moveAbout(3);
+    moveSingleton(3);
     long token = invoicing.instances.newestToken();
     invoicing.putBack(backup);
     tokensHaveGrownFrom(token);
   }
 
-  /** Leaders take turns here, and each looks at its own clock. */
+  /** Each member leads in turn, and uses its own wall clock. */
   @Test
-  void tokens_grow_whatever_time_of_day_the_members_think_it_is() {
+  void tokens_grow_although_the_wall_clocks_of_the_members_disagree() {
     cluster.machine("a").setTimeOfDayError(Duration.ofDays(-400));
     cluster.machine("b").setTimeOfDayError(Duration.ofDays(20_000));
     for (String leader : new String[] {"b", "a", "c"}) {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The processes a, b and c list only each other. d and e joined later, and f is a client. */
+/** Tests groups that run on a subset of the processes. The processes a, b and c list only each other, d and e join later, and f is a client. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class GroupsOnSomeProcessesTest {
@@ -136,7 +136,7 @@ class GroupsOnSomeProcessesTest {
   }
 
   @Test
-  void changes_in_all_groups_add_nobody_to_a_group_with_chosen_members() {
+  void a_change_to_all_groups_adds_no_member_to_a_group_with_explicit_founders() {
     startCoordination();
     form("a", "b");
     on("d", raft -> raft.start(SUM, RaftGroupSetup::joiningAsLearner));

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What an orderly shutdown does with the locks, permits, latches and keys of its process. */
+/** Tests how a graceful shutdown releases the locks, permits, latches and keys of its process. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 final class HoldersAtShutdownTest {
@@ -81,7 +81,7 @@ final class HoldersAtShutdownTest {
 
   @ParameterizedTest
   @CsvSource({"true, true", "false, true", "true, false", "false, false"})
-  void all_holdings_pass_on_within_a_second_after_their_holders_were_told(
+  void holders_are_notified_and_all_holdings_are_granted_to_waiters_within_a_second(
       boolean leads, boolean byMember) {
     String ending = leads ? leader : follower;
     RaftStructures own = byMember ? all.on(ending, one -> one) : all.remote(ending);
@@ -129,7 +129,7 @@ final class HoldersAtShutdownTest {
   }
 
   @Test
-  void work_under_a_lock_goes_on_to_its_end_and_holds_up_no_other_lock() {
+  void work_under_a_lock_runs_to_completion_and_delays_no_other_lock() {
     CompletableFuture<Done> mayEnd = new CompletableFuture<>();
     var worked =
         all.ask(
@@ -199,7 +199,7 @@ final class HoldersAtShutdownTest {
   }
 
   @Test
-  void entities_and_singletons_stop_with_their_locks_and_later_tasks_can_use_maps() {
+  void locks_are_kept_while_entities_and_singletons_stop_and_later_tasks_can_use_maps() {
     RaftStructures own = all.remote(follower);
     RaftHolding held = all.done(follower, any -> own.lock("lock").acquire());
     for (String phase :

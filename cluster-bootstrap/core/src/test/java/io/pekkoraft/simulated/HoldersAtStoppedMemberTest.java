@@ -63,7 +63,7 @@ class HoldersAtStoppedMemberTest {
 
   @ParameterizedTest
   @CsvSource({"false, false", "true, false", "false, true", "true, true"})
-  void the_holder_of_a_key_and_the_waiter_for_a_lock_are_told(boolean polls, boolean blocks) {
+  void the_holder_of_a_key_and_the_waiter_for_a_lock_are_notified(boolean polls, boolean blocks) {
     if (polls) {
       shared.set(
           members.cluster.names().indexOf(follower),
@@ -97,7 +97,7 @@ class HoldersAtStoppedMemberTest {
   }
 
   @Test
-  void a_short_block_ends_nothing() {
+  void a_key_stays_held_when_the_state_machine_blocks_briefly() {
     RaftHolding key = done(follower, one -> services(one).register("mail", "1", LIMIT));
     blockApplying();
     members.cluster.elapse(TIME_TO_LIVE);
@@ -158,7 +158,7 @@ class HoldersAtStoppedMemberTest {
     return structures.map("services", Codec.text());
   }
 
-  /** Contains structures, and has a resource of its own that can fail on one machine. */
+  /** Wraps the structures, and simulates a local resource that can fail on one machine. */
   private static final class Fragile implements StateMachine {
     final Structures structures = new Structures();
     volatile boolean isBroken;

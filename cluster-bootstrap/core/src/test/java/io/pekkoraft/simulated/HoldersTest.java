@@ -33,7 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** Nothing has two holders, a holder learns of its loss, and nothing is held that nobody uses. */
+/** Locks, keys and latches never have two holders. A holder is notified of a loss, and abandoned grants are released. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class HoldersTest {
   private static final Duration LIMIT = Duration.ofSeconds(20);
@@ -128,7 +128,7 @@ class HoldersTest {
   }
 
   @Test
-  void what_is_granted_after_the_caller_has_cancelled_is_given_back() {
+  void a_grant_that_arrives_after_cancellation_is_released() {
     on(b, one -> one.lock("late").acquire(LIMIT).toCompletableFuture().cancel(true));
     on(b, one -> services(one).register("late", "b", LIMIT).toCompletableFuture().cancel(true));
     cluster.elapse(SECOND);
@@ -160,14 +160,14 @@ class HoldersTest {
   }
 
   @Test
-  void a_semaphore_is_refused_while_a_lock_of_its_name_is_held() {
+  void a_semaphore_is_refused_while_a_lock_with_the_same_name_is_held() {
     done(a, one -> one.lock("permits").acquire(LIMIT));
-    cluster.elapse(SECOND); // version 2 comes into force with a heartbeat
+    cluster.elapse(SECOND); // a heartbeat activates version 2 of the structures
     Outcome refused = why(b, one -> one.semaphore("permits", 3).tryAcquire());
     assertThat(refused.toString()).contains("is held with permits=1");
   }
 
-  /** As the HTTP route asks for it: with a time to live, and without a session. */
+  /** Acquires the lock as the HTTP route does: with a time to live, and without a session. */
   @Test
   void a_lock_lasts_its_time_to_live_though_a_new_leader_took_long_to_apply_its_first_entry() {
     String asker = follower();
@@ -258,9 +258,9 @@ class HoldersTest {
     assertThat(done(other, one -> services(one).get("slow", LIMIT)).value()).isNull();
   }
 
-  /** Log time stands still without a leader, so the session outlives the wait for the answer. */
+  /** The group's clock stops while there is no leader, so the session is still open when the client gives up on the reply. */
   @Test
-  void a_key_whose_registration_is_never_answered_does_not_stay() {
+  void a_key_whose_registration_is_never_answered_is_removed() {
     String slow = follower();
     String other = cluster.others(slow).get(0);
     done(slow, one -> services(one).remove("unknown", LIMIT)); // opens its session
@@ -277,7 +277,7 @@ class HoldersTest {
 
   // --- latches
 
-  /** Notes what it is told, and then throws if it is to. */
+  /** Records its callbacks, and throws from the one that {@code throwsWhen} names. */
   private record Listener(List<String> told, String throwsWhen) implements LeaderLatch.Listener {
     Listener(String throwsWhen) {
       this(new ArrayList<>(), throwsWhen);
@@ -313,7 +313,7 @@ class HoldersTest {
   }
 
   @Test
-  void a_latch_whose_listener_throws_at_a_loss_stands_again() {
+  void a_latch_whose_listener_throws_on_loss_competes_again() {
     String cutOff = follower();
     Listener failing = new Listener("lost");
     LeaderLatch latch = on(cutOff, one -> one.latch("lost", failing));
@@ -325,7 +325,7 @@ class HoldersTest {
   }
 
   @Test
-  void a_latch_whose_listener_releases_the_leadership_stands_again_behind_the_others() {
+  void a_latch_whose_listener_releases_the_leadership_queues_again_behind_the_others() {
     List<RaftHolding> terms = new ArrayList<>();
     LeaderLatch.Listener releasing =
         new LeaderLatch.Listener() {
@@ -371,10 +371,10 @@ class HoldersTest {
     assertThat(owners).isEmpty();
   }
 
-  // --- the ends of durations
+  // --- extreme durations
 
   @Test
-  void the_most_negative_timeout_is_over_at_once() {
+  void the_most_negative_timeout_expires_at_once() {
     Duration never = Duration.ofSeconds(Long.MIN_VALUE);
     List<Function<RaftStructures, CompletionStage<Object>>> requests =
         List.of(

@@ -30,14 +30,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What idle remote clients cost, and how they go on after what has happened meanwhile. */
+/** Tests the cost of idle remote clients, and their first requests after the group has changed. An idle client "rests", which means that it polls the members less often. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class IdleClientsTest {
   private static final byte[] ADD = bytes("add");
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
-  /** So many clients rest for the longest time, which is 30 s. */
+  /** With this many idle clients, the poll interval reaches its maximum of 30 s. */
   private static final int MANY = 20;
 
   private static final Duration UNTIL_RESTING = Duration.ofSeconds(4);
@@ -129,7 +129,7 @@ class IdleClientsTest {
     CLIENT_PAUSED
   }
 
-  private void happen(Event event) {
+  private void inject(Event event) {
     String leader = tallies.leader();
     switch (event) {
       case NOTHING -> {}
@@ -163,9 +163,9 @@ class IdleClientsTest {
   /** Without a session, a command that went to a lost leader would be indeterminate. */
   @ParameterizedTest
   @EnumSource(Event.class)
-  void the_first_request_after_a_rest_is_served_at_once_in_the_present_epoch(Event event) {
+  void the_first_request_of_an_idle_client_is_served_at_once_in_the_current_epoch(Event event) {
     List<DistantGroup> clients = restingClients(MANY);
-    happen(event);
+    inject(event);
     Duration begin = cluster.now();
 
     RaftClient view = clients.get(0).withoutSession().inEpoch(0);
@@ -190,7 +190,7 @@ class IdleClientsTest {
   }
 
   @Test
-  void a_member_of_another_epoch_that_answers_first_after_a_rest_ends_no_session() {
+  void an_idle_client_keeps_its_session_when_a_member_of_another_epoch_answers_first() {
     oneOfManyResting();
     DistantGroup client =
         cluster.on(
@@ -236,7 +236,7 @@ class IdleClientsTest {
   }
 
   @Test
-  void a_request_after_a_rest_ends_at_its_deadline() {
+  void the_request_of_an_idle_client_times_out_at_its_deadline() {
     DistantGroup client = oneOfManyResting();
     cluster.isolate("d");
     cluster.elapse(Duration.ofSeconds(5));

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class IdleSessionsTest {
   private static final Duration LIMIT = Duration.ofMinutes(2);
 
-  /** An idle session is closed by then, and would not yet have expired. */
+  /** Long enough for an idle session to be closed, but too short for it to expire. */
   private static final Duration UNTIL_CLOSED = Duration.ofSeconds(45);
 
   private static Predicate<Flight> carries(Class<? extends ClientMessage> kind) {

@@ -32,10 +32,7 @@ import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.TypedActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/**
- * The invoice numbers of the documentation, in three processes on virtual time, each with a client
- * that asks for numbers all the time. At every step at most one process holds the name.
- */
+/** Runs the manual's singleton for invoice numbers in three simulated processes, each with a client that keeps requesting numbers. Checks at every step that at most one process holds the singleton's lease. */
 final class Invoicing {
   static final String CONFIG =
       """
@@ -52,7 +49,7 @@ final class Invoicing {
       """;
 
   private static final String NAME = "invoice-numbers";
-  private static final Duration ASKING = Duration.ofMillis(40);
+  private static final Duration ASK_INTERVAL = Duration.ofMillis(40);
   private static final Duration WORK = Duration.ofMillis(300);
   private static final Duration LIMIT = Duration.ofSeconds(20);
 
@@ -61,7 +58,7 @@ final class Invoicing {
   final ApplicationCluster cluster;
   private final IdentityHashMap<ActorSystem<?>, Session> sessions = new IdentityHashMap<>();
   private final Set<Long> issued = new HashSet<>();
-  private boolean twice;
+  private boolean issuedTwice;
   private Duration nextWork = Duration.ZERO;
   private boolean atWork;
   private long workingToken;
@@ -73,10 +70,10 @@ final class Invoicing {
   }
 
   /**
-   * Starts all three.
+   * Starts all three processes.
    *
-   * @param drift of the clocks, at most
-   * @param config of all processes, above {@link #CONFIG}
+   * @param drift the maximum clock drift
+   * @param config settings for all processes, which override {@link #CONFIG}
    */
   Invoicing(long seed, double drift, String config) {
     cluster =
@@ -87,7 +84,7 @@ final class Invoicing {
             .seed(seed)
             .start();
     cluster.always("one process holds the name", () -> holders() <= 1);
-    cluster.always("no number is issued twice", () -> !twice);
+    cluster.always("no number is issued twice", () -> !issuedTwice);
     cluster.always(
         "nobody begins while the last one is at work",
         () -> !atWork || instances.newestToken() == workingToken);
@@ -102,7 +99,7 @@ final class Invoicing {
     this(seed, 0);
   }
 
-  /** What the application does at each start of a process. */
+  /** Runs at each start of a process. */
   private void main(ActorSystem<?> system) {
     sessions.put(system, PekkoRaft.get(system).session());
     ActorRef<Command> numbers =
@@ -113,7 +110,7 @@ final class Invoicing {
     system.systemActorOf(client(numbers), "client", Props.empty());
   }
 
-  /** Of the documentation, watched. It claims the table first, and leaves a job behind. */
+  /** Returns the manual's singleton, observed by {@link #instances}. Each instance first fences the table with its token, and then schedules a job that keeps writing after the instance has stopped. */
   private Behavior<Command> numbers(ActorSystem<?> system, FencingToken token) {
     return instances.observed(
         token.value(),
@@ -123,12 +120,12 @@ final class Invoicing {
               system
                   .scheduler()
                   .scheduleAtFixedRate(
-                      ASKING, ASKING, () -> writeLate(token.value()), system.executionContext());
+                      ASK_INTERVAL, ASK_INTERVAL, () -> writeLate(token.value()), system.executionContext());
               return Behaviors.intercept(Slow::new, InvoiceNumbers.create(table, token));
             }));
   }
 
-  /** Has work to finish when it is to stop, and a handler that takes long if a test says so. */
+  /** Delays the stop message, and makes a message handler slow when a test asks for that. */
   private final class Slow extends BehaviorInterceptor<Command, Command> {
     private boolean asked;
 
@@ -161,8 +158,7 @@ final class Invoicing {
   }
 
   /**
-   * A process is told to end in the middle of a handler of its instance, and ends when that is
-   * done.
+   * Begins to terminate a process while its singleton is handling a message, and waits until the handler returns.
    *
    * @param work how long the handler takes
    */
@@ -171,7 +167,7 @@ final class Invoicing {
     cluster
         .world()
         .schedule(
-            ASKING.multipliedBy(4).toNanos(),
+            ASK_INTERVAL.multipliedBy(4).toNanos(),
             () -> cluster.machine(home).beginTermination(() -> {}));
     cluster.await("a handler at work", LIMIT, () -> nextWork.isZero() && !atWork);
   }
@@ -191,7 +187,7 @@ final class Invoicing {
         context ->
             Behaviors.withTimers(
                 timers -> {
-                  timers.startTimerWithFixedDelay(Ask.ASK, ASKING);
+                  timers.startTimerWithFixedDelay(Ask.ASK, ASK_INTERVAL);
                   return Behaviors.receive(Object.class)
                       .onMessageEquals(
                           Ask.ASK,
@@ -205,11 +201,11 @@ final class Invoicing {
   }
 
   private Behavior<Object> onIssued(Issued number) {
-    twice |= !issued.add(number.number());
+    issuedTwice |= !issued.add(number.number());
     return Behaviors.same();
   }
 
-  /** How many processes may act under the name at this instant, by their own clocks. */
+  /** Returns how many processes hold the singleton's lease now, according to their own clocks. */
   private int holders() {
     List<Long> tokens = instances.tokens();
     int holders = 0;
@@ -230,32 +226,32 @@ final class Invoicing {
     return lateWritesRefused;
   }
 
-  // --- the group loses its past
+  // --- data loss in the coordination group
 
-  /** All processes are killed, their disks emptied, and they start again. */
+  /** Kills all processes, wipes their disks, and restarts them. */
   void formAgain() {
     cluster.names().forEach(cluster::crash);
     cluster.names().forEach(name -> cluster.machine(name).disk().wipe());
     cluster.names().forEach(cluster::start);
   }
 
-  /** What is on all disks now. */
+  /** Returns a copy of each disk. */
   Map<String, Disk.Copy> backup() {
     Map<String, Disk.Copy> copies = new TreeMap<>();
     cluster.names().forEach(name -> copies.put(name, cluster.machine(name).disk().copy()));
     return copies;
   }
 
-  /** All processes are killed, and start again on what was there at the time of the backup. */
+  /** Kills all processes, and restarts them on the given disk copies. */
   void putBack(Map<String, Disk.Copy> backup) {
     cluster.names().forEach(cluster::crash);
     backup.forEach((name, copy) -> cluster.machine(name).disk().putBack(copy));
     cluster.names().forEach(cluster::start);
   }
 
-  // --- what tests wait for
+  // --- waiting
 
-  /** Waits until one instance is there and answers. */
+  /** Waits until exactly one instance runs and answers, and returns its process. */
   String awaitHome() {
     int before = issued();
     cluster.await(
@@ -276,7 +272,7 @@ final class Invoicing {
     return cluster.now().minus(begin);
   }
 
-  /** Which process leads the coordination group; waits for one that does. */
+  /** Waits until the coordination group has a leader, and returns its process. */
   String awaitLeader() {
     cluster.await("a leader", LIMIT, () -> !leader().isEmpty());
     return leader();
@@ -299,7 +295,7 @@ final class Invoicing {
     return PekkoRaft.get(cluster.system(name)).group("coordination").orElseThrow();
   }
 
-  /** Makes a process the leader; after a cut that takes more than one attempt. */
+  /** Transfers the leadership to a process. After a network partition this needs several attempts. */
   void lead(String name) {
     for (int attempt = 0; attempt < 20 && !awaitLeader().equals(name); attempt++) {
       cluster.on(leader(), system -> group(leader()).transferLeadership(NodeId.of(name), LIMIT));

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.slf4j.LoggerFactory;
 
-/** Mistakes with Pekko's Jackson serializer, which throws checked exceptions undeclared. */
+/** Tests failures of Pekko's Jackson serializer, which throws undeclared checked exceptions. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(QuietLog.class)
 final class JacksonTest {
@@ -50,7 +50,7 @@ final class JacksonTest {
 
   record Notify(@JsonProperty("to") ActorRef<Object> to) implements Message {}
 
-  /** Jackson writes it, but has no creator to read it with. */
+  /** Jackson can serialize this class, but has no creator to deserialize it. */
   static final class Unreadable implements Message {
     public final long amount;
 
@@ -65,7 +65,7 @@ final class JacksonTest {
 
   record Unbound(long sum) {}
 
-  /** Jackson wraps what a constructor throws, errors too. */
+  /** Throws an {@code Error} from its constructor, which Jackson wraps like any exception. */
   record NeedsLibrary(@JsonProperty("amount") long amount) implements Message {
     static final AtomicBoolean IS_MISSING = new AtomicBoolean();
 
@@ -136,7 +136,7 @@ final class JacksonTest {
     return group.ask("a", member -> TypedRaftClient.of(member, codecs).propose(command, TIMEOUT));
   }
 
-  /** As a client does that can read the command, or that does not try to. */
+  /** Proposes a command without the client's check that it can be deserialized. */
   private Outcome proposeUnchecked(Object command) {
     byte[] bytes = codecs(group.cluster.system("a")).commands().toBytes(command);
     return group.ask("a", member -> member.propose(bytes, TIMEOUT));
@@ -151,7 +151,7 @@ final class JacksonTest {
                 .read(query, ReadConsistency.linearizable(), TIMEOUT));
   }
 
-  /** As all members have it. */
+  /** Returns the sum, and asserts that all members agree on it. */
   private long sum() {
     Sum sum = (Sum) read("a", new Add(0, true)).answer();
     assertThat(read("b", new Add(0, true)).answer()).isEqualTo(sum);
@@ -227,7 +227,7 @@ final class JacksonTest {
   }
 
   @Test
-  void only_a_codec_for_a_concrete_class_without_a_binding_is_warned_of() {
+  void only_a_codec_for_a_concrete_class_without_a_binding_causes_a_warning() {
     assertThat(warnings(Unbound.class))
         .singleElement()
         .asString()

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Members that are all set to join lose their disks. */
+/** Tests disk loss in a group whose members all have {@code node.join} set. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class JoinOnAllTest {
@@ -49,7 +49,7 @@ class JoinOnAllTest {
   }
 
   @Test
-  void a_founder_that_lists_only_itself_is_not_formed_again_beside_its_connected_group() {
+  void a_founder_that_lists_only_itself_forms_no_second_group_while_connected_to_the_first() {
     try (OperatedGroup group = new OperatedGroup(3, "")) {
       growFromOne(group);
       long epoch = group.status("b").group().incarnation();

@@ -12,12 +12,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A group that takes turns gets a leader although its majority answers late. */
+/** A group elects a leader although its elections queue behind those of other groups, and the replies of its majority are late. */
 @ExtendWith(QuietLog.class)
 class LateAnswersTest {
   private static final int OTHER_GROUPS = 300;
 
-  /** Stands for a group without a majority, which queues again after each of its turns. */
+  /** Simulates a group without a majority, which queues again after each election attempt. */
   private static final class Leaderless {
     private final Pacer.Turn turn;
 
@@ -39,10 +39,10 @@ class LateAnswersTest {
         .forEach(Leaderless::queue);
   }
 
-  /** The deaf member a keeps asking for pre-votes, and the others give way to it. */
+  /** Member a receives no messages but keeps requesting pre-votes, and the others defer to it. */
   @ParameterizedTest
   @CsvSource({"400, 5", "1100, 15"})
-  void two_voters_elect_a_leader_beside_a_deaf_one_and_full_queues(
+  void two_voters_elect_a_leader_despite_full_queues_and_a_voter_that_receives_nothing(
       int lateMillis, int limitSeconds) {
     try (ManyGroups groups =
         new ManyGroups(1, "", system -> fillQueue(Host.of(system).pacers().elections()))) {

@@ -16,10 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/**
- * A process that starts again wants the leases back that it had, as stock Singleton and Sharding
- * do. Its time to live is twice as long as an operation may take, by default.
- */
+/** A restarted process reacquires its leases, as Pekko's Cluster Singleton and Sharding do. It cannot wait for them to expire, because by default a lease's time to live is twice the operation timeout. */
 @ExtendWith({QuietLog.class, PictureExtension.class})
 @Tag("slow")
 class LeaseAfterRestartTest {
@@ -40,7 +37,7 @@ class LeaseAfterRestartTest {
     return LeaseProvider.get(system).getLease("lease of " + owner, "pekko-raft.lease", owner);
   }
 
-  /** One call, as those make it that take a refusal for an answer. */
+  /** Acquires the lease with a single call, without retries, and returns how long that took. */
   private Duration acquires(String process, String owner) {
     Duration begin = cluster.now();
     CompletionStage<Boolean> asked = cluster.on(process, system -> lease(system, owner).acquire());
@@ -48,7 +45,7 @@ class LeaseAfterRestartTest {
     return cluster.now().minus(begin);
   }
 
-  private void allHaveTheirs() {
+  private void assertAllAcquireTheirLeases() {
     for (String name : cluster.names()) {
       Duration took = acquires(name, name);
       System.out.printf("lease of %s: after %d ms%n", name, took.toMillis());
@@ -57,26 +54,26 @@ class LeaseAfterRestartTest {
   }
 
   @Test
-  void all_have_their_leases_again_after_all_were_stopped_in_order() {
-    allHaveTheirs();
+  void all_processes_reacquire_their_leases_after_a_graceful_restart() {
+    assertAllAcquireTheirLeases();
     List<String> names = cluster.names();
     names.forEach(name -> cluster.machine(name).beginTermination(() -> {}));
     cluster.await("all have stopped", LIMIT, () -> names.stream().noneMatch(cluster::isRunning));
     names.forEach(cluster::start);
-    allHaveTheirs();
+    assertAllAcquireTheirLeases();
   }
 
   @Test
-  void all_have_their_leases_again_after_all_were_killed() {
-    allHaveTheirs();
+  void all_processes_reacquire_their_leases_after_a_crash() {
+    assertAllAcquireTheirLeases();
     cluster.names().forEach(cluster::crash);
     cluster.names().forEach(cluster::start);
-    allHaveTheirs();
+    assertAllAcquireTheirLeases();
   }
 
   @Test
-  void a_process_that_was_killed_has_its_lease_again_and_others_can_have_it() {
-    allHaveTheirs();
+  void after_its_holder_restarts_a_lease_is_available_to_that_process_or_another() {
+    assertAllAcquireTheirLeases();
     cluster.crash("a");
     cluster.start("a");
     assertThat(acquires("a", "a")).isLessThan(SOON);

@@ -22,17 +22,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/**
- * A lease of Pekko's interface that all three processes want, and ask for again and again. At every
- * step at most one of them has it.
- */
+/** Three processes keep competing for one Pekko {@code Lease}. At every step at most one of them holds it. */
 @ExtendWith({QuietLog.class, PictureExtension.class})
 @Tag("slow")
 class LeaseFaultsTest {
   private static final int SEEDS = Integer.getInteger("raft.singleton.seeds", 10);
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
-  /** The shortest that the election timeout allows. */
+  /** Uses the shortest lease timeouts that the election timeout allows. */
   private static final String CONFIG =
       """
       include classpath("pekko-raft-application.conf")
@@ -40,22 +37,22 @@ class LeaseFaultsTest {
       pekko-raft.lease { heartbeat-timeout = 2 s, heartbeat-interval = 200 ms, lease-operation-timeout = 1 s }
       """;
 
-  /** Three processes and what they know of the lease. */
-  private static final class Wanted {
+  /** The three competing processes, and their handles of the lease. */
+  private static final class Contenders {
     final Map<String, Lease> leases = new HashMap<>();
     final Map<String, CompletableFuture<Boolean>> asked = new HashMap<>();
     final ApplicationCluster cluster;
-    private final boolean passing;
+    private final boolean releases;
     private final SplittableRandom chance;
     int changes;
     int losses;
     private String last = "";
 
     /**
-     * @param passing true if its holder gives it back after a while
+     * @param releases whether a holder releases the lease after a while
      */
-    Wanted(long seed, double drift, boolean passing) {
-      this.passing = passing;
+    Contenders(long seed, double drift, boolean releases) {
+      this.releases = releases;
       chance = new SplittableRandom(seed);
       cluster = ApplicationTestKit.of(this::main).config(CONFIG).seed(seed).drift(drift).start();
       cluster.always("one process has the lease", this::isHeldOnce);
@@ -80,18 +77,18 @@ class LeaseFaultsTest {
           .scheduleWithFixedDelay(
               Duration.ofMillis(100),
               Duration.ofMillis(100),
-              () -> want(name, lease),
+              () -> acquireOrRelease(name, lease),
               system.executionContext());
     }
 
-    private void want(String name, Lease lease) {
+    private void acquireOrRelease(String name, Lease lease) {
       CompletableFuture<Boolean> before = asked.get(name);
       if (before != null && !before.isDone()) {
         return;
       }
       if (!lease.checkLease()) {
         asked.put(name, lease.acquire(cause -> losses++).toCompletableFuture());
-      } else if (passing && chance.nextInt(5) == 0) {
+      } else if (releases && chance.nextInt(5) == 0) {
         asked.put(name, lease.release().toCompletableFuture());
       }
     }
@@ -135,80 +132,80 @@ class LeaseFaultsTest {
     }
   }
 
-  private final Wanted wanted = new Wanted(1, 0, false);
-  private final ApplicationCluster cluster = wanted.cluster;
-  private final String holder = wanted.awaitHolder();
+  private final Contenders contenders = new Contenders(1, 0, false);
+  private final ApplicationCluster cluster = contenders.cluster;
+  private final String holder = contenders.awaitHolder();
 
-  private void passesOn(String fault) {
-    Duration nobody = wanted.awaitHolderOtherThan(holder);
+  private void assertLeaseMoves(String fault) {
+    Duration nobody = contenders.awaitHolderOtherThan(holder);
     System.out.printf("lease, %s: the next has it after %d ms%n", fault, nobody.toMillis());
     assertThat(nobody).isBetween(Duration.ofMillis(1_500), Duration.ofMillis(5_000));
     cluster.heal();
     cluster.resume(holder);
     cluster.start(holder);
-    String now = wanted.holder();
+    String now = contenders.holder();
     cluster.elapse(Duration.ofSeconds(3));
-    assertThat(wanted.holder()).isEqualTo(now);
+    assertThat(contenders.holder()).isEqualTo(now);
   }
 
   @Test
-  void a_holder_that_is_cut_off_has_lost_it_before_another_has_it_and_is_told() {
+  void an_isolated_holder_is_notified_and_loses_the_lease_before_another_acquires_it() {
     cluster.isolate(holder);
-    passesOn("cut off");
-    assertThat(wanted.losses).isEqualTo(1);
+    assertLeaseMoves("cut off");
+    assertThat(contenders.losses).isEqualTo(1);
   }
 
   @Test
-  void a_holder_that_crashes_loses_it() {
+  void a_holder_that_crashes_loses_the_lease() {
     cluster.crash(holder);
-    passesOn("crash");
+    assertLeaseMoves("crash");
   }
 
   @Test
-  void a_holder_that_stands_still_does_not_have_it_when_it_wakes() {
+  void a_paused_holder_no_longer_holds_the_lease_when_it_resumes() {
     cluster.pause(holder);
-    passesOn("pause");
-    assertThat(wanted.losses).isEqualTo(1);
+    assertLeaseMoves("pause");
+    assertThat(contenders.losses).isEqualTo(1);
   }
 
   @Test
-  void without_a_majority_nobody_has_it() {
+  void without_a_majority_no_process_holds_the_lease() {
     cluster.others(holder).forEach(cluster::crash);
     cluster.elapse(Duration.ofSeconds(3));
-    assertThat(wanted.holder()).isEmpty();
+    assertThat(contenders.holder()).isEmpty();
     cluster.elapse(Duration.ofSeconds(10));
-    assertThat(wanted.holder()).isEmpty();
+    assertThat(contenders.holder()).isEmpty();
     cluster.names().forEach(cluster::start);
-    wanted.awaitHolder();
+    contenders.awaitHolder();
   }
 
   @Test
-  void what_is_released_passes_on_at_once() {
-    cluster.on(holder, system -> Objects.requireNonNull(wanted.leases.get(holder)).release());
-    assertThat(wanted.holder()).isEmpty();
+  void a_released_lease_is_granted_again_at_once() {
+    cluster.on(holder, system -> Objects.requireNonNull(contenders.leases.get(holder)).release());
+    assertThat(contenders.holder()).isEmpty();
     Duration free = cluster.now();
-    wanted.awaitHolder();
+    contenders.awaitHolder();
     assertThat(cluster.now().minus(free)).isLessThan(Duration.ofMillis(300));
   }
 
   @Test
-  void who_asks_for_it_is_answered_on_virtual_time() {
-    Lease lease = Objects.requireNonNull(wanted.leases.get(holder));
+  void acquire_succeeds_for_the_holder_and_fails_for_another_process() {
+    Lease lease = Objects.requireNonNull(contenders.leases.get(holder));
     CompletionStage<Boolean> again = cluster.on(holder, system -> lease.acquire());
     assertThat(cluster.await("the lease, which it has", LIMIT, again)).isTrue();
     String other = cluster.others(holder).get(0);
-    Lease refused = Objects.requireNonNull(wanted.leases.get(other));
+    Lease refused = Objects.requireNonNull(contenders.leases.get(other));
     CompletionStage<Boolean> taken = cluster.on(other, system -> refused.acquire());
     assertThat(cluster.await("an answer", LIMIT, taken)).isFalse();
   }
 
   @Test
   @Tag("sweep")
-  void one_process_has_it_whatever_goes_wrong() {
+  void at_most_one_process_holds_the_lease_under_random_faults() {
     int changes = 0;
     int losses = 0;
     for (long seed = 1; seed <= SEEDS; seed++) {
-      Wanted run = new Wanted(seed, 0.04, true);
+      Contenders run = new Contenders(seed, 0.04, true);
       run.awaitHolder();
       run.cluster.faults(Duration.ofSeconds(8));
       run.awaitHolder();

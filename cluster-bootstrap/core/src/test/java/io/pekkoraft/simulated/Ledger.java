@@ -35,7 +35,7 @@ class Ledger extends Replicated<Ledger.Amounts> {
 
   record Misbehave(@JsonProperty("how") String how) implements Command<Object>, Json {}
 
-  /** The same set, in another order on each member. */
+  /** Replies with the same amounts, in an order that varies between members. */
   record Shuffled() implements Command<Amounts>, Json {}
 
   record Text(@JsonProperty("text") String text) implements Json {}
@@ -50,15 +50,15 @@ class Ledger extends Replicated<Ledger.Amounts> {
 
   record AddEach(@JsonProperty("amounts") Set<Long> amounts) implements Batch {}
 
-  /** Only the second version knows it. */
+  /** A command that was added in version 2. */
   record RemoveEach(@JsonProperty("amounts") Set<Long> amounts) implements Batch {}
 
   record Unhandled() implements Command<Long>, Json {}
 
-  /** Only the second version knows it. */
+  /** A command that was added in version 2. */
   record Clear() implements Command<Long>, Json {}
 
-  /** Jackson writes it, but has no creator to read it with. */
+  /** Jackson can serialize this class, but has no creator to deserialize it. */
   static final class Unreadable implements Command<Long>, Json {
     public final long amount;
 
@@ -114,7 +114,7 @@ class Ledger extends Replicated<Ledger.Amounts> {
     return Update.of(state, state.sum());
   }
 
-  @SuppressWarnings("NullAway") // as an application may
+  @SuppressWarnings("NullAway") // returns null on purpose, as a faulty application might
   private static Update<Amounts, Object> misbehave(Amounts state, Misbehave command) {
     return switch (command.how()) {
       case "null" -> null;
@@ -149,7 +149,7 @@ class Ledger extends Replicated<Ledger.Amounts> {
     }
   }
 
-  /** Has a new command, and does not say so. */
+  /** Adds a command without declaring a new version. */
   static final class Careless extends Ledger {
     @Override
     protected Handlers<Amounts> handlers() {

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** {@code tryAcquire} and {@code withLock}, crossed with faults, cancellations and failing work. */
+/** Tests {@code tryAcquire} and {@code withLock} under faults, cancellations and failing work. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(QuietLog.class)
 @Tag("slow")
@@ -87,7 +87,7 @@ final class LockCallsTest {
   // --- tryAcquire
 
   @Test
-  void a_busy_lock_is_an_empty_answer_and_a_missing_leader_is_no_answer() {
+  void try_acquire_returns_empty_for_a_busy_lock_and_fails_without_a_leader() {
     RaftHolding held = all.done("a", one -> one.lock("busy").tryAcquire()).orElseThrow();
     assertThat(all.done("b", one -> one.lock("busy").tryAcquire()).isPresent()).isFalse();
     assertThat(all.done("a", one -> one.lock("busy").tryAcquire()).isPresent()).isFalse();
@@ -102,14 +102,14 @@ final class LockCallsTest {
 
   @Test
   @SuppressWarnings("deprecation")
-  void the_deprecated_try_still_rejects_a_busy_lock() {
+  void the_deprecated_try_acquire_still_rejects_a_busy_lock() {
     assertThat(all.done("a", one -> one.lock("old").tryAcquire(LIMIT)).isHeld()).isTrue();
     assertThat(why(all.await(all.ask("b", one -> one.lock("old").tryAcquire(LIMIT)))))
         .isEqualTo(new Outcome.Rejected("others have it"));
   }
 
   @Test
-  void a_try_that_waits_is_empty_after_its_wait_with_and_without_a_member() {
+  void a_timed_acquire_returns_empty_after_its_wait_on_members_and_remote_clients() {
     acquire("a", "wait");
     RaftStructures remote = all.remote("b");
     Duration wait = TIMEOUT.plus(SECOND);
@@ -125,7 +125,7 @@ final class LockCallsTest {
   }
 
   @Test
-  void a_try_that_waits_for_ever_gets_the_lock_and_a_cancelled_one_leaves_the_queue() {
+  void an_unlimited_wait_gets_the_lock_and_a_cancelled_wait_leaves_the_queue() {
     Duration ever = ChronoUnit.FOREVER.getDuration();
     RaftHolding first = acquire("a", "ever");
     var cancelled = all.ask("c", one -> one.lock("ever").tryAcquireWithin(ever));
@@ -153,7 +153,7 @@ final class LockCallsTest {
   }
 
   @Test
-  void tries_that_never_reached_the_group_leave_no_releases_behind() {
+  void attempts_that_never_reached_the_group_cause_no_later_releases() {
     String cutOff = all.follower();
     cluster.isolate(cutOff);
     cluster.elapse(SECOND.multipliedBy(3));

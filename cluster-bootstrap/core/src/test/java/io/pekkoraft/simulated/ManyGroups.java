@@ -46,7 +46,7 @@ final class ManyGroups implements AutoCloseable {
 
     @Override
     public void restore(InputStream in) {
-      apply(0, FAILS_ON_C); // or c would repair itself with a snapshot
+      apply(0, FAILS_ON_C); // otherwise c would repair itself with a snapshot
     }
   }
 
@@ -84,7 +84,7 @@ final class ManyGroups implements AutoCloseable {
         .toList();
   }
 
-  /** How many groups a, b and c lead. */
+  /** Returns how many groups each of a, b and c leads. */
   List<Integer> counts() {
     return cluster.names().stream().map(process -> ledBy(process).size()).toList();
   }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The groups of a process neither start nor elect all at once. */
+/** A process staggers the starts and elections of its groups. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class ManyGroupsTakeTurnsTest {
@@ -39,7 +39,7 @@ class ManyGroupsTakeTurnsTest {
             });
   }
 
-  /** The time from the first to the last group that has made this change. */
+  /** Returns the time between the first and the last such role change on process b. */
   private Duration spanOf(Role from, Role to) {
     var times =
         changesInB.stream()

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The calls of maps, references and counters that take no timeout. */
+/** Tests the methods of maps, references and counters that have no timeout parameter. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(QuietLog.class)
 @Tag("slow")
@@ -79,7 +79,7 @@ final class MapCallsTest {
   }
 
   @Test
-  void one_put_if_absent_wins_and_knows_it_although_the_leader_dies() {
+  void exactly_one_put_if_absent_reports_success_although_the_leader_crashes() {
     for (int millis = 0; millis < 4; millis++) {
       String key = "race " + millis;
       String leader = all.leader();
@@ -136,7 +136,7 @@ final class MapCallsTest {
   }
 
   @Test
-  void a_time_to_live_that_is_over_already_does_not_mean_for_ever() {
+  void a_non_positive_time_to_live_is_rejected() {
     for (Duration over : List.of(Duration.ZERO, Duration.ofSeconds(Long.MIN_VALUE))) {
       assertThat(why(all.await(all.ask("a", one -> map(one).putExpiring("over", "v", over)))))
           .isInstanceOf(Outcome.Rejected.class);

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** A map as a stream, on virtual time. The process d has no member. */
+/** Tests the stream of a map's updates, on virtual time. Process d is a remote client. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class MapStreamTest {
@@ -127,7 +127,7 @@ class MapStreamTest {
   }
 
   @Test
-  void a_stream_waits_for_the_group_lists_it_and_then_follows_it_with_or_without_a_member() {
+  void a_local_or_remote_stream_waits_for_the_group_and_emits_the_entries_and_then_the_changes() {
     MEMBERS.forEach(cluster::isolate);
     List<StreamProbe<MapUpdate<String>>> streams = List.of(watch("a"), watch(REMOTE));
     cluster.elapse(Duration.ofSeconds(6));
@@ -218,7 +218,7 @@ class MapStreamTest {
   }
 
   @Test
-  void a_consumer_that_falls_behind_the_history_is_told() {
+  void the_stream_fails_when_its_consumer_falls_behind_the_retained_history() {
     put("k", "first");
     StreamProbe<MapUpdate<String>> slow = watch("a");
     slow.next();

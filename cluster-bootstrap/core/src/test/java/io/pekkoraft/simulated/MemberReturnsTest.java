@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The member b meets damage in its log, and comes back as a new one in the same process. */
+/** Member b finds damage in its log, and rejoins with a new incarnation without a restart. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class MemberReturnsTest {
@@ -45,7 +45,7 @@ class MemberReturnsTest {
       """;
   private static final Duration TIME_TO_LIVE = Duration.ofSeconds(12);
 
-  /** Notes the version under which each command was applied. */
+  /** Records the version under which each command was applied. */
   private final class Versions implements StateMachine {
     final List<Integer> applied = new ArrayList<>();
     private final int newest = newestVersion;
@@ -124,7 +124,7 @@ class MemberReturnsTest {
     return cluster.await("an answer", PATIENCE.multipliedBy(3), answer);
   }
 
-  private void writeQuietly() {
+  private void writeToQuietGroup() {
     cluster.await(
         "a leader",
         PATIENCE,
@@ -138,7 +138,7 @@ class MemberReturnsTest {
     return cluster.now().toString();
   }
 
-  /** The log moves the old entries of both groups when the filler has written enough. */
+  /** Damages b's oldest segment, and writes to the filler group until the write-ahead log rewrites that segment and finds the damage. */
   private void damageUntilBothMembersHaveReturned() {
     Shop b = process("b");
     long busy = b.busy().identity().incarnation();
@@ -148,7 +148,7 @@ class MemberReturnsTest {
       in("a", () -> process("a").filler().propose(new byte[4 << 10], Duration.ofSeconds(2)));
       cluster.elapse(Duration.ofMillis(50));
     }
-    writeQuietly();
+    writeToQuietGroup();
     cluster.await(
         "both have returned",
         PATIENCE,
@@ -160,8 +160,8 @@ class MemberReturnsTest {
   }
 
   @Test
-  void its_sessions_end_and_the_holder_of_a_lock_is_told_before_another_has_it() {
-    writeQuietly();
+  void sessions_end_on_rejoin_and_a_lock_holder_is_notified_before_the_next_grant() {
+    writeToQuietGroup();
     RaftHolding first =
         in("b", () -> process("b").structures().lock("l").acquire(PATIENCE)).answer();
     RaftSession session = process("b").quiet().session(TIME_TO_LIVE);
@@ -187,8 +187,8 @@ class MemberReturnsTest {
   }
 
   @Test
-  void it_replays_old_commands_under_the_version_that_was_in_force_then() {
-    writeQuietly();
+  void the_rejoined_member_replays_each_command_under_its_original_version() {
+    writeToQuietGroup();
     newestVersion = 2;
     cluster.names().forEach(cluster::crash);
     cluster.names().forEach(cluster::start);

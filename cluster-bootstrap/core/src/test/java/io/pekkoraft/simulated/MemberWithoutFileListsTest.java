@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Member c returns as an older version, and the others have a list of files from a backup. */
+/** Member c restarts as an older version and needs a snapshot. The other members have taken backups, so their snapshots are file lists. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class MemberWithoutFileListsTest {
@@ -34,7 +34,7 @@ class MemberWithoutFileListsTest {
   private final Map<String, Integer> restoredFrom = new HashMap<>();
   private int captures;
 
-  /** Counts the commands. Its store does not outlive its process. */
+  /** Counts the commands. Its store is lost when the process ends. */
   private final class Count implements StateMachine, FileBackedState {
     private int count;
     private int committed;
@@ -118,19 +118,19 @@ class MemberWithoutFileListsTest {
   }
 
   @Test
-  void it_fetches_the_files_if_it_has_the_feature() {
+  void a_member_that_supports_file_lists_fetches_the_files() {
     catchUpWithout("");
     assertThat(restoredFrom).containsExactly(Map.entry("files", COMMANDS));
   }
 
   @Test
-  void without_the_feature_it_fetches_a_stream() {
+  void a_member_without_file_lists_fetches_a_stream() {
     catchUpWithout("file-lists, epochs");
     assertThat(restoredFrom).containsExactly(Map.entry("stream", COMMANDS));
   }
 
   @Test
-  void it_is_sent_a_stream_if_it_cannot_fetch_either() {
+  void a_member_that_cannot_fetch_snapshots_is_sent_a_stream() {
     catchUpWithout("file-lists, epochs, fetched-snapshots");
     assertThat(restoredFrom).containsExactly(Map.entry("stream", COMMANDS));
   }

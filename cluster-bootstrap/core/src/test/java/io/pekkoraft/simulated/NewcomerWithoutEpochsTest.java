@@ -26,10 +26,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * The log of a has named its epoch and a limit on keys. Then b, which lacks one of these features,
- * and c ask to join.
- */
+/** The log of member a records the epoch and a limit on idempotency keys. Then b and c ask to join, but b does not support one of these two features. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class NewcomerWithoutEpochsTest {

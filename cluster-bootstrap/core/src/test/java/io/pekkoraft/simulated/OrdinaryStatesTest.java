@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** What the test kit says about states as Java and Scala applications write them for Jackson. */
+/** Tests the test kit's serialization check on typical Java and Scala states that use Jackson. */
 @ExtendWith(QuietLog.class)
 final class OrdinaryStatesTest {
   private static final ActorTestKit SERIALIZERS =
@@ -61,7 +61,7 @@ final class OrdinaryStatesTest {
 
   record Seen(Set<String> names) implements Ledger.Json {}
 
-  /** This is what Jackson sees of a {@code Map[String, Long]}. */
+  /** Scala's {@code Map[String, Long]}, as Jackson sees it. */
   record Balances(scala.collection.immutable.Map<String, Object> all) implements Ledger.Json {}
 
   @AfterAll
@@ -108,7 +108,7 @@ final class OrdinaryStatesTest {
   }
 
   @Test
-  void the_usual_classes_of_the_jdk_raise_no_alarm() {
+  void common_jdk_classes_pass_the_check() {
     Value value =
         new Value(
             new BigDecimal("1.50"),
@@ -122,7 +122,7 @@ final class OrdinaryStatesTest {
   }
 
   @Test
-  void a_long_in_a_map_of_scala_is_found_although_it_equals_its_copy() {
+  void a_long_that_becomes_an_integer_in_a_scala_map_is_reported_although_the_maps_are_equal() {
     assertThatThrownBy(() -> run(balances(Map.of()), state -> balances(Map.of("ann", 1L))))
         .hasMessageContaining(
             "Balances.all[*] is a java.lang.Long, and comes back as a java.lang.Integer");

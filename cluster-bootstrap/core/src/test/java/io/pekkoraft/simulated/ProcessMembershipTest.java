@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Three processes run two groups. The process d joins a group when a test starts it there. */
+/** Tests membership changes that apply to all groups of a process. Three processes run two groups, and process d joins a group when a test starts that group on d. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class ProcessMembershipTest {
@@ -133,14 +133,14 @@ class ProcessMembershipTest {
   }
 
   @Test
-  void a_process_removes_itself_even_where_it_leads() {
+  void a_process_removes_itself_even_from_groups_that_it_leads() {
     String leader = leader("orders");
     assertThat(change(leader, raft -> raft.removeMember(leader))).containsExactly(CHANGED, CHANGED);
     assertThat(ask(leader, raft -> raft.removeMember(leader)).isDone()).isTrue();
   }
 
   @Test
-  void a_change_outlasts_the_leader() {
+  void a_change_completes_although_the_leader_crashes() {
     String leader = leader("orders");
     String asked = FOUNDERS.stream().filter(at -> !at.equals(leader)).findFirst().get();
     cluster.elapse(Duration.ofSeconds(1));
@@ -162,7 +162,7 @@ class ProcessMembershipTest {
   }
 
   @Test
-  void a_removal_waits_for_a_member_that_restarts_and_says_who_was_missing() {
+  void a_removal_waits_for_a_restarting_member_and_reports_it_on_timeout() {
     GROUPS.forEach(this::leader);
     cluster.crash("c");
     cluster.elapse(Duration.ofSeconds(5));

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The log of b is damaged, and the group that has lost events there writes nothing. */
+/** Damage to b's write-ahead log destroys events of a group that receives no writes. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class QuietGroupDamageTest {
@@ -36,7 +36,7 @@ class QuietGroupDamageTest {
       """;
   private static final NodeId B = NodeId.of("b");
 
-  /** Enough for the log to move the events of its oldest segment, and so to read them. */
+  /** Enough writes to make the write-ahead log read and rewrite its oldest segment. */
   private static final int MOST_WRITES = 100;
 
   @SuppressWarnings("NullAway.Init") // each test starts it
@@ -74,7 +74,7 @@ class QuietGroupDamageTest {
   }
 
   @Test
-  void its_member_returns_without_a_write_and_counts_afterwards() {
+  void the_idle_member_rejoins_without_a_write_and_counts_towards_the_majority() {
     start("automatic");
     long old = incarnation("quiet");
 
@@ -93,7 +93,7 @@ class QuietGroupDamageTest {
 
   /** The busy group has deleted the damaged events of its log before the damage is found. */
   @Test
-  void a_member_that_lost_only_the_events_of_its_formation_counts_after_its_next_restart() {
+  void a_member_that_lost_only_its_formation_events_still_votes_after_a_restart() {
     start("automatic");
     long old = incarnation("quiet");
     damageAndWriteUntil(() -> incarnation("quiet") != old);
@@ -129,7 +129,7 @@ class QuietGroupDamageTest {
   }
 
   @Test
-  void its_member_fails_without_a_write_if_an_operator_has_to_readmit_it() {
+  void the_idle_member_fails_without_a_write_if_an_operator_has_to_readmit_it() {
     start("by-operator");
 
     damageAndWriteUntil(() -> quietRole() == RaftStatus.Role.FAILED);

@@ -45,13 +45,13 @@ class RemoteClientCreditsTest {
                 .toList());
   }
 
-  /** These reads wait until their deadline. */
+  /** Sends reads that stay pending until their deadline, and returns those that were admitted. */
   private List<? extends CompletableFuture<?>> fill(DistantGroup client) {
     return admitted(() -> client.read(ADD, ReadConsistency.notBefore(1_000_000), TIMEOUT));
   }
 
   @Test
-  void a_client_gets_what_the_others_leave_and_at_least_an_equal_share() {
+  void a_client_gets_the_unused_credits_and_at_least_an_equal_share() {
     assertThat(fill(tallies.client())).hasSize(10);
     assertThat(fill(tallies.client())).hasSize(12 / 2);
 

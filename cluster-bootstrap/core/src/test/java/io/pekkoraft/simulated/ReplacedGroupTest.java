@@ -26,10 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * The coordination group of a, b and c is restored, and b and c come back with their old majority.
- * The process d has no member.
- */
+/** The coordination group of a, b and c is restored from a backup. Then b and c restart on their old data, and form a majority of the old group. Process d has no member. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class ReplacedGroupTest {
@@ -125,7 +122,7 @@ class ReplacedGroupTest {
   }
 
   @Test
-  void a_group_that_was_never_recovered_tells_the_other_listed_nodes_nothing() {
+  void a_group_that_was_never_recovered_sends_no_formation_messages_to_other_nodes() {
     List.of("a", "b", "c").forEach(cluster::start);
     RaftGroupSetup alone = RaftGroupSetup.of("own", new Structures()).formedOn(List.of("a"));
     RaftMember own = cluster.on("a", system -> PekkoRaft.get(system).start(alone));

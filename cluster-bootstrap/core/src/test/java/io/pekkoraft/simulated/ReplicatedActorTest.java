@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The actor of a replicated state in whole processes, on virtual time. */
+/** Tests the actor interface of a replicated state, in simulated processes. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(QuietLog.class)
 @Tag("slow")
@@ -58,7 +58,7 @@ final class ReplicatedActorTest {
           .start();
   private int actors;
 
-  /** An actor that keeps its replies. */
+  /** An actor that collects the replies that it receives. */
   private final class Replies<R> {
     final List<StatusReply<R>> all = new ArrayList<>();
     final ActorRef<StatusReply<R>> actor;
@@ -204,7 +204,7 @@ final class ReplicatedActorTest {
   }
 
   @Test
-  void the_wait_for_its_turn_counts_towards_the_timeout_of_a_request() {
+  void time_in_the_queue_counts_towards_the_timeout_of_a_request() {
     String follower = cluster.others(leader()).get(0);
     ActorRef<ReplicatedRequest<Amounts>> actor = inOrder(follower);
     cluster.isolate(follower);
@@ -217,7 +217,7 @@ final class ReplicatedActorTest {
   }
 
   @Test
-  void a_stopped_actor_answers_the_command_under_way_and_rejects_those_that_wait() {
+  void a_stopped_actor_answers_the_running_command_and_rejects_the_queued_ones() {
     List<Long> before = amounts();
     ActorRef<ReplicatedRequest<Amounts>> actor =
         spawn("a", ReplicatedActor.create(ref("a").withTimeout(ChronoUnit.FOREVER.getDuration())));
@@ -233,7 +233,7 @@ final class ReplicatedActorTest {
   }
 
   @Test
-  void a_mistake_fails_only_its_own_request() {
+  void an_invalid_request_fails_without_affecting_other_requests() {
     ActorRef<ReplicatedRequest<Amounts>> actor = inOrder("a");
     List<StatusReply<?>> refused =
         List.of(

@@ -66,7 +66,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.slf4j.LoggerFactory;
 
-/** The typed API in whole processes with Jackson, on virtual time. */
+/** Tests the typed API with Jackson, in simulated processes. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @ExtendWith(QuietLog.class)
 @Tag("slow")
@@ -121,7 +121,7 @@ final class ReplicatedStateTest {
       return (RaftRequestException) thrown(at, ref -> ref.ask(command));
     }
 
-    /** As all members have it. */
+    /** Returns the sum, and asserts that all members agree on it. */
     long sum() {
       long sum = call("a", ref -> ref.read(new Sum()));
       for (String at : cluster.others("a")) {
@@ -159,7 +159,7 @@ final class ReplicatedStateTest {
   }
 
   @Test
-  void requests_wait_for_the_group_to_form_and_say_why_it_has_not() {
+  void requests_wait_for_the_group_to_form_or_fail_with_no_leader() {
     try (Processes group = new Processes()) {
       group.cluster.isolate("c");
       RaftRequestException early = group.failure("a", new Add(1));
@@ -189,7 +189,7 @@ final class ReplicatedStateTest {
   }
 
   @Test
-  void ends_the_requests_that_wait_while_their_member_stops() {
+  void pending_requests_fail_when_their_member_stops() {
     try (Processes group = new Processes()) {
       String leader = group.leader();
       String follower = group.cluster.others(leader).get(0);
@@ -209,7 +209,7 @@ final class ReplicatedStateTest {
   }
 
   @Test
-  void ends_the_wait_for_readiness_in_time_although_the_member_is_slow_to_answer() {
+  void the_wait_for_readiness_times_out_although_the_member_is_slow_to_answer() {
     var ready =
         shared.cluster.on(
             "a",
@@ -273,7 +273,7 @@ final class ReplicatedStateTest {
   }
 
   @Test
-  void mistakes_in_a_command_refuse_only_that_command() {
+  void an_invalid_command_is_rejected_without_affecting_other_commands() {
     long before = shared.ask("a", new Add(1));
     Map<Command<?>, String> mistakes =
         Map.of(
@@ -329,7 +329,7 @@ final class ReplicatedStateTest {
   }
 
   @Test
-  void a_known_key_never_says_that_nothing_was_done() {
+  void reusing_a_key_with_different_bytes_reports_that_the_command_may_be_done() {
     var here = new Ledger.AddEach(new LinkedHashSet<>(List.of(1L, 2L)));
     var there = new Ledger.AddEach(new LinkedHashSet<>(List.of(2L, 1L)));
     long sum = shared.call("a", ref -> ref.askOnce("order-2", LIMIT, here));
@@ -410,7 +410,7 @@ final class ReplicatedStateTest {
   }
 
   @Test
-  void the_first_command_of_a_new_group_meets_the_newest_of_its_handlers() {
+  void the_first_command_of_a_new_group_uses_the_newest_handler() {
     try (Processes group = new Processes(new Ledger.Upgraded())) {
       assertThat(group.ask("a", new Add(1))).isEqualTo(2);
     }
@@ -422,7 +422,7 @@ final class ReplicatedStateTest {
   }
 
   @Test
-  void a_command_that_comes_before_its_version_is_not_sent_and_does_not_use_up_its_key() {
+  void a_command_of_an_inactive_version_is_not_sent_and_does_not_use_up_its_key() {
     try (Processes group = new Processes()) {
       group.ask("a", new Add(1));
       group.definition = new Ledger.Upgraded();
@@ -440,7 +440,7 @@ final class ReplicatedStateTest {
   }
 
   @Test
-  void a_log_of_the_byte_api_is_not_taken_for_an_empty_state() {
+  void a_log_written_by_the_byte_api_is_not_mistaken_for_an_empty_state() {
     try (Processes group = new Processes()) {
       String leader = group.leader();
       group.call(leader, ref -> ref.client().propose(new byte[0], LIMIT));
@@ -449,7 +449,7 @@ final class ReplicatedStateTest {
     }
   }
 
-  /** A set that was large keeps its capacity, so a restored one has another order. */
+  /** A hash set keeps its capacity after it shrinks, so a restored copy iterates in a different order. */
   record Tags(@JsonProperty("all") Set<Long> all) implements Ledger.Json {
     Tags toggle(long tag) {
       if (tag == 0) {
@@ -505,7 +505,7 @@ final class ReplicatedStateTest {
   record Raw(@JsonProperty("bytes") byte[] bytes) implements Ledger.Json {}
 
   @Test
-  void warns_once_of_a_state_that_comes_back_changed() {
+  void a_state_that_changes_in_a_serialization_round_trip_causes_one_warning() {
     assertThat(warningsOf(new Untyped("none"), new Untyped(1L)))
         .singleElement()
         .asString()
@@ -514,7 +514,7 @@ final class ReplicatedStateTest {
     assertThat(warningsOf(new Raw(new byte[0]), new Raw(new byte[1]))).isEmpty();
   }
 
-  /** Of a member that starts, changes its state, and writes two snapshots. */
+  /** Returns the warnings of a state machine that changes its state and writes two snapshots. */
   private <S> List<String> warningsOf(S empty, S next) {
     var definition = Replicated.of("x", empty, Long.class, (state, command) -> next);
     Logger log = (Logger) LoggerFactory.getLogger(Replicated.class);
@@ -592,7 +592,7 @@ final class ReplicatedStateTest {
   }
 
   @Test
-  void a_state_of_one_function_can_be_upgraded() {
+  void a_state_defined_by_a_single_function_can_be_upgraded() {
     var text =
         Replicated.of("text", "", Object.class, (state, command) -> state + command)
             .fromVersion(2, Long.class, (state, length) -> state.substring(0, length.intValue()))
@@ -709,7 +709,7 @@ final class ReplicatedStateTest {
   }
 
   @Test
-  void a_missing_serializer_shows_at_the_start() {
+  void a_missing_serializer_is_reported_at_startup() {
     record Unbound() {}
     ActorSystem<?> system = shared.cluster.system("a");
     Function<Replicated<?>, StateMachine> start = definition -> definition.stateMachine(system);

@@ -38,14 +38,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Resting remote clients, shared credits and idle sessions, together with other features. */
+/** Tests idle ("resting") remote clients together with sessions, locks, shared credits and membership changes. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class RestingClientCrossingsTest {
   private static final byte[] COMMAND = {1};
   private static final List<String> NEWCOMERS = List.of("d", "e", "f");
 
-  /** With {@code sleep.clients}, so many clients would poll only every 30 s. */
+  /** With {@code sleep.clients} on, each of this many idle clients would poll only every 30 s. */
   private static final int MANY = 20;
 
   /** A seat that belongs to the session of the last command, until that session ends. */
@@ -129,7 +129,7 @@ class RestingClientCrossingsTest {
   }
 
   @Test
-  void what_the_session_of_an_open_client_owns_stays_while_the_client_is_idle() {
+  void the_session_of_an_idle_client_keeps_its_resources() {
     Seat ofA = new Seat();
     var machines =
         Stream.<StateMachine>concat(Stream.of(ofA), Stream.generate(Seat::new)).iterator();
@@ -146,7 +146,7 @@ class RestingClientCrossingsTest {
     }
   }
 
-  /** The old processes either end, or run on without their member of this group. */
+  /** The old processes either terminate, or keep running after their members are deleted. */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void many_idle_clients_follow_when_the_group_moves_to_other_processes(boolean oldOnesEnd) {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A restored group runs beside the group of its backup. */
+/** A group restored from a backup runs at the same time as the original group. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class RestoreBesideTest {
@@ -38,7 +38,7 @@ class RestoreBesideTest {
   }
 
   @Test
-  void a_trial_under_another_cluster_name_takes_no_client_from_a_group_with_a_leader() {
+  void a_trial_restore_under_another_cluster_name_takes_no_clients_from_the_live_group() {
     try (Tallies tallies = new Tallies(kit -> kit.processes(5))) {
       ApplicationCluster cluster = tallies.cluster;
       DistantGroup client =
@@ -104,9 +104,9 @@ class RestoreBesideTest {
     }
   }
 
-  /** A member of 0.2.0 names no members of the coordination group, and its grants show no epoch. */
+  /** A 0.2.0 member does not list the coordination group's members, and its grants carry no epoch. */
   @Test
-  void a_coordinator_of_0_2_0_is_believed_after_an_upgraded_member_has_named_the_epoch() {
+  void a_coordinator_of_0_2_0_is_trusted_after_an_upgraded_member_has_reported_the_epoch() {
     try (Tallies tallies = new Tallies()) {
       MemberLookup lookup = lookupThatKnowsEpoch(tallies);
       answer(lookup, "a", List.of(), 0);
@@ -115,9 +115,9 @@ class RestoreBesideTest {
     }
   }
 
-  /** A member of 0.3.0 names the members but no epoch, and its grants show the epoch. */
+  /** A 0.3.0 member lists the members without the epoch, but its grants carry the epoch. */
   @Test
-  void a_coordinator_of_0_3_0_is_believed_only_if_it_shows_the_present_epoch() {
+  void a_coordinator_of_0_3_0_is_trusted_only_if_its_grants_carry_the_current_epoch() {
     try (Tallies tallies = new Tallies()) {
       MemberLookup lookup = lookupThatKnowsEpoch(tallies);
       answer(lookup, "a", List.of(), 0); // while it starts

@@ -36,11 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.slf4j.LoggerFactory;
 
-/**
- * Random states go through snapshots, restarts and changes of the leader. The replies are those of
- * a single copy, or the fault was reported before the first other reply. {@code
- * -Draft.states.seeds=N} runs more seeds.
- */
+/** Runs random states through snapshots, restarts and leader changes, and compares each reply with that of an unreplicated reference state. A reply may differ only after a serialization warning has been logged. {@code -Draft.states.seeds=N} runs more seeds. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 final class SerializedStatesTest {
@@ -100,7 +96,7 @@ final class SerializedStatesTest {
   }
 
   @Test
-  void with_jackson_a_fault_is_reported_before_any_other_reply() {
+  void with_jackson_a_warning_is_logged_before_the_first_wrong_reply() {
     long diverged =
         LongStream.range(0, SEEDS)
             .filter(
@@ -138,7 +134,7 @@ final class SerializedStatesTest {
     return parts;
   }
 
-  /** Returns whether a reply was not that of the single copy. */
+  /** Returns whether any reply differed from that of the reference state. */
   private boolean run(long seed, String serializer, List<Part> parts) {
     warnings.list.clear();
     Random random = new Random(seed);
@@ -152,7 +148,7 @@ final class SerializedStatesTest {
             .config(
                 "pekko.actor.serialization-bindings { \"%s\" = %s }"
                     .formatted(DrawnState.Stored.class.getName(), serializer));
-    Parts single = new DrawnState().emptyState();
+    Parts reference = new DrawnState().emptyState();
     try (ThreeMembers group = new ThreeMembers(kit)) {
       for (int i = 1; i <= STEPS; i++) {
         String at = group.cluster.names().get(random.nextInt(3));
@@ -164,7 +160,7 @@ final class SerializedStatesTest {
         var ref = Objects.requireNonNull(refs.get(group.cluster.system(at)));
         boolean isReported = !warnings.list.isEmpty();
         String reply = group.ask(at, member -> ref.ask(step));
-        if (!reply.equals(DrawnState.run(single, step))) {
+        if (!reply.equals(DrawnState.run(reference, step))) {
           assertThat(isReported).as("seed %d: %s gave %s unannounced", seed, step, reply).isTrue();
           return true;
         }
@@ -176,7 +172,7 @@ final class SerializedStatesTest {
     }
   }
 
-  /** The snapshot fails if the state cannot be written at present. */
+  /** Restarts a member from a snapshot, and usually makes it the leader. A failed snapshot is ignored, because the state may not be serializable at the moment. */
   private static void restoreAndLead(ThreeMembers group, String at, Random random) {
     group.ask(at, member -> member.snapshot(ThreeMembers.TIMEOUT).exceptionally(refused -> 0L));
     group.cluster.elapse(Duration.ofMillis(100));

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The group has limited room for answers, and a session gets on all the same. */
+/** A session makes progress after a lost command, although the group stores only a limited number of replies for it. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class SessionStallTest {
@@ -67,7 +67,7 @@ class SessionStallTest {
     network.holdNothing();
   }
 
-  /** The index of the last of them. */
+  /** Asserts that all proposed commands are committed, and returns the highest log index. */
   private long allAreCommittedSoon() {
     CompletableFuture<Void> all =
         CompletableFuture.allOf(answers.toArray(new CompletableFuture<?>[0]));
@@ -89,7 +89,7 @@ class SessionStallTest {
   }
 
   @Test
-  void a_client_goes_on_by_another_session_while_a_command_is_lost() {
+  void a_client_continues_with_another_session_while_a_command_is_lost() {
     RaftClient client = tallies.client();
     loseOne(client::propose);
 

@@ -43,7 +43,7 @@ final class SharedProcesses {
         RaftStructures.of(system, member, state, TIME_TO_LIVE));
   }
 
-  /** Structures with a session of their own, which use no local member. */
+  /** Returns structures that use a remote client and have their own session. */
   RaftStructures remote(String process) {
     return cluster.on(
         process,

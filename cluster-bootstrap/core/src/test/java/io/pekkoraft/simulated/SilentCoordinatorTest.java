@@ -18,39 +18,39 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.slf4j.LoggerFactory;
 
-/** What a process says of its coordinator in its log, beside pings and pongs that are late. */
+/** Tests the log output of a process whose pings to the coordinator go unanswered. */
 @ExtendWith(QuietLog.class)
 class SilentCoordinatorTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
-  /** Longer than three pings, by which another coordinator is looked for. */
+  /** Longer than three pings, after which a process looks for another coordinator. */
   private static final Duration MOMENT = Duration.ofMillis(300);
 
   private final Logger logger =
       (Logger) LoggerFactory.getLogger("io.pekkoraft.coordination.actor.SessionActor");
-  private final ListAppender<ILoggingEvent> said = new ListAppender<>();
+  private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
 
   @BeforeEach
   void listen() {
-    said.start();
+    logged.start();
     logger.setLevel(Level.INFO);
     logger.setAdditive(false);
-    logger.addAppender(said);
+    logger.addAppender(logged);
   }
 
   @AfterEach
   void stopListening() {
-    logger.detachAppender(said);
+    logger.detachAppender(logged);
     logger.setAdditive(true);
     logger.setLevel(null);
   }
 
-  private List<String> said() {
-    return said.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+  private List<String> logged() {
+    return logged.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
   }
 
   @Test
-  void a_coordinator_is_said_to_be_silent_once_and_only_if_none_answers_for_long() {
+  void a_missing_coordinator_is_logged_once_and_only_after_a_long_silence() {
     try (ApplicationCluster cluster =
         ApplicationTestKit.of(PekkoRaft::get)
             .config(
@@ -61,11 +61,11 @@ class SilentCoordinatorTest {
                 """)
             .seed(1)
             .start()) {
-      cluster.await("each has found it", LIMIT, () -> said.list.size() == 3);
-      String leader = said().get(0).replaceFirst(".*@(.*):.*", "$1");
-      assertThat(said()).allMatch(line -> line.contains("is at pekko://application@" + leader));
+      cluster.await("each has found it", LIMIT, () -> logged.list.size() == 3);
+      String leader = logged().get(0).replaceFirst(".*@(.*):.*", "$1");
+      assertThat(logged()).allMatch(line -> line.contains("is at pekko://application@" + leader));
       String follower = cluster.others(leader).get(0);
-      said.list.clear();
+      logged.list.clear();
 
       for (int i = 0; i < 5; i++) {
         cluster.isolate(follower);
@@ -73,14 +73,14 @@ class SilentCoordinatorTest {
         cluster.heal();
         cluster.elapse(MOMENT);
       }
-      assertThat(said()).isEmpty();
+      assertThat(logged()).isEmpty();
 
       cluster.isolate(follower);
       cluster.elapse(Duration.ofSeconds(10));
-      assertThat(said()).singleElement().asString().startsWith("no coordinator answers");
+      assertThat(logged()).singleElement().asString().startsWith("no coordinator answers");
       cluster.heal();
-      cluster.await("it is found again", LIMIT, () -> said.list.size() == 2);
-      assertThat(said().get(1)).contains("is at pekko://application@" + leader);
+      cluster.await("it is found again", LIMIT, () -> logged.list.size() == 2);
+      assertThat(logged().get(1)).contains("is at pekko://application@" + leader);
     }
   }
 }

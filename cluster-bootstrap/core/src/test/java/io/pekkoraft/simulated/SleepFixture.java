@@ -29,13 +29,13 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 
-/** A simulated group that has sleep on, and the steps that tests take with it. */
+/** Base class for tests of a simulated group with sleep enabled. */
 abstract class SleepFixture {
   static final String GROUP = "counts";
   static final Duration LIMIT = Duration.ofSeconds(20);
   static final Duration FAILOVER = Duration.ofSeconds(3);
 
-  /** How long members wait for each other while their processes answer. */
+  /** How long a member waits for a silent peer whose process still answers. */
   static final Duration PATIENCE = Duration.ofSeconds(5);
 
   static final byte[] ADD = {0};
@@ -184,7 +184,7 @@ abstract class SleepFixture {
     assertThat(outcome).isInstanceOf(Outcome.Committed.class);
   }
 
-  /** The member hands nothing over, and its process keeps running. */
+  /** Stops a member abruptly, without a leadership transfer. Its process keeps running. */
   void stopActorOfMember(String name) {
     var system = cluster().system(name).classicSystem();
     cluster()

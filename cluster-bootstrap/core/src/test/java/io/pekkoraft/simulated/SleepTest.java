@@ -30,7 +30,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An idle group sleeps, and each event that needs it wakes it. */
+/** An idle group sleeps, and requests, timers and failures wake it. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class SleepTest extends SleepFixture {
@@ -56,15 +56,15 @@ class SleepTest extends SleepFixture {
   }
 
   @Test
-  void a_follower_does_not_grow_stale_from_one_beat_to_the_next() {
+  void a_sleeping_follower_does_not_become_stale_between_periodic_wake_ups() {
     ApplicationCluster cluster = startAsleep();
     cluster.elapse(Duration.ofMinutes(4));
     assertThat(call(follower(), RaftMember::status).age()).isLessThan(Duration.ofMillis(300));
   }
 
-  /** Its age would stand still in its sleep, and so would its readiness. */
+  /** A follower's reported age is frozen during sleep, so one that fell asleep stale would stay unready. */
   @Test
-  void a_follower_whose_answers_were_late_is_ready_in_its_sleep() {
+  void a_follower_whose_replies_were_late_is_ready_while_it_sleeps() {
     ApplicationCluster cluster = start(kit(""));
     String follower = follower();
     cluster
@@ -81,7 +81,7 @@ class SleepTest extends SleepFixture {
   }
 
   @Test
-  void it_sleeps_with_rare_heartbeats() {
+  void a_group_with_a_long_heartbeat_interval_sleeps() {
     ApplicationCluster cluster =
         start(kit("pekko-raft { heartbeat-interval = 1 s, election-timeout = 3 s }"));
     cluster.elapse(Duration.ofSeconds(20));
@@ -91,7 +91,7 @@ class SleepTest extends SleepFixture {
   }
 
   @Test
-  void it_keeps_its_leader_with_the_longest_heartbeat_interval() {
+  void a_sleeping_group_keeps_its_leader_with_the_longest_heartbeat_interval() {
     ApplicationCluster cluster =
         start(kit("pekko-raft { heartbeat-interval = 100 ms, election-timeout = 300 ms }"));
     awaitSleepOf(cluster.names());
@@ -101,15 +101,15 @@ class SleepTest extends SleepFixture {
   }
 
   @Test
-  void it_beats_about_twice_a_minute_and_keeps_its_leader() {
+  void a_sleeping_group_wakes_about_twice_a_minute_and_keeps_its_leader() {
     ApplicationCluster cluster = startAsleep();
     long term = leadership().term();
     long before = messages;
 
     cluster.elapse(Duration.ofSeconds(65));
 
-    // Each beat has a wake-up, two heartbeats, their replies and the order to sleep, for two
-    // followers.
+    // Each of the two wake-ups takes six messages for each of the two followers:
+    // WakeUp, two heartbeats, their replies, and Sleep.
     assertThat(messages - before).isEqualTo(2 * 6 * 2);
     assertThat(leadership().term()).isEqualTo(term);
   }
@@ -123,7 +123,7 @@ class SleepTest extends SleepFixture {
         "pekko-raft.lane.enabled = off",
         "pekko-raft.autopilot.replace-after = 10 s"
       })
-  void some_settings_keep_it_awake(String setting) {
+  void some_settings_keep_the_group_awake(String setting) {
     ApplicationCluster cluster = start(kit(setting));
     cluster.always("no member sleeps", asleep::isEmpty);
     cluster.elapse(Duration.ofSeconds(5));
@@ -156,14 +156,14 @@ class SleepTest extends SleepFixture {
   }
 
   @Test
-  void a_time_that_is_not_positive_is_refused() {
+  void a_sleep_delay_that_is_not_positive_is_refused() {
     assertThatThrownBy(() -> start(kit("pekko-raft.sleep.after = 0 s")))
         .hasStackTraceContaining("pekko-raft.sleep.after")
         .hasStackTraceContaining("must be positive, or off");
   }
 
   @Test
-  void it_stays_awake_until_a_follower_has_everything() {
+  void the_group_stays_awake_until_a_slow_follower_has_caught_up() {
     ApplicationCluster cluster = startAsleep();
     String slow = follower();
     cluster.machine(slow).disk().setLatency(Duration.ofSeconds(4), Duration.ofSeconds(4));
@@ -177,7 +177,7 @@ class SleepTest extends SleepFixture {
 
   /** The replies to the last heartbeats then arrive after the leader has fallen asleep. */
   @Test
-  void it_sleeps_although_a_round_trip_takes_longer_than_the_heartbeat_interval() {
+  void the_group_sleeps_although_a_round_trip_takes_longer_than_the_heartbeat_interval() {
     ApplicationCluster cluster = start(kit(""));
     cluster.delay(PeerMessage.class, Duration.ofMillis(60));
     cluster.elapse(Duration.ofSeconds(4));
@@ -190,7 +190,7 @@ class SleepTest extends SleepFixture {
   }
 
   @Test
-  void it_sleeps_and_wakes_with_a_single_member() {
+  void a_group_with_a_single_member_sleeps_and_wakes() {
     ApplicationCluster cluster = start(kit("").processes(1));
     awaitSleepOf(cluster.names());
     cluster.elapse(Duration.ofSeconds(5));
@@ -213,7 +213,7 @@ class SleepTest extends SleepFixture {
         .satisfies(silence -> assertThat(silence.toSeconds()).isBetween(38L, 40L));
   }
 
-  // --- requests wake it
+  // --- waking on requests
 
   @Test
   void each_member_serves_writes_and_reads_at_once() {
@@ -242,7 +242,7 @@ class SleepTest extends SleepFixture {
   }
 
   @Test
-  void a_member_is_ready_in_the_moment_in_which_it_wakes() {
+  void a_member_is_ready_as_soon_as_it_wakes() {
     ApplicationCluster cluster = startAsleep();
     String follower = follower();
     cluster.await("the follower wakes", Duration.ofMinutes(1), () -> !asleep.contains(follower));
@@ -310,7 +310,7 @@ class SleepTest extends SleepFixture {
     }
   }
 
-  // --- failures wake it
+  // --- waking on failures
 
   @ParameterizedTest
   @ValueSource(strings = {"kill", "power loss", "pause", "cut"})
@@ -335,7 +335,7 @@ class SleepTest extends SleepFixture {
     cluster.await("it steps down", FAILOVER, () -> member(leader).leadership() == null);
   }
 
-  /** No message of the new process arrives, so only the transport can tell the others. */
+  /** All Raft messages are held, so the followers learn of the restart only from the transport. */
   @Test
   void a_quick_restart_of_the_leaders_process_starts_an_election() {
     ApplicationCluster cluster = startAsleep();
@@ -380,7 +380,7 @@ class SleepTest extends SleepFixture {
   }
 
   @Test
-  void a_lost_wake_up_heals_by_the_followers_own_timer() {
+  void followers_wake_by_their_own_timers_when_the_wake_up_message_is_lost() {
     ApplicationCluster cluster = startAsleep();
     String leader = leader();
     cluster
@@ -394,7 +394,7 @@ class SleepTest extends SleepFixture {
   }
 
   @Test
-  void a_follower_that_misses_the_order_to_sleep_deposes_nobody() {
+  void a_follower_that_misses_the_sleep_message_does_not_depose_the_leader() {
     ApplicationCluster cluster = start(kit(""));
     String follower = follower();
     long term = leadership().term();
@@ -406,9 +406,9 @@ class SleepTest extends SleepFixture {
     assertThat(leadership().term()).isEqualTo(term);
   }
 
-  /** The pre-vote of that follower is the first that the other one hears. */
+  /** The other follower receives this follower's pre-vote request before it hears from the leader. */
   @Test
-  void a_follower_whose_wake_up_is_lost_deposes_nobody() {
+  void a_follower_whose_wake_up_is_lost_does_not_depose_the_leader() {
     ApplicationCluster cluster = startAsleep();
     String leader = leader();
     String follower = follower();
@@ -445,7 +445,7 @@ class SleepTest extends SleepFixture {
   }
 
   @Test
-  void it_sleeps_while_a_process_is_away_and_wakes_when_that_returns() {
+  void the_group_sleeps_while_a_process_is_paused_and_wakes_when_it_resumes() {
     ApplicationCluster cluster = startAsleep();
     String leader = leader();
     String away = follower();
@@ -454,7 +454,7 @@ class SleepTest extends SleepFixture {
     write(leader, ADD, LIMIT);
     awaitSleepOf(cluster.others(away));
 
-    // Nothing that the returning member says arrives, as if it were a learner that stays silent.
+    // Holds the returning member's messages, to simulate a learner that sends none.
     cluster
         .network()
         .hold(flight -> flight.peerMessage() != null && flight.from().name().equals(away));

@@ -26,17 +26,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Learners and witnesses ask again and again who the members are, and the members of a group that
- * grew from one tell its founder about the group. Sleep ends both, but only while nobody needs it.
- */
+/** Tests two kinds of periodic formation messages during sleep. Learners and witnesses poll for the member list. In a group that grew from a single founder, the other members announce the group to that founder, so that it forms no second group after losing its disk. Sleep suspends both kinds only while they are not needed. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class SleepingFormationTest extends SleepFixture {
   private static final String JOIN = "pekko-raft.node.join = true\n";
   private static final String LEARN = JOIN + "pekko-raft.node.learner = true\n";
 
-  /** What c is. In a grown group, a is the founder. */
+  /** The kind of group. The learner or witness is c, and a grown group was founded by a alone. */
   enum Shape {
     LEARNER,
     WITNESS,
@@ -91,7 +88,7 @@ class SleepingFormationTest extends SleepFixture {
     return cluster;
   }
 
-  /** The senders of the messages of this kind that go to a process within five seconds. */
+  /** Runs for five seconds, and returns the nodes that sent this kind of message to the process. */
   private List<String> sendersTo(String process, Class<? extends FormationMessage> kind) {
     formationMessages.clear();
     cluster().elapse(Duration.ofSeconds(5));
@@ -119,7 +116,7 @@ class SleepingFormationTest extends SleepFixture {
 
   @ParameterizedTest
   @EnumSource(names = {"LEARNER", "WITNESS"})
-  void a_learner_or_witness_asks_again_when_it_loses_its_sleeping_leader(Shape shape) {
+  void a_learner_or_witness_resumes_polling_when_it_loses_its_sleeping_leader(Shape shape) {
     ApplicationCluster cluster = startAsleep(shape, "b");
     cluster.elapse(Duration.ofSeconds(2));
 
@@ -145,7 +142,7 @@ class SleepingFormationTest extends SleepFixture {
     assertThat(call("c", RaftMember::status).leader()).hasToString("b");
   }
 
-  /** The founder starts again at once, so no time is left to notice that it was away. */
+  /** The founder restarts at once, so the others have no time to notice its absence. */
   @ParameterizedTest
   @ValueSource(strings = {"a", "b"})
   void a_founder_that_loses_its_disk_in_its_sleep_leads_no_second_group(String leader) {
@@ -162,7 +159,7 @@ class SleepingFormationTest extends SleepFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"a", "b"})
-  void a_group_that_sleeps_without_its_founder_goes_on_telling_it(String leader) {
+  void a_sleeping_group_keeps_announcing_itself_to_an_absent_founder(String leader) {
     ApplicationCluster cluster = startAsleep(Shape.GROWN, leader);
     long epoch = member("b").epoch();
     cluster.crash("a");
@@ -176,11 +173,9 @@ class SleepingFormationTest extends SleepFixture {
     requireReturnOfFounderTo(epoch);
   }
 
-  /**
-   * The founder's process answers c, so c knows only from its leader that the founder is absent.
-   */
+  /** The founder's process still answers c, so only the leader can tell c that the founder is absent. */
   @Test
-  void a_follower_tells_the_founder_that_its_leader_cannot_reach() {
+  void a_follower_announces_the_group_when_its_leader_cannot_reach_the_founder() {
     ApplicationCluster cluster = startAsleep(Shape.GROWN, "b");
     cluster.cut("a", "b");
     var unused = call("a", member -> member.stop(LIMIT));
@@ -193,7 +188,7 @@ class SleepingFormationTest extends SleepFixture {
   /** The leader reaches the founder, but c would not notice when the founder goes away. */
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4})
-  void a_follower_without_a_connection_to_the_founder_tells_it_in_time(int seed) {
+  void a_follower_without_a_connection_to_the_founder_announces_the_group_in_time(int seed) {
     ApplicationCluster cluster = startAsleep(kit(Shape.GROWN).seed(seed), "b");
     cluster.cut("a", "c");
     cluster.elapse(Duration.ofSeconds(10));
@@ -213,7 +208,7 @@ class SleepingFormationTest extends SleepFixture {
         "pekko-raft.formation.ask-again-after = 10 s",
         "pekko-raft { election-timeout = 150 ms, heartbeat-interval = 15 ms }"
       })
-  void the_founder_is_told_within_an_election_timeout_whatever_the_settings(String settings) {
+  void the_group_is_announced_within_an_election_timeout_whatever_the_settings(String settings) {
     ApplicationCluster cluster = startAsleep(kit(Shape.GROWN).config(settings), "b");
     cluster.losePower("b");
     cluster.losePower("a");
@@ -236,7 +231,7 @@ class SleepingFormationTest extends SleepFixture {
   }
 
   @Test
-  void a_founder_whose_member_stops_in_its_sleep_is_told_again() {
+  void announcements_resume_when_the_sleeping_founder_stops() {
     ApplicationCluster cluster = startAsleep(Shape.GROWN, "b");
     cluster.elapse(Duration.ofSeconds(2));
 
@@ -246,7 +241,7 @@ class SleepingFormationTest extends SleepFixture {
   }
 
   @Test
-  void the_absence_of_another_member_is_no_reason_to_tell_the_founder() {
+  void the_absence_of_another_member_causes_no_announcement_to_the_founder() {
     ApplicationCluster cluster = startAsleep(Shape.GROWN, "b");
     cluster.crash("c");
     cluster.elapse(FAILOVER);

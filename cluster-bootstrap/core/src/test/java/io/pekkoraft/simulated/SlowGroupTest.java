@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Answers and flushes that take longer than the election timeout, which is 500 ms. */
+/** Tests replies and flushes that take longer than the election timeout of 500 ms. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class SlowGroupTest extends SleepFixture {
@@ -34,7 +34,7 @@ class SlowGroupTest extends SleepFixture {
     replaceLeader(TEN_SECONDS);
   }
 
-  /** A single slow voter never answers, because each new term cancels the vote that it writes. */
+  /** If the candidate did not wait, a single slow voter would never answer, because each new term cancels the vote that it is writing. */
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
   void a_leader_is_elected_although_flushes_take_1500_ms(int slowFollowers) {
@@ -63,7 +63,7 @@ class SlowGroupTest extends SleepFixture {
 
   @ParameterizedTest
   @ValueSource(ints = {150, 300, 1000, 2000})
-  void a_write_needs_no_election_and_few_messages_when_they_are_late(int lateMillis) {
+  void a_write_with_delayed_messages_needs_no_election_and_few_extra_messages(int lateMillis) {
     ApplicationCluster cluster = startAsleep();
     long term = leadership().term();
     long inTime = messagesOfOneWrite();
@@ -84,9 +84,9 @@ class SlowGroupTest extends SleepFixture {
     return messages - before;
   }
 
-  /** A follower of an older version waits for only one election timeout. */
+  /** Heartbeats must not stop entirely, because a follower of an older version waits for only one election timeout. */
   @Test
-  void a_late_answer_holds_back_the_next_heartbeats() {
+  void late_replies_reduce_the_heartbeat_rate() {
     ApplicationCluster cluster = startAsleep();
     write(leader(), ADD, LIMIT);
     cluster.hold(HeartbeatReply.class);
@@ -100,7 +100,7 @@ class SlowGroupTest extends SleepFixture {
   }
 
   @Test
-  void all_members_take_writes_while_the_queue_stands_still() {
+  void all_members_accept_writes_while_their_messages_are_stalled() {
     ApplicationCluster cluster = startAsleep();
     write(leader(), ADD, LIMIT);
     cluster.hold(PeerMessage.class);
@@ -120,7 +120,7 @@ class SlowGroupTest extends SleepFixture {
   }
 
   @Test
-  void members_that_hear_only_each_others_processes_give_up_after_ten_timeouts() {
+  void members_give_up_on_a_silent_peer_in_a_live_process_after_ten_timeouts() {
     ApplicationCluster cluster = startAsleep();
     write(leader(), ADD, LIMIT);
     cluster.hold(PeerMessage.class);
@@ -135,7 +135,7 @@ class SlowGroupTest extends SleepFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"kill", "pause", "cut", "stop"})
-  void a_group_that_is_awake_replaces_a_lost_leader_without_that_wait(String how) {
+  void a_woken_group_replaces_a_lost_leader_without_the_extended_wait(String how) {
     ApplicationCluster cluster = startAsleep();
     String leader = leader();
     write(leader, ADD, LIMIT);

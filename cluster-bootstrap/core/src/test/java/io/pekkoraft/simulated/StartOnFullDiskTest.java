@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What an application can do while its process waits for room to open the log. */
+/** Tests a process that cannot open its write-ahead log until disk space is freed. */
 @Tag("slow")
 class StartOnFullDiskTest {
   private final Tallies tallies = new Tallies();

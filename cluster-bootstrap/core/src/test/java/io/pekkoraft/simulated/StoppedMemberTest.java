@@ -23,7 +23,7 @@ final class StoppedMemberTest {
   }
 
   @Test
-  void requests_to_a_stopped_member_end_at_once_and_say_why() {
+  void requests_to_a_stopped_member_fail_at_once_with_the_reason() {
     try (ThreeMembers group =
         new ThreeMembers(
             ApplicationTestKit.of(

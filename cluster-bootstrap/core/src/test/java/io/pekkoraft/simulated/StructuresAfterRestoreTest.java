@@ -120,7 +120,7 @@ class StructuresAfterRestoreTest {
     RaftMap.Entries<String> before = done(REMOTE, one -> config(one).entries("", "", LIMIT));
 
     cluster.isolate(REMOTE);
-    goBack(tool);
+    rollBack(tool);
     assertThat(done("a", one -> config(one).get("k", LIMIT)).value()).isEqualTo("kept");
     for (int i = 0; i < newWrites; i++) { // with 40 the new log passes the old revision
       put("a", "new");
@@ -149,7 +149,7 @@ class StructuresAfterRestoreTest {
 
   @ParameterizedTest
   @EnumSource
-  void holders_and_waiters_are_told_and_their_names_become_free(Tool tool) throws IOException {
+  void holders_and_waiters_are_notified_and_their_locks_and_keys_become_free(Tool tool) throws IOException {
     RaftHolding lock = done(REMOTE, one -> one.lock("kept").acquire(LIMIT));
     RaftHolding key = done(REMOTE, one -> config(one).register("key", "d", LIMIT));
     CompletionStage<TypedOutcome<RaftHolding>> waiter =
@@ -158,7 +158,7 @@ class StructuresAfterRestoreTest {
     RaftHolding unknown = done(REMOTE, one -> one.lock("lost").acquire(LIMIT));
     List<RaftHolding> holdings = List.of(lock, key, unknown);
 
-    goBack(tool);
+    rollBack(tool);
 
     CompletableFuture<TypedOutcome<RaftHolding>> nextLock =
         on("a", one -> one.lock("kept").acquire(LIMIT)).toCompletableFuture();
@@ -186,7 +186,7 @@ class StructuresAfterRestoreTest {
     assertThat(done(REMOTE, one -> one.lock("another").acquire(LIMIT)).isHeld()).isTrue();
   }
 
-  /** The id of a session is a log index, so the restored group gives it to another one. */
+  /** A session id is a log index, so the restored group can reuse it for another session. */
   @Test
   void a_waiting_registration_does_not_take_the_key_of_a_new_session_with_its_old_id()
       throws IOException {
@@ -201,7 +201,7 @@ class StructuresAfterRestoreTest {
     cluster.elapse(Duration.ofSeconds(1));
     cluster.isolate(REMOTE);
 
-    goBack(Tool.RESTORE);
+    rollBack(Tool.RESTORE);
     done("a", one -> config(one).get("k", LIMIT));
     writeUpTo(50);
     RaftHolding holder = done("a", one -> config(one).register("key", "a", LIMIT));
@@ -225,7 +225,7 @@ class StructuresAfterRestoreTest {
     } while (((Outcome.Committed) last).index() < index);
   }
 
-  /** The new group will have what was done up to now, and nothing later. */
+  /** Preserves the current state as the one to which the group is later rolled back. */
   private void keepThisState(Tool tool) {
     cluster.elapse(Duration.ofSeconds(1));
     if (tool == Tool.RESTORE) {
@@ -237,8 +237,8 @@ class StructuresAfterRestoreTest {
     }
   }
 
-  /** Stops the members, and starts a alone with the data directory that the tool has written. */
-  private void goBack(Tool tool) throws IOException {
+  /** Stops all members, and starts only member a, on the data directory that the tool has written. */
+  private void rollBack(Tool tool) throws IOException {
     MEMBERS.stream()
         .filter(name -> tool == Tool.RESTORE || !name.equals("a"))
         .forEach(cluster::crash);

@@ -54,7 +54,7 @@ final class Tallies implements AutoCloseable {
 
   private final Map<String, RaftMember> members = new HashMap<>();
 
-  /** Answers with the count; "large" with 1 MiB. "mail" has an effect. */
+  /** Replies with the count. The command "large" gets a 1 MiB reply, and "mail" has an effect. */
   private final class Tally implements StateMachine {
     private long count;
 
@@ -124,7 +124,7 @@ final class Tallies implements AutoCloseable {
     return text.getBytes(UTF_8);
   }
 
-  /** The count that a command was answered with. */
+  /** Returns the count in the reply to a committed command. */
   static long count(Outcome outcome) {
     if (outcome instanceof Outcome.Committed committed) {
       return Long.parseLong(new String(committed.result(), UTF_8));
@@ -136,7 +136,7 @@ final class Tallies implements AutoCloseable {
     return Objects.requireNonNull(members.get(name));
   }
 
-  /** Waits until there is one. */
+  /** Waits for a leader, and returns its process. */
   String leader() {
     Supplier<List<String>> leading =
         () ->
@@ -147,19 +147,19 @@ final class Tallies implements AutoCloseable {
     return leading.get().get(0);
   }
 
-  /** A new client in d. */
+  /** Returns a new remote client in process d. */
   DistantGroup client() {
     return cluster.on(
         "d", system -> DistantGroup.at(system, "tally", "pekko://application@a:2551"));
   }
 
-  /** Asks in a process, and waits for the answer. */
+  /** Sends a request from a process, and waits for the answer. */
   <T> T in(String name, Supplier<CompletionStage<T>> request) {
     CompletionStage<T> answer = cluster.on(name, system -> request.get());
     return cluster.await("an answer", PATIENCE.multipliedBy(2), answer);
   }
 
-  /** The members lose their disks, and form the group a second time; d goes on. */
+  /** Wipes the members' disks, and lets them form the group again. Process d keeps running. */
   void formAgain() {
     MEMBERS.forEach(cluster::crash);
     MEMBERS.forEach(name -> cluster.machine(name).disk().wipe());

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** A group with a leader on virtual time, whose processes have started it as {@link #GROUP}. */
+/** Three simulated processes that run the group {@link #GROUP}. The constructor waits for a leader. */
 final class ThreeMembers implements AutoCloseable {
   static final String GROUP = "group";
   static final Duration TIMEOUT = Duration.ofSeconds(10);

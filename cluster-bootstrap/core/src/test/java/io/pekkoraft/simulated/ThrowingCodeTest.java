@@ -52,7 +52,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Application code that throws what Java's compiler would not let it, as Scala and Kotlin may. */
+/** Tests application code that throws errors or undeclared checked exceptions, as Scala and Kotlin code can. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 final class ThrowingCodeTest {
@@ -277,7 +277,7 @@ final class ThrowingCodeTest {
   }
 
   @Test
-  void the_end_of_a_session_that_throws_stops_applying_until_the_code_is_corrected() {
+  void a_session_end_callback_that_throws_stops_applying_until_the_code_is_corrected() {
     broken.add("sessionEnded");
     group.ask(
         "a",
@@ -294,7 +294,7 @@ final class ThrowingCodeTest {
   void a_restore_that_throws_stops_applying_until_the_code_is_corrected(String method) {
     propose("something to write");
     snapshot();
-    group.cluster.elapse(Duration.ofMillis(100)); // for the log to be cut
+    group.cluster.elapse(Duration.ofMillis(100)); // for the log to be compacted
     broken.add(method);
     group.cluster.crash("a");
     group.cluster.start("a");
@@ -324,7 +324,7 @@ final class ThrowingCodeTest {
   }
 
   @Test
-  void a_state_machine_that_cannot_say_its_version_is_not_started_and_the_status_says_why() {
+  void a_member_does_not_start_if_newest_version_throws_and_its_status_gives_the_reason() {
     broken.add("newestVersion");
     group.cluster.crash("a");
     group.cluster.start("a");
@@ -358,7 +358,7 @@ final class ThrowingCodeTest {
   }
 
   @Test
-  void a_snapshot_counts_though_its_captured_state_throws_when_it_is_closed() {
+  void a_snapshot_succeeds_although_closing_its_captured_state_throws() {
     propose("something to write");
     broken.add("close");
     assertThat(snapshot()).isEqualTo("null");
@@ -424,7 +424,7 @@ final class ThrowingCodeTest {
 
   @ParameterizedTest
   @MethodSource("throwables")
-  void a_listener_that_throws_is_told_the_next_events(Throwable throwable) {
+  void a_listener_that_throws_still_receives_later_events(Throwable throwable) {
     thrown = throwable;
     broken.add("listener");
     List<GroupEvent> told = new ArrayList<>();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import scala.concurrent.Future;
 import scala.concurrent.duration.FiniteDuration;
 
-/** An application's own method of Pekko Discovery throws instead of returning a failed future. */
+/** A custom Pekko Discovery method throws instead of returning a failed future. */
 @ExtendWith(QuietLog.class)
 class ThrowingDiscoveryTest {
   private static final String CONFIG =
@@ -47,7 +47,7 @@ class ThrowingDiscoveryTest {
   }
 
   @Test
-  void a_remote_client_says_why_and_looks_again() {
+  void a_remote_client_reports_the_exception_and_retries_the_lookup() {
     try (Tallies tallies = new Tallies(kit -> kit.config("d", CONFIG))) {
       DistantGroup client = tallies.cluster.on("d", system -> DistantGroup.find(system, "tally"));
 

@@ -8,10 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/**
- * A rolling restart that changes {@code pekko-raft.election-timeout}, and a leader with the longer
- * one that is cut off in the middle of it. {@link Invoicing} looks at who holds the name.
- */
+/** Isolates the leader during a rolling restart that changes {@code pekko-raft.election-timeout}, while the leader has the longer timeout. {@link Invoicing} checks that at most one process holds the singleton's lease. */
 @ExtendWith({QuietLog.class, PictureExtension.class})
 @Tag("slow")
 class TimeoutChangeTest {
@@ -51,7 +48,7 @@ class TimeoutChangeTest {
   }
 
   private static void cutOff(Invoicing shop, String home) {
-    shop.cluster.elapse(Duration.ofSeconds(4)); // a member that has restarted may be elected
+    shop.cluster.elapse(Duration.ofSeconds(4)); // until a restarted member can be elected
     shop.lead(home);
     long token = shop.instances.newestToken();
     shop.cluster.isolate(home);

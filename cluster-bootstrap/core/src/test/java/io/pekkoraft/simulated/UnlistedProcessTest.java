@@ -79,7 +79,7 @@ class UnlistedProcessTest {
   }
 
   @Test
-  void a_member_that_is_taken_off_the_list_is_refused_and_keeps_its_place() {
+  void a_member_that_is_taken_off_the_list_refuses_to_start_but_stays_a_voter() {
     try (ApplicationCluster cluster = start("")) {
       restart(cluster, "c", list("ab") + JOINS);
       assertThat(refusals.get("c")).contains("holds a member of [counter]", "raft remove");

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A state that no member can write, until a command repairs it. */
+/** Tests a state for which every snapshot fails until a command repairs it. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 final class UnwritableStateTest {
@@ -60,10 +60,10 @@ final class UnwritableStateTest {
     return group.ask("a", member -> member.propose(command, ThreeMembers.TIMEOUT));
   }
 
-  /** Large commands fill the room on disk, and small ones that in the heap. */
+  /** Large commands reach the log's disk limit, and small ones reach its heap limit. */
   @ParameterizedTest
   @CsvSource({"2000, false", "2000, true", "1, false", "1, true"})
-  void a_repairing_command_gets_in_after_others_were_refused(int bytes, boolean restarts) {
+  void a_repairing_command_is_accepted_after_others_were_refused(int bytes, boolean restarts) {
     try (ThreeMembers group = new ThreeMembers(kit)) {
       assertThat(propose(group, BREAK).isAnswered()).isTrue();
       int taken = 0;
@@ -101,7 +101,7 @@ final class UnwritableStateTest {
   }
 
   @Test
-  void the_report_ends_after_the_repair_although_the_group_would_sleep() {
+  void the_error_is_cleared_after_the_repair_although_the_group_would_sleep() {
     try (ThreeMembers group = new ThreeMembers(kit.config("pekko-raft.sleep.after = 1 ms"))) {
       propose(group, BREAK);
       group.cluster.elapse(Duration.ofMillis(300));
@@ -113,7 +113,7 @@ final class UnwritableStateTest {
     }
   }
 
-  /** The repair needs that member, which has to get the last good snapshot and the whole log. */
+  /** The repair needs c for its majority, so c must get the last good snapshot and the whole log. */
   @ParameterizedTest
   @CsvSource({"2000", "1"})
   void a_member_that_needs_a_snapshot_catches_up_while_none_can_be_written(int bytes) {

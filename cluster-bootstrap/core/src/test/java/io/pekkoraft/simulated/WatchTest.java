@@ -79,7 +79,7 @@ class WatchTest {
     }
   }
 
-  /** Implements only the methods that the interface has always had. */
+  /** Implements only the interface's required methods, and so does not override {@code failed}. */
   private static class PlainWatcher implements RaftMap.Watcher<String> {
     final List<String> values = new ArrayList<>();
     boolean isForgotten;
@@ -217,7 +217,7 @@ class WatchTest {
         leader, system -> config(leader).watch("", failure.epoch(), failure.revision(), watcher));
     awaitValues(watcher, "first", "second");
     cluster.heal();
-    awaitValues(plain, "first", "second"); // it does not handle failures, so it has waited
+    awaitValues(plain, "first", "second"); // a watcher without failure handling resumes by itself
     cluster.elapse(Duration.ofSeconds(2));
     assertThat(watcher.values).containsExactly("first", "second");
   }

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A loop sends more writes than the group keeps answers for one session. */
+/** A loop sends more concurrent writes than the number of replies that a session can store. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 final class WriteLoopTest {
@@ -82,7 +82,7 @@ final class WriteLoopTest {
   }
 
   @Test
-  void the_client_behind_ask_takes_max_requests_commands_too() {
+  void the_client_used_by_ask_also_accepts_max_requests_commands() {
     byte[] command = Layout.command(new Command.Release("lock", "nobody", true));
     List<CompletableFuture<Outcome>> asked =
         cluster.on(
@@ -104,7 +104,7 @@ final class WriteLoopTest {
   }
 
   @Test
-  void a_write_that_waits_for_its_turn_ends_by_its_own_deadline_and_is_never_sent() {
+  void a_queued_write_times_out_at_its_own_deadline_and_is_never_sent() {
     RaftStructures own = opened(true);
     cluster.isolate(writer);
     var early = put(own, 1_100, LIMIT);

@@ -1,4 +1,4 @@
-/** Singletons and leases in actor systems on virtual time, under whatever can go wrong. */
+/** Tests of groups, clients, structures, singletons and leases in simulated actor systems, under faults. */
 @NullMarked
 package io.pekkoraft.simulated;
 

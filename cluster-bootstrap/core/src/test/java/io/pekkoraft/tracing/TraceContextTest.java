@@ -25,7 +25,7 @@ class TraceContextTest {
   }
 
   @Test
-  void another_process_reads_the_span_and_the_state_of_its_vendors() {
+  void the_span_and_the_trace_state_survive_a_round_trip() {
     Span span = span(TraceState.builder().put("one", "a b").put("two", "c").build());
     SpanContext read = read(TraceContext.write(span));
     assertThat(read.getSpanId()).isEqualTo(span.getSpanContext().getSpanId());
@@ -35,7 +35,7 @@ class TraceContextTest {
   }
 
   @Test
-  void a_long_state_stays_behind() {
+  void an_oversized_trace_state_is_omitted() {
     TraceState state =
         TraceState.builder().put("one", "a".repeat(256)).put("two", "b".repeat(256)).build();
     String context = TraceContext.write(span(state));
@@ -45,7 +45,7 @@ class TraceContextTest {
   }
 
   @Test
-  void what_is_no_context_names_no_span() {
+  void a_malformed_context_yields_an_invalid_span() {
     assertThat(read("anything at all").isValid()).isFalse();
     assertThat(read(" ").isValid()).isFalse();
     assertThat(read("00-0123456789abcdef0123456789abcdef").isValid()).isFalse();

@@ -26,7 +26,7 @@ import org.apache.pekko.stream.javadsl.RestartSource;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** The shorter examples of the page. */
+/** The shorter examples of docs/actors-and-streams.md. */
 final class Recipes {
 
   private Recipes() {}

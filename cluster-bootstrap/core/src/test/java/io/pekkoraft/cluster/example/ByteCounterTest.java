@@ -32,7 +32,7 @@ class ByteCounterTest {
   }
 
   @Test
-  void it_counts_survives_an_invalid_command_and_restarts_from_its_snapshot() {
+  void the_counter_survives_an_invalid_command_and_restarts_from_its_snapshot() {
     assertThat(this.<Outcome>answer(counter -> counter.propose(ByteCounter.encode(1), LIMIT)))
         .isInstanceOf(Outcome.NoLeader.class);
     assertThat(answer(ByteCounterTest::propose)).isEqualTo("The count is 5");

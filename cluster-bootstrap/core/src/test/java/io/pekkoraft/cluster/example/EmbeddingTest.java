@@ -99,13 +99,13 @@ class EmbeddingTest {
     try (RaftSession session = members.get(0).session(Duration.ofMinutes(1))) {
       assertCount(session.propose(new byte[0], patience), 4);
     }
-    for (RaftGroup counter : members) { // the same one, at each of them
+    for (RaftGroup counter : members) { // the same idempotency key at every member
       assertCount(counter.proposeOnce("order-4711", patience, new byte[0], patience), 5);
     }
     assertLocked();
   }
 
-  /** The same processes share a lock; its code blocks, as with the library that it had before. */
+  /** Asserts that the processes can take a shared lock in turn, from blocking code. */
   private void assertLocked() {
     List<RaftStructures> shared = systems.stream().map(Shared::start).toList();
     List<Long> tokens = new ArrayList<>();

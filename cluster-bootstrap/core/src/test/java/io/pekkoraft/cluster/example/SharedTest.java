@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** Three processes share structures; clocks run apart by five in a hundred. */
+/** Three simulated processes share structures, with a clock drift of 5%. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
 class SharedTest {
@@ -130,7 +130,7 @@ class SharedTest {
   }
 
   @Test
-  void a_service_is_known_everywhere_as_long_as_its_process_is_there() {
+  void a_service_stays_registered_while_its_process_is_reachable() {
     RaftHolding mail = done(a, one -> Shared.register(one, "a"));
     Map<String, String> hosts = cluster.on(b, system -> Shared.mailHosts(system, of(b)));
     cluster.await("the entries", LIMIT, () -> !hosts.isEmpty());
@@ -140,13 +140,13 @@ class SharedTest {
 
     cluster.isolate(a);
     cluster.await("a is told", LIMIT, mail.lost());
-    assertThat(hosts).containsKey("mail/a"); // told before the others
+    assertThat(hosts).containsKey("mail/a"); // the owner is notified before the key is removed
     cluster.await("a is gone", LIMIT, () -> hosts.size() == 1);
     cluster.heal();
   }
 
   @Test
-  void a_lock_is_lost_before_another_process_has_it() {
+  void a_holder_loses_its_lock_before_another_process_acquires_it() {
     RaftHolding first = done(a, one -> one.lock("l").acquire(LIMIT));
     assertThat(done(b, one -> one.lock("l").tryAcquire()).isPresent()).isFalse();
     assertThat(done(b, one -> one.lock("free").tryAcquire()).orElseThrow().isHeld()).isTrue();
@@ -171,9 +171,9 @@ class SharedTest {
     assertThat(done(a, one -> one.lock("l").acquire(LIMIT)).token()).isGreaterThan(second.token());
   }
 
-  /** Else it would stay taken as long as the process lives that had it. */
+  /** Otherwise the lock would stay taken for as long as its holder's process runs. */
   @Test
-  void what_is_released_while_the_group_cannot_be_reached_is_free_later() {
+  void a_lock_released_while_the_group_is_unreachable_becomes_free_later() {
     done(a, one -> one.counter("a leader is known").add(1));
     String follower = cluster.names().stream().filter(name -> !leads(name)).findFirst().get();
     String other = cluster.others(follower).get(0);
@@ -191,7 +191,7 @@ class SharedTest {
   }
 
   @Test
-  void three_may_download_and_the_fourth_waits() {
+  void the_semaphore_admits_three_downloads_and_the_fourth_waits() {
     List<CompletableFuture<String>> started = new ArrayList<>();
     Supplier<CompletionStage<String>> download =
         () -> {
@@ -211,7 +211,7 @@ class SharedTest {
   }
 
   @Test
-  void one_leads_and_another_one_when_it_is_gone() {
+  void a_latch_elects_a_new_leader_when_the_old_one_is_isolated() {
     List<String> events = new ArrayList<>();
     Map<String, LeaderLatch> latches = new TreeMap<>();
     for (String name : cluster.names()) {
@@ -238,9 +238,9 @@ class SharedTest {
     assertThat(events).hasSize(3);
   }
 
-  /** The first changes are told to both; the slow one deals with them until the end. */
+  /** Both watchers get the first change. The slow one finishes it only after all other writes. */
   @Test
-  void a_slow_watcher_holds_up_nobody_and_misses_nothing() {
+  void a_slow_watcher_delays_no_other_watcher_and_misses_no_change() {
     CompletableFuture<String> dealtWith = new CompletableFuture<>();
     List<Long> slow = new ArrayList<>();
     List<Long> quick = new ArrayList<>();
@@ -275,9 +275,9 @@ class SharedTest {
     cluster.on(a, system -> of(a).map("m", Codec.text()).watch("", 0, watcher));
   }
 
-  /** As one without a member does. */
+  /** Structures without a local state machine poll the group for changes. */
   @Test
-  void a_process_that_looks_by_itself_is_told_the_same() {
+  void a_remote_client_sees_changes_and_acquires_released_locks() {
     RaftStructures remote =
         cluster.on(
             c,
@@ -308,9 +308,9 @@ class SharedTest {
     assertThat(done(a, one -> one.lock("d").acquire(LIMIT)).isHeld()).isTrue();
   }
 
-  /** As the first answer to a process that starts on a busy machine. */
+  /** The first reply can be this late when a process starts on a busy machine. */
   @Test
-  void what_is_answered_late_is_held_all_the_same() {
+  void a_lock_or_key_granted_later_than_the_time_to_live_is_still_held() {
     RaftStructures late =
         cluster.on(
             b,
@@ -328,9 +328,9 @@ class SharedTest {
     assertThat(cluster.await("the key", LIMIT, key).answer().isHeld()).isTrue();
   }
 
-  /** As after the group was formed again, or begun with a backup. */
+  /** This can happen after the group was formed again or restored from a backup. */
   @Test
-  void who_watches_from_a_revision_that_never_was_is_told_so() {
+  void a_watch_from_a_future_revision_is_reported_as_forgotten() {
     RaftMap<String> map = of(b).map("never", Codec.text());
     CompletableFuture<String> told = new CompletableFuture<>();
     RaftMap.Watcher<String> watcher =
@@ -350,7 +350,7 @@ class SharedTest {
   }
 
   @Test
-  void what_cannot_be_watched_is_refused_at_once() {
+  void a_watch_with_an_invalid_prefix_or_revision_is_rejected_at_once() {
     RaftMap<String> map = of(a).map("m", Codec.text());
     for (String prefix : List.of("p".repeat(1024), "\uD800")) {
       assertThatThrownBy(() -> map.watch(prefix, 0, new Shared.Hosts(new TreeMap<>())))
@@ -362,7 +362,7 @@ class SharedTest {
   }
 
   @Test
-  void half_of_a_character_is_no_other_key() {
+  void a_key_with_an_unpaired_surrogate_is_not_mistaken_for_another_key() {
     RaftMap<String> map = of(a).map("half", Codec.text());
     done(a, any -> map.withTimeout(LIMIT).put("?", "v"));
     TypedOutcome<RaftEntry<String>> read = answer(a, any -> map.get("\uD800", LIMIT));
@@ -370,7 +370,7 @@ class SharedTest {
   }
 
   @Test
-  void as_good_as_for_ever_is_a_time_too() {
+  void the_longest_duration_is_a_valid_timeout_and_time_to_live() {
     Duration ever = ChronoUnit.FOREVER.getDuration();
     RaftStructures patient =
         cluster.on(

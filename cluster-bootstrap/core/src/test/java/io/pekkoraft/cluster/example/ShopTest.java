@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class ShopTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
-  // Actor systems of one name are equal.
+  // Keyed by identity, because actor systems with the same name are equal.
   private final IdentityHashMap<ActorSystem<?>, ReplicatedValueRef<Long, Long>> counters =
       new IdentityHashMap<>();
   private final ApplicationCluster cluster =
@@ -38,7 +38,7 @@ class ShopTest {
   }
 
   @Test
-  void a_key_counts_once_at_every_member_and_a_cut_off_leader_reports_what_it_knows() {
+  void a_key_counts_once_and_an_isolated_leader_reports_whether_a_command_may_be_done() {
     List<String> log = new ArrayList<>();
     cluster.on("a", system -> Shop.reportLeaders(counter("a"), log::add));
     for (String process : cluster.names()) {

@@ -27,7 +27,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Three members run the bank, and a till in a fourth process asks it; on virtual time. */
+/** Three simulated members run the bank, and a till in a fourth process is their remote client. */
 class TillTest {
   private static final Duration SOON = Duration.ofSeconds(20);
 
@@ -107,7 +107,7 @@ class TillTest {
   }
 
   @Test
-  void what_cannot_be_read_or_written_is_reported_to_the_caller_and_the_group_goes_on() {
+  void a_codec_failure_is_reported_to_the_caller_and_the_group_keeps_working() {
     Codec<Transfer> broken =
         Codec.of(
             transfer -> {

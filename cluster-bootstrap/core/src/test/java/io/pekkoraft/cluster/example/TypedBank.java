@@ -15,9 +15,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Accounts: a transfer is answered by what the sender has left, a name by its balance. */
+/** Bank accounts. A transfer returns the sender's new balance, and a query returns the balance of the named account. */
 final class TypedBank extends TypedStateMachine<TypedBank.Transfer, String, Long> {
-  /** What goes from one account to another. */
   record Transfer(String from, String to, long cents) {
     byte[] toBytes() {
       return (from + ' ' + to + ' ' + cents).getBytes(UTF_8);

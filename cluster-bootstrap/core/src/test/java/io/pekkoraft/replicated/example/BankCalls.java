@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** The calls that the page shows. */
+/** The calls that docs/replicated-state.md shows. */
 final class BankCalls {
 
   private BankCalls() {}

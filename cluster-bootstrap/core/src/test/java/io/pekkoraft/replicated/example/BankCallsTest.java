@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Runs the calls that the page shows, in three simulated processes. */
+/** Runs the calls of docs/replicated-state.md in three simulated processes. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class BankCallsTest {

@@ -22,7 +22,7 @@ import org.apache.pekko.serialization.SerializationExtension;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/** The test that the page shows, and what the page says about serializers. */
+/** Tests the bank of docs/replicated-state.md, and that page's statements about serializers. */
 class SimulatedBankTest {
   static final String JACKSON =
       "pekko.actor.serialization-bindings { \"%s\" = jackson-cbor }\n"

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the end that is connected to makes of a connection on which both do not come to agree. */
+/** Tests how the accepting side of a connection reports a failed TLS handshake. */
 @Tag("slow")
 class TlsBrokenOffTest {
   @TempDir static Path directory;
@@ -56,37 +56,37 @@ class TlsBrokenOffTest {
     return new EmbeddedChannel(new SslHandler(engine));
   }
 
-  /** Brings all that one end has said to the other one, which may fail at it. */
-  private static void pass(EmbeddedChannel from, EmbeddedChannel to) {
-    for (ByteBuf said = from.readOutbound(); said != null; said = from.readOutbound()) {
+  /** Delivers all pending output of one channel to the other, which may reject it. */
+  private static void deliver(EmbeddedChannel from, EmbeddedChannel to) {
+    for (ByteBuf bytes = from.readOutbound(); bytes != null; bytes = from.readOutbound()) {
       try {
-        to.writeInbound(said);
+        to.writeInbound(bytes);
       } catch (DecoderException failed) {
         assertThat(failed).hasCauseInstanceOf(SSLException.class);
-        from.releaseOutbound(); // the other one has closed
+        from.releaseOutbound(); // the receiver has closed
       }
     }
   }
 
   @Test
-  void a_peer_that_ends_in_the_middle_is_not_reported_for_its_certificate() {
+  void a_peer_that_closes_during_the_handshake_is_not_reported_as_a_certificate_failure() {
     EmbeddedChannel client = end(here, true);
     EmbeddedChannel server = end(here, false);
-    Future<Channel> agreed = server.pipeline().get(SslHandler.class).handshakeFuture();
-    pass(client, server); // who answers, and awaits what is encrypted from now on
+    Future<Channel> handshake = server.pipeline().get(SslHandler.class).handshakeFuture();
+    deliver(client, server); // the server replies, and now expects encrypted data
     ChannelFuture unused = client.close();
-    pass(client, server);
-    assertThat(Tls.isForCertificate(agreed.cause())).as("%s", agreed.cause()).isFalse();
+    deliver(client, server);
+    assertThat(Tls.isForCertificate(handshake.cause())).as("%s", handshake.cause()).isFalse();
   }
 
   @Test
   void a_peer_with_an_untrusted_certificate_is_reported() {
     EmbeddedChannel client = end(stranger, true);
     EmbeddedChannel server = end(here, false);
-    Future<Channel> agreed = server.pipeline().get(SslHandler.class).handshakeFuture();
-    pass(client, server);
-    pass(server, client);
-    pass(client, server);
-    assertThat(Tls.isForCertificate(agreed.cause())).as("%s", agreed.cause()).isTrue();
+    Future<Channel> handshake = server.pipeline().get(SslHandler.class).handshakeFuture();
+    deliver(client, server);
+    deliver(server, client);
+    deliver(client, server);
+    assertThat(Tls.isForCertificate(handshake.cause())).as("%s", handshake.cause()).isTrue();
   }
 }
