@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests idle ("resting") remote clients together with sessions, locks, shared credits and membership changes. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
-class RestingClientCrossingsTest {
+class IdleClientScenariosTest {
   private static final byte[] COMMAND = {1};
   private static final List<String> NEWCOMERS = List.of("d", "e", "f");
 

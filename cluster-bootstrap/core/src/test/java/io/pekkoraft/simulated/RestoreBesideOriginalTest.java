@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A group restored from a backup runs at the same time as the original group. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
-class RestoreBesideTest {
+class RestoreBesideOriginalTest {
   private static final Duration SHORT = Duration.ofSeconds(3);
   private static final List<String> BOTH = List.of(at("a"), at("b"));
   private static final long EPOCH = 7;

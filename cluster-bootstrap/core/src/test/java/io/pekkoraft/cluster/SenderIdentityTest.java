@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 
 /** A connected process cannot send messages in the name of another process. */
 @Tag("slow")
-class SpeakersTest {
+class SenderIdentityTest {
   private static final NodeId A = NodeId.of("a");
 
   @TempDir Path temp;

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks the manual's guarantees for idle remote clients, with and without {@code sleep.clients}. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
-class RestingClientPromisesTest {
+class IdleClientGuaranteesTest {
   private static final byte[] ADD = Tallies.bytes("add");
   private static final List<String> NEWCOMERS = List.of("d", "e", "f");
   private static final Duration ONE_WAY = Duration.ofMillis(40);
@@ -101,7 +101,7 @@ class RestingClientPromisesTest {
 
       var reads =
           tallies.cluster.on(
-              "d", system -> clients.stream().map(RestingClientPromisesTest::tightRead).toList());
+              "d", system -> clients.stream().map(IdleClientGuaranteesTest::tightRead).toList());
       tallies.cluster.elapse(Duration.ofSeconds(1));
 
       assertThat(

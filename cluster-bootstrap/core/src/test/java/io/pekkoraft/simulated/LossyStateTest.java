@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests a replicated state that changes in a Jackson round trip, in simulated processes. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
-final class ChangedCopyTest {
+final class LossyStateTest {
   private static final List<String> NAMES =
       List.of("zoe", "ann", "max", "bob", "eve", "kim", "joe", "ida");
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how the accepting side of a connection reports a failed TLS handshake. */
 @Tag("slow")
-class TlsBrokenOffTest {
+class TlsHandshakeFailureTest {
   @TempDir static Path directory;
   private static SSLContext here;
   private static SSLContext stranger;
