@@ -62,7 +62,7 @@ class DifferentResultsTest {
       }
       long expected = fifth;
       Systems.await(
-          "the leader says who differs, and where",
+          "the leader reports the index of the divergence",
           () ->
               members.values().stream()
                   .map(DifferentResultsTest::status)

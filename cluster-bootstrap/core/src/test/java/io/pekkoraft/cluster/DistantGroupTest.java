@@ -238,7 +238,7 @@ class DistantGroupTest {
         }
         cluster.elapse(Duration.ofSeconds(2));
       }
-      assertThat(cluster.now().minus(begin)).as("within one rest").isLessThan(SOON.plusSeconds(5));
+      assertThat(cluster.now().minus(begin)).as("within one idle poll interval").isLessThan(SOON.plusSeconds(5));
       for (DistantGroup client : clients) {
         assertAllDone(cluster, proposeAll(cluster, "g", client, "first ", 1));
       }

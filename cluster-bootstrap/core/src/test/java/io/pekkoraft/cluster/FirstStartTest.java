@@ -102,7 +102,7 @@ class FirstStartTest {
           "pekko://store@127.0.0.1:" + systems.port("b") + " cannot reach this actor system";
       String toB =
           "pekko://shop@127.0.0.1:" + systems.port("a") + " cannot reach this actor system";
-      Systems.await("both say it", () -> logged(toA) && logged(toB));
+      Systems.await("both log the mismatch", () -> logged(toA) && logged(toB));
 
       ILoggingEvent said =
           log.stream()
@@ -127,7 +127,7 @@ class FirstStartTest {
       a.classicSystem()
           .eventStream()
           .publish(new Logging.Warning("test", Slf4jLogger.class, "the last"));
-      Systems.await("all before the last is logged", () -> logged("the last"));
+      Systems.await("all earlier events are logged", () -> logged("the last"));
       assertThat(warnings()).filteredOn(text -> text.startsWith(toA)).hasSize(1);
       assertThat(logged("Dropping Handshake Request")).isFalse();
       assertThat(warnings())
@@ -155,7 +155,7 @@ class FirstStartTest {
       for (Object message : List.of(new Question(), Command.STOP)) {
         a.resolveActorRef(singleton).tell(message);
         String named = "Failed to serialize message [" + message.getClass().getName();
-        Systems.await("it is named", () -> logged(named));
+        Systems.await("the failure is logged", () -> logged(named));
         assertThat(warnings())
             .filteredOn(text -> text.startsWith(named))
             .singleElement()

@@ -119,7 +119,7 @@ class JoiningTest {
     for (int i = 0; i < 200 && !voters(cluster, name).equals(List.of(voters)); i++) {
       cluster.elapse(Duration.ofMillis(100));
     }
-    assertThat(voters(cluster, name)).as("voters, says " + name).containsExactly(voters);
+    assertThat(voters(cluster, name)).as("voters according to " + name).containsExactly(voters);
   }
 
   /** Retries the command until it is committed, and returns the count. Duplicates count once. */
@@ -176,7 +176,7 @@ class JoiningTest {
       }
       cluster.isolate("d");
       awaitVoters(cluster, "a", "a", "b", "c", "d");
-      assertThat(status(cluster, "d").configuration().isJoint()).as("d votes for good").isTrue();
+      assertThat(status(cluster, "d").configuration().isJoint()).as("d has not seen its promotion complete").isTrue();
       assertThat(
               change(
                   cluster,
@@ -328,7 +328,7 @@ class JoiningTest {
       cluster.start("c");
       cluster.elapse(SOON);
       assertThat(member(cluster, "c").whyNotStarted())
-          .as("it is a member still, and has lost what it promised")
+          .as("c is still a member, but has lost its data")
           .contains("NEEDS_READMISSION");
 
       cluster.crash("c");

@@ -112,7 +112,7 @@ class RaftMetricsTest {
       start(systems.start("b", schedule), registry);
       Systems.count(counter, "one");
       Systems.await(
-          "one leads, and knows that the other has all",
+          "the leader reports that the follower has caught up",
           () ->
               sum(registry, "leads") == 1
                   && sum(registry, "member.answers") == 2

@@ -118,7 +118,7 @@ class ReadmissionTest {
       cluster.elapse(Duration.ofMillis(100));
     }
     assertThat(incarnation(cluster, asked, name))
-        .as("what %s is, which says: %s", name, status(cluster, name, "counter"))
+        .as("the incarnation of %s, whose status is %s", name, status(cluster, name, "counter"))
         .isNotEqualTo(before);
     for (String group : List.of("counter", "other", COORDINATION)) {
       for (int i = 0; i < 300 && !votes(cluster, asked, name, group); i++) {

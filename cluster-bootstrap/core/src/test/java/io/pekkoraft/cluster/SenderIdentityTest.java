@@ -103,7 +103,7 @@ class SenderIdentityTest {
               "pekko-raft-counter",
               "pekko-raft-coordinator-coordination",
               "raft-formation-counter")) {
-        Systems.await(actor + " does not hear it", () -> warnings.mentionActor(actor));
+        Systems.await("the message to " + actor + " is dropped", () -> warnings.mentionActor(actor));
       }
       assertThat(counter.status().toCompletableFuture().join().term()).isLessThan(9);
     }

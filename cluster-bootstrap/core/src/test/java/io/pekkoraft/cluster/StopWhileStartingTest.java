@@ -67,7 +67,7 @@ class StopWhileStartingTest {
       stopping.join();
       stopped.join();
 
-      assertThat(early).as("it was said to have stopped while it was being started").isFalse();
+      assertThat(early).as("stop completed while the member was still starting").isFalse();
       Path snapshots = systems.data("a").resolve("group-counter").resolve("snapshots");
       DirectoryStorage.open(snapshots).close(); // fails if the directory is still locked
     } finally {

@@ -83,7 +83,7 @@ class TlsTest {
       }
       Systems.count(members.get(0), "first");
       Systems.await(
-          "c is connected to the leader, or is it",
+          "c is connected to another member",
           () -> areConnected(systems, "c", "a") || areConnected(systems, "c", "b"));
 
       systems.kill("c");

@@ -83,12 +83,12 @@ final class Invoicing {
             .drift(drift)
             .seed(seed)
             .start();
-    cluster.always("one process holds the name", () -> holders() <= 1);
+    cluster.always("at most one process holds the lease", () -> holders() <= 1);
     cluster.always("no number is issued twice", () -> !issuedTwice);
     cluster.always(
-        "nobody begins while the last one is at work",
+        "no instance starts while its predecessor is handling a message",
         () -> !atWork || instances.newestToken() == workingToken);
-    cluster.always("what an old instance left behind changes nothing", () -> lateWritesDone == 0);
+    cluster.always("late writes of an old instance are rejected", () -> lateWritesDone == 0);
   }
 
   Invoicing(long seed, double drift) {

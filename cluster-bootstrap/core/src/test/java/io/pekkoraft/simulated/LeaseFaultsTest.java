@@ -192,7 +192,7 @@ class LeaseFaultsTest {
   void acquire_succeeds_for_the_holder_and_fails_for_another_process() {
     Lease lease = Objects.requireNonNull(contenders.leases.get(holder));
     CompletionStage<Boolean> again = cluster.on(holder, system -> lease.acquire());
-    assertThat(cluster.await("the lease, which it has", LIMIT, again)).isTrue();
+    assertThat(cluster.await("the answer to the holder", LIMIT, again)).isTrue();
     String other = cluster.others(holder).get(0);
     Lease refused = Objects.requireNonNull(contenders.leases.get(other));
     CompletionStage<Boolean> taken = cluster.on(other, system -> refused.acquire());

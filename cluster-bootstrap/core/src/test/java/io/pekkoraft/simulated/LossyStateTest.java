@@ -133,7 +133,7 @@ final class LossyStateTest {
       String restored = restoredFollower(group);
       transfer(group, restored);
       assertThat(group.cluster.others(restored))
-          .as("the round trip has shown it before any result could")
+          .as("the round trip reveals the change before any result differs")
           .allSatisfy(at -> assertThat(group.status(at).reason()).contains("lists[*]"));
 
       ask(group, restored, new Serve());

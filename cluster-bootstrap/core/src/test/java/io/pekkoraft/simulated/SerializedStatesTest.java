@@ -108,7 +108,7 @@ final class SerializedStatesTest {
                   return differs;
                 })
             .count();
-    assertThat(diverged).as("runs that have met another reply").isPositive();
+    assertThat(diverged).as("runs with a wrong reply").isPositive();
   }
 
   @Test
@@ -161,7 +161,7 @@ final class SerializedStatesTest {
         boolean isReported = !warnings.list.isEmpty();
         String reply = group.ask(at, member -> ref.ask(step));
         if (!reply.equals(DrawnState.run(reference, step))) {
-          assertThat(isReported).as("seed %d: %s gave %s unannounced", seed, step, reply).isTrue();
+          assertThat(isReported).as("seed %d: %s gave %s without a warning", seed, step, reply).isTrue();
           return true;
         }
       }

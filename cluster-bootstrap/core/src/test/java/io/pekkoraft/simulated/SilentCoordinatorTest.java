@@ -61,7 +61,7 @@ class SilentCoordinatorTest {
                 """)
             .seed(1)
             .start()) {
-      cluster.await("each has found it", LIMIT, () -> logged.list.size() == 3);
+      cluster.await("all have found the coordinator", LIMIT, () -> logged.list.size() == 3);
       String leader = logged().get(0).replaceFirst(".*@(.*):.*", "$1");
       assertThat(logged()).allMatch(line -> line.contains("is at pekko://application@" + leader));
       String follower = cluster.others(leader).get(0);

@@ -46,7 +46,7 @@ class EmbeddingTest {
                 pekko.loglevel = ERROR
                 pekko.actor.provider = remote
                 pekko.remote.artery.canonical { hostname = "127.0.0.1", port = %d }
-                # A busy machine does not elect again: what is not known then cannot be asked again.
+                # Prevents elections on a busy machine, because this test cannot retry an unknown outcome.
                 pekko-raft.election-timeout = 1500 ms
                 pekko-raft.node {
                   id = %s
