@@ -75,7 +75,8 @@ class BadInputTest {
           pekko-raft.node.learner = true                       | pekko-raft.node.learner is true, and pekko-raft.node.join is not
           pekko-raft.node.members = [a]                        | an entry must look like { id = a, host = 10.0.0.1, port = 2551 }
           """)
-  void an_invalid_setting_is_reported_at_startup(String mistake, String message) throws IOException {
+  void an_invalid_setting_is_reported_at_startup(String mistake, String message)
+      throws IOException {
     try (Systems systems = new Systems(temp, "a", "b")) {
       ActorSystem<Void> system = systems.start("a", mistake);
       assertThatThrownBy(() -> PekkoRaft.get(system))

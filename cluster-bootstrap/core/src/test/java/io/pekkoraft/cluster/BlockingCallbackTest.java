@@ -67,7 +67,10 @@ final class BlockingCallbackTest {
     return stage.toCompletableFuture().get(TIMEOUT.toSeconds(), SECONDS);
   }
 
-  /** Blocks the members' dispatcher while {@code requests} runs, so that callbacks are registered before any reply arrives. */
+  /**
+   * Blocks the members' dispatcher while {@code requests} runs, so that callbacks are registered
+   * before any reply arrives.
+   */
   private static void whileMembersWait(ActorSystem<?> system, Runnable requests) {
     CompletableFuture<Boolean> held = new CompletableFuture<>();
     CompletableFuture<Boolean> goOn = new CompletableFuture<>();

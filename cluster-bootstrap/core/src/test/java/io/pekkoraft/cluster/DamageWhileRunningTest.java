@@ -61,7 +61,8 @@ class DamageWhileRunningTest {
   }
 
   private static void awaitNewVoter(RaftGroup asked, long old) {
-    Systems.await("b votes as a new member", () -> !List.of(0L, old).contains(voterIncarnation(asked, "b")));
+    Systems.await(
+        "b votes as a new member", () -> !List.of(0L, old).contains(voterIncarnation(asked, "b")));
   }
 
   @Test
@@ -85,7 +86,8 @@ class DamageWhileRunningTest {
       assertThat(Systems.count(a.quiet(), "another order")).isEqualTo(2);
       // The busy member has lost no data. It rejoins only if it wrote while the log was failing.
       assertThat(Systems.count(b.busy(), "order " + orders)).isEqualTo(++orders);
-      Systems.await("b votes", () -> voterIncarnation(a.busy(), "b") == b.busy().identity().incarnation());
+      Systems.await(
+          "b votes", () -> voterIncarnation(a.busy(), "b") == b.busy().identity().incarnation());
 
       systems.kill("c"); // so that the majority needs b
       assertThat(Systems.count(b.quiet(), "a third order")).isEqualTo(3);

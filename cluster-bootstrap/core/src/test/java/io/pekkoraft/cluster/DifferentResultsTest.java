@@ -46,7 +46,9 @@ class DifferentResultsTest {
       Map<String, RaftMember> members = new HashMap<>();
       for (String id : new String[] {"a", "b", "c"}) {
         members.put(
-            id, PekkoRaft.get(systems.start(id, "")).start("counter", new DivergingCounter(id.equals("c"))));
+            id,
+            PekkoRaft.get(systems.start(id, ""))
+                .start("counter", new DivergingCounter(id.equals("c"))));
       }
       RaftMember first = Objects.requireNonNull(members.get("a"));
       Systems.count(first, "the group is formed");

@@ -76,7 +76,10 @@ class DiscoveryTest {
     }
   }
 
-  /** The duplicate never contacts the leader, because they share an id, and only the leader decides on a join. */
+  /**
+   * The duplicate never contacts the leader, because they share an id, and only the leader decides
+   * on a join.
+   */
   @Test
   void a_duplicate_of_the_leader_is_refused_even_after_it_has_begun_to_rejoin() {
     try (Systems systems = new Systems(temp, "a", "b", "twin")) {

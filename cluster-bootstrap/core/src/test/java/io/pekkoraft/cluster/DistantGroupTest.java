@@ -238,7 +238,9 @@ class DistantGroupTest {
         }
         cluster.elapse(Duration.ofSeconds(2));
       }
-      assertThat(cluster.now().minus(begin)).as("within one idle poll interval").isLessThan(SOON.plusSeconds(5));
+      assertThat(cluster.now().minus(begin))
+          .as("within one idle poll interval")
+          .isLessThan(SOON.plusSeconds(5));
       for (DistantGroup client : clients) {
         assertAllDone(cluster, proposeAll(cluster, "g", client, "first ", 1));
       }
@@ -465,7 +467,8 @@ class DistantGroupTest {
       DistantGroup client = client(cluster, "d", "a", "b", "c");
       RaftClient sessionless = client.withoutSession();
       assertAllDone(cluster, proposeAll(cluster, "d", sessionless, "first ", 1));
-      List<CompletionStage<Outcome>> asked = proposeAll(cluster, "d", sessionless, "under way ", 500);
+      List<CompletionStage<Outcome>> asked =
+          proposeAll(cluster, "d", sessionless, "under way ", 500);
       cluster.elapse(Duration.ofMillis(1));
       Duration begin = cluster.now();
       cluster.crash(leader(cluster));

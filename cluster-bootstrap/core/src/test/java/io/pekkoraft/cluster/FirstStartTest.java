@@ -91,8 +91,7 @@ class FirstStartTest {
   }
 
   @Test
-  void a_mismatch_of_actor_system_names_is_logged_once(@TempDir Path temp)
-      throws IOException {
+  void a_mismatch_of_actor_system_names_is_logged_once(@TempDir Path temp) throws IOException {
     try (Systems systems = new Systems(temp, "a", "b")) {
       ActorSystem<Void> a = systems.start("a", "pekko.loglevel = WARNING");
       PekkoRaft.get(a).start("counter", new Counter());
@@ -146,8 +145,7 @@ class FirstStartTest {
   }
 
   @Test
-  void a_missing_serializer_is_logged_with_the_remedy(@TempDir Path temp)
-      throws IOException {
+  void a_missing_serializer_is_logged_with_the_remedy(@TempDir Path temp) throws IOException {
     try (Systems systems = new Systems(temp, "a", "b")) {
       ActorRefResolver a = ActorRefResolver.get(systems.start("a", ""));
       systems.start("b", "");

@@ -6,7 +6,10 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Finds free loopback ports for the processes of a test. The ports lie below the ephemeral range, so the operating system does not assign them to other sockets before they are used. */
+/**
+ * Finds free loopback ports for the processes of a test. The ports lie below the ephemeral range,
+ * so the operating system does not assign them to other sockets before they are used.
+ */
 public final class FreePorts {
   private static final int FIRST = 10_000;
   private static final int COUNT = 20_000;

@@ -176,7 +176,9 @@ class JoiningTest {
       }
       cluster.isolate("d");
       awaitVoters(cluster, "a", "a", "b", "c", "d");
-      assertThat(status(cluster, "d").configuration().isJoint()).as("d has not seen its promotion complete").isTrue();
+      assertThat(status(cluster, "d").configuration().isJoint())
+          .as("d has not seen its promotion complete")
+          .isTrue();
       assertThat(
               change(
                   cluster,

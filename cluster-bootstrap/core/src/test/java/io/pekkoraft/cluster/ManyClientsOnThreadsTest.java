@@ -30,7 +30,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the timers that remote clients share, on real threads. Node a runs the member, and node b runs the clients. */
+/**
+ * Tests the timers that remote clients share, on real threads. Node a runs the member, and node b
+ * runs the clients.
+ */
 @Tag("slow")
 final class ManyClientsOnThreadsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);

@@ -21,7 +21,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Simulated machines, named a, b, c and so on, on which a test starts members as an operator would. */
+/**
+ * Simulated machines, named a, b, c and so on, on which a test starts members as an operator would.
+ */
 public final class OperatedGroup implements AutoCloseable {
   public static final String JOIN = "pekko-raft.node.join = true\n";
   static final Duration SOON = Duration.ofSeconds(20);
@@ -58,10 +60,10 @@ public final class OperatedGroup implements AutoCloseable {
   }
 
   /**
-  * Returns the setting {@code pekko-raft.node.members}.
-  *
-  * @param members each as {@code id}, or as {@code id@machine} if the machine has a different name
-  */
+   * Returns the setting {@code pekko-raft.node.members}.
+   *
+   * @param members each as {@code id}, or as {@code id@machine} if the machine has a different name
+   */
   public String listing(String... members) {
     return Stream.of(members)
         .map(member -> member.split("@", -1))
@@ -179,7 +181,10 @@ public final class OperatedGroup implements AutoCloseable {
         });
   }
 
-  /** Waits for a condition. Unlike in {@code ApplicationCluster.await}, the condition may wait for replies from the processes. */
+  /**
+   * Waits for a condition. Unlike in {@code ApplicationCluster.await}, the condition may wait for
+   * replies from the processes.
+   */
   public void await(String what, BooleanSupplier condition) {
     Duration end = cluster.now().plus(SOON);
     while (!condition.getAsBoolean()) {

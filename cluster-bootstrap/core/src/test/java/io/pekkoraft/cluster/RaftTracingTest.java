@@ -39,7 +39,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Traces requests among three simulated members and a remote client, which share one span exporter. */
+/**
+ * Traces requests among three simulated members and a remote client, which share one span exporter.
+ */
 @Tag("slow")
 class RaftTracingTest {
   private static final Duration SOON = Duration.ofSeconds(20);

@@ -108,10 +108,10 @@ class ReadmissionTest {
   }
 
   /**
-  * Waits until the node has a new incarnation and is a voter in all groups.
-  *
-  * @param before its previous incarnation in the group 'counter'
-  */
+   * Waits until the node has a new incarnation and is a voter in all groups.
+   *
+   * @param before its previous incarnation in the group 'counter'
+   */
   private static void awaitReadmitted(ApplicationCluster cluster, String name, long before) {
     String asked = cluster.others(name).get(0);
     for (int i = 0; i < 300 && incarnation(cluster, asked, name) == before; i++) {

@@ -30,7 +30,9 @@ class RemovedMemberTest {
     }
   }
 
-  /** Replaces c with a process that opens no connections, and returns the nodes that connect to it. */
+  /**
+   * Replaces c with a process that opens no connections, and returns the nodes that connect to it.
+   */
   private List<String> nodesConnectingToC(ApplicationCluster cluster) {
     cluster.crash("c");
     joinsGroup = false;

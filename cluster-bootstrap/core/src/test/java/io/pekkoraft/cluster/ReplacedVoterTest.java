@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A group grows from one founder to three voters and two standbys. Then its leader c is cut off, and the standby d replaces it. */
+/**
+ * A group grows from one founder to three voters and two standbys. Then its leader c is cut off,
+ * and the standby d replaces it.
+ */
 @Tag("slow")
 class ReplacedVoterTest {
   private static final String REPLACED = "a, b, c (learns), d, e (learns)";

@@ -18,14 +18,18 @@ import org.junit.jupiter.api.io.TempDir;
 /** Starts a member on a copy of its data directory. */
 @Tag("slow")
 public class RestoredMemberTest {
-  /** Keeps the leader stable, because only the leader that received the member's acknowledgements can detect that entries are missing. */
+  /**
+   * Keeps the leader stable, because only the leader that received the member's acknowledgements
+   * can detect that entries are missing.
+   */
   private static final String ONE_LEADER =
       "pekko-raft { election-timeout = 3s, node.readmission = by-operator }";
 
   @TempDir Path temp;
 
   @Test
-  void a_member_on_an_old_copy_is_refused_permanently_and_no_acknowledged_write_is_lost() throws IOException {
+  void a_member_on_an_old_copy_is_refused_permanently_and_no_acknowledged_write_is_lost()
+      throws IOException {
     try (Systems systems = new Systems(temp, "a", "b", "c")) {
       RaftMember a = start(systems, "a", new CompletableFuture<>());
       RaftMember b = start(systems, "b", new CompletableFuture<>());

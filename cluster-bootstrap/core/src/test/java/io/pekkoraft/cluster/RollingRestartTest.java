@@ -100,7 +100,10 @@ class RollingRestartTest {
     members.put(id, PekkoRaft.get(systems.start(id, more)).start("counter", new Counter()));
   }
 
-  /** Returns a thread that proposes commands. It retries each command at the members in turn, until the command is committed or its deadline has passed. */
+  /**
+   * Returns a thread that proposes commands. It retries each command at the members in turn, until
+   * the command is committed or its deadline has passed.
+   */
   private Thread client(
       String name, AtomicBoolean goOn, Queue<String> committed, Queue<String> lost) {
     AtomicLong number = new AtomicLong();

@@ -64,8 +64,8 @@ class SenderIdentityTest {
 
   @ParameterizedTest(name = "connections: {0}")
   @ValueSource(booleans = {true, false})
-  void a_client_cannot_impersonate_a_member_or_the_session_of_another_process(
-      boolean connections) throws IOException {
+  void a_client_cannot_impersonate_a_member_or_the_session_of_another_process(boolean connections)
+      throws IOException {
     String tcp = "pekko-raft.lane.enabled = " + connections + "\n";
     try (Warnings warnings = new Warnings();
         Systems systems = new Systems(temp, "a")) {
@@ -103,7 +103,8 @@ class SenderIdentityTest {
               "pekko-raft-counter",
               "pekko-raft-coordinator-coordination",
               "raft-formation-counter")) {
-        Systems.await("the message to " + actor + " is dropped", () -> warnings.mentionActor(actor));
+        Systems.await(
+            "the message to " + actor + " is dropped", () -> warnings.mentionActor(actor));
       }
       assertThat(counter.status().toCompletableFuture().join().term()).isLessThan(9);
     }

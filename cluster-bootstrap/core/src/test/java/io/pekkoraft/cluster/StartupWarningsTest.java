@@ -90,7 +90,9 @@ class StartupWarningsTest {
     assertThat(warnings("pekko.persistence.journal.plugin")).isEmpty();
   }
 
-  /** Loads the text like an {@code application.conf}, so that Pekko's substitutions use its values. */
+  /**
+   * Loads the text like an {@code application.conf}, so that Pekko's substitutions use its values.
+   */
   private static Config load(String application) {
     return ConfigFactory.load(ConfigFactory.parseString(application));
   }

@@ -25,7 +25,10 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.remote.RemoteActorRefProvider;
 import org.apache.pekko.remote.artery.ArteryTransport;
 
-/** Runs the nodes of an application as real actor systems, each with its own directory and port. Closing this object terminates them all. */
+/**
+ * Runs the nodes of an application as real actor systems, each with its own directory and port.
+ * Closing this object terminates them all.
+ */
 public final class Systems implements AutoCloseable {
   public static final String NAME = "shop";
   private static final Duration DEADLINE = Duration.ofSeconds(60);
@@ -168,7 +171,10 @@ public final class Systems implements AutoCloseable {
     }
   }
 
-  /** Waits for termination, and aborts Artery's streams if they delay it. Pekko 1.x waits forever for a stream whose TLS handshake was in progress when termination began. */
+  /**
+   * Waits for termination, and aborts Artery's streams if they delay it. Pekko 1.x waits forever
+   * for a stream whose TLS handshake was in progress when termination began.
+   */
   private static void awaitEnd(ActorSystem<Void> system) {
     CompletableFuture<?> end = system.getWhenTerminated().toCompletableFuture();
     await(

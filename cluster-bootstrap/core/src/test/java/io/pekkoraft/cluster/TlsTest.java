@@ -175,7 +175,8 @@ class TlsTest {
   }
 
   @Test
-  void a_shared_certificate_works_and_a_certificate_for_another_host_falls_back_to_artery() throws Exception {
+  void a_shared_certificate_works_and_a_certificate_for_another_host_falls_back_to_artery()
+      throws Exception {
     try (Systems systems = new Systems(temp, "a", "b", "c")) {
       RaftMember a = start(systems, "a", "shop");
       start(systems, "b", "shop");

@@ -148,7 +148,10 @@ class WitnessMemberTest {
     }
   }
 
-  /** Counts the non-zero bytes in a node's write-ahead log, whose segments are pre-filled with zeros. */
+  /**
+   * Counts the non-zero bytes in a node's write-ahead log, whose segments are pre-filled with
+   * zeros.
+   */
   private static long written(ApplicationCluster cluster, String name) throws IOException {
     long bytes = 0;
     Storage journal = cluster.machine(name).disk().durable("/data/journal");

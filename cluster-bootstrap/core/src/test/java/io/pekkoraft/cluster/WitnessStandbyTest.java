@@ -8,7 +8,10 @@ import io.pekkoraft.message.PeerMessage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The group has three voters and the standby d, which is a witness. Voter c loses its disk and catches up slowly. */
+/**
+ * The group has three voters and the standby d, which is a witness. Voter c loses its disk and
+ * catches up slowly.
+ */
 @Tag("slow")
 class WitnessStandbyTest {
   @Test

@@ -10,7 +10,10 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** By default, a group sleeps only if its processes run many groups and its leader's lease is not used. */
+/**
+ * By default, a group sleeps only if its processes run many groups and its leader's lease is not
+ * used.
+ */
 @Tag("slow")
 final class AutomaticSleepTest extends SleepFixture {
   private static final List<String> ALL = List.of("a", "b", "c");

@@ -58,7 +58,10 @@ class BusyClientsTest {
         .allMatch(count -> count <= CLIENTS);
   }
 
-  /** Each member accepts 1,200 messages a second, and the clients could send it 4,000 polls a second. */
+  /**
+   * Each member accepts 1,200 messages a second, and the clients could send it 4,000 polls a
+   * second.
+   */
   @Test
   void polls_do_not_crowd_out_requests() {
     cluster

@@ -23,7 +23,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests structures after they or their remote client have been closed, or their member has stopped. */
+/**
+ * Tests structures after they or their remote client have been closed, or their member has stopped.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 final class ClosedStructuresTest {

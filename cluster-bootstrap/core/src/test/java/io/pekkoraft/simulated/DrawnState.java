@@ -22,7 +22,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/** A state for randomized tests, whose commands create collections of many kinds. All handlers are deterministic. */
+/**
+ * A state for randomized tests, whose commands create collections of many kinds. All handlers are
+ * deterministic.
+ */
 final class DrawnState extends Replicated<DrawnState.Parts> {
 
   /** The test binds this to a serializer. */

@@ -79,7 +79,10 @@ class EndingClientsTest {
     assertClientFallsSilent();
   }
 
-  /** The command is sent after 0, 1, 3 and 7 s. Without keep-alives, the session would expire before the last attempt. */
+  /**
+   * The command is sent after 0, 1, 3 and 7 s. Without keep-alives, the session would expire before
+   * the last attempt.
+   */
   @Test
   void a_closed_client_keeps_a_session_alive_while_its_command_is_pending() {
     DistantGroup client = tallies.client();

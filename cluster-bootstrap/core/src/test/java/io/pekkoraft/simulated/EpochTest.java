@@ -26,7 +26,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests clients that keep running while their group enters a new epoch, which reuses log indexes. */
+/**
+ * Tests clients that keep running while their group enters a new epoch, which reuses log indexes.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class EpochTest {

@@ -27,7 +27,8 @@ class FailoverTimesTest extends SleepFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"off", "1 s"})
-  void the_election_does_not_wait_for_a_restarted_leader_that_is_still_reading_its_log(String after) {
+  void the_election_does_not_wait_for_a_restarted_leader_that_is_still_reading_its_log(
+      String after) {
     ApplicationCluster cluster = start(kit(AFTER + after));
     cluster.elapse(Duration.ofSeconds(3));
     String leader = leader();

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Setting {@code join} on all members does not impair recovery from lost files, upgrades or removals. */
+/**
+ * Setting {@code join} on all members does not impair recovery from lost files, upgrades or
+ * removals.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class FormingLimitsTest {
@@ -116,7 +119,9 @@ class FormingLimitsTest {
     assertThat(FOUNDERS).allMatch(id -> health(id).ready());
   }
 
-  /** An operator brings a removed member back in the same way: with {@code join} and an empty disk. */
+  /**
+   * An operator brings a removed member back in the same way: with {@code join} and an empty disk.
+   */
   @Test
   void a_removed_founder_stays_out_with_its_data_and_joins_again_on_an_empty_disk() {
     formThree();

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The idempotency tables of the members a, b and c are limited to 2, 3 and 4 MiB. The reply to the command "large" takes 1 MiB. */
+/**
+ * The idempotency tables of the members a, b and c are limited to 2, 3 and 4 MiB. The reply to the
+ * command "large" takes 1 MiB.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class FullKeyTableTest {

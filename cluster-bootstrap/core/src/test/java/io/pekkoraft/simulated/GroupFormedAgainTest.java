@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Fencing tokens must keep growing after the coordination group has lost its data, because an external database still remembers the greatest token that it has seen. */
+/**
+ * Fencing tokens must keep growing after the coordination group has lost its data, because an
+ * external database still remembers the greatest token that it has seen.
+ */
 @ExtendWith({QuietLog.class, PictureExtension.class})
 @Tag("slow")
 class GroupFormedAgainTest {

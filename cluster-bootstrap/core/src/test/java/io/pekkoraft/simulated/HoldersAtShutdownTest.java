@@ -107,7 +107,8 @@ final class HoldersAtShutdownTest {
 
     var ended = beginShutdown(ending);
 
-    cluster.await("all holdings are granted to the waiters", GRACE.plus(SOON), () -> events.size() == 9);
+    cluster.await(
+        "all holdings are granted to the waiters", GRACE.plus(SOON), () -> events.size() == 9);
     assertThat(next).allMatch(one -> one.join().isAnswered());
     assertThat(events).containsSubsequence("told", "told", "told", "granted");
     assertThat(events).containsSubsequence("old has lost", "new leads");

@@ -33,7 +33,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** Locks, keys and latches never have two holders. A holder is notified of a loss, and abandoned grants are released. */
+/**
+ * Locks, keys and latches never have two holders. A holder is notified of a loss, and abandoned
+ * grants are released.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class HoldersTest {
   private static final Duration LIMIT = Duration.ofSeconds(20);
@@ -258,7 +261,10 @@ class HoldersTest {
     assertThat(done(other, one -> services(one).get("slow", LIMIT)).value()).isNull();
   }
 
-  /** The group's clock stops while there is no leader, so the session is still open when the client gives up on the reply. */
+  /**
+   * The group's clock stops while there is no leader, so the session is still open when the client
+   * gives up on the reply.
+   */
   @Test
   void a_key_whose_registration_is_never_answered_is_removed() {
     String slow = follower();

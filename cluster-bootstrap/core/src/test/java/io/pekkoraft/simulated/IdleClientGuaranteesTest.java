@@ -36,7 +36,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks the manual's guarantees for idle remote clients, with and without {@code sleep.clients}. */
+/**
+ * Checks the manual's guarantees for idle remote clients, with and without {@code sleep.clients}.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class IdleClientGuaranteesTest {
@@ -185,7 +187,9 @@ class IdleClientGuaranteesTest {
     }
   }
 
-  /** The manual requires only that an old process still runs. Its member may be stopped or deleted. */
+  /**
+   * The manual requires only that an old process still runs. Its member may be stopped or deleted.
+   */
   @ParameterizedTest
   @ValueSource(strings = {"run", "stop", "are deleted"})
   void sleeping_clients_follow_a_move_if_the_old_processes_keep_running(String oldMembers) {

@@ -38,7 +38,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests idle ("resting") remote clients together with sessions, locks, shared credits and membership changes. */
+/**
+ * Tests idle ("resting") remote clients together with sessions, locks, shared credits and
+ * membership changes.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class IdleClientScenariosTest {

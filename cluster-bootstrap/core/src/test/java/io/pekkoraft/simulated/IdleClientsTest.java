@@ -30,7 +30,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Tests the cost of idle remote clients, and their first requests after the group has changed. An idle client "rests", which means that it polls the members less often. */
+/**
+ * Tests the cost of idle remote clients, and their first requests after the group has changed. An
+ * idle client "rests", which means that it polls the members less often.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class IdleClientsTest {

@@ -32,7 +32,11 @@ import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.TypedActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** Runs the manual's singleton for invoice numbers in three simulated processes, each with a client that keeps requesting numbers. Checks at every step that at most one process holds the singleton's lease. */
+/**
+ * Runs the manual's singleton for invoice numbers in three simulated processes, each with a client
+ * that keeps requesting numbers. Checks at every step that at most one process holds the
+ * singleton's lease.
+ */
 final class Invoicing {
   static final String CONFIG =
       """
@@ -110,7 +114,11 @@ final class Invoicing {
     system.systemActorOf(client(numbers), "client", Props.empty());
   }
 
-  /** Returns the manual's singleton, observed by {@link #instances}. Each instance first fences the table with its token, and then schedules a job that keeps writing after the instance has stopped. */
+  /**
+   * Returns the manual's singleton, observed by {@link #instances}. Each instance first fences the
+   * table with its token, and then schedules a job that keeps writing after the instance has
+   * stopped.
+   */
   private Behavior<Command> numbers(ActorSystem<?> system, FencingToken token) {
     return instances.observed(
         token.value(),
@@ -120,7 +128,10 @@ final class Invoicing {
               system
                   .scheduler()
                   .scheduleAtFixedRate(
-                      ASK_INTERVAL, ASK_INTERVAL, () -> writeLate(token.value()), system.executionContext());
+                      ASK_INTERVAL,
+                      ASK_INTERVAL,
+                      () -> writeLate(token.value()),
+                      system.executionContext());
               return Behaviors.intercept(Slow::new, InvoiceNumbers.create(table, token));
             }));
   }
@@ -158,7 +169,8 @@ final class Invoicing {
   }
 
   /**
-   * Begins to terminate a process while its singleton is handling a message, and waits until the handler returns.
+   * Begins to terminate a process while its singleton is handling a message, and waits until the
+   * handler returns.
    *
    * @param work how long the handler takes
    */
@@ -295,7 +307,9 @@ final class Invoicing {
     return PekkoRaft.get(cluster.system(name)).group("coordination").orElseThrow();
   }
 
-  /** Transfers the leadership to a process. After a network partition this needs several attempts. */
+  /**
+   * Transfers the leadership to a process. After a network partition this needs several attempts.
+   */
   void lead(String name) {
     for (int attempt = 0; attempt < 20 && !awaitLeader().equals(name); attempt++) {
       cluster.on(leader(), system -> group(leader()).transferLeadership(NodeId.of(name), LIMIT));

@@ -12,7 +12,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A group elects a leader although its elections queue behind those of other groups, and the replies of its majority are late. */
+/**
+ * A group elects a leader although its elections queue behind those of other groups, and the
+ * replies of its majority are late.
+ */
 @ExtendWith(QuietLog.class)
 class LateAnswersTest {
   private static final int OTHER_GROUPS = 300;

@@ -16,7 +16,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** A restarted process reacquires its leases, as Pekko's Cluster Singleton and Sharding do. It cannot wait for them to expire, because by default a lease's time to live is twice the operation timeout. */
+/**
+ * A restarted process reacquires its leases, as Pekko's Cluster Singleton and Sharding do. It
+ * cannot wait for them to expire, because by default a lease's time to live is twice the operation
+ * timeout.
+ */
 @ExtendWith({QuietLog.class, PictureExtension.class})
 @Tag("slow")
 class LeaseAfterRestartTest {

@@ -40,7 +40,10 @@ final class LossyStateTest {
 
   record Lines(Map<String, Set<String>> lists) implements Ledger.Json {}
 
-  /** Adds a person to a waiting line. A line with an empty name is stored under the key null, which Jackson cannot write. */
+  /**
+   * Adds a person to a waiting line. A line with an empty name is stored under the key null, which
+   * Jackson cannot write.
+   */
   record Join(String line, String name) implements Command<String>, Ledger.Json {}
 
   record Serve() implements Command<String>, Ledger.Json {}

@@ -138,7 +138,10 @@ class MemberReturnsTest {
     return cluster.now().toString();
   }
 
-  /** Damages b's oldest segment, and writes to the filler group until the write-ahead log rewrites that segment and finds the damage. */
+  /**
+   * Damages b's oldest segment, and writes to the filler group until the write-ahead log rewrites
+   * that segment and finds the damage.
+   */
   private void damageUntilBothMembersHaveReturned() {
     Shop b = process("b");
     long busy = b.busy().identity().incarnation();

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Member c restarts as an older version and needs a snapshot. The other members have taken backups, so their snapshots are file lists. */
+/**
+ * Member c restarts as an older version and needs a snapshot. The other members have taken backups,
+ * so their snapshots are file lists.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class MemberWithoutFileListsTest {

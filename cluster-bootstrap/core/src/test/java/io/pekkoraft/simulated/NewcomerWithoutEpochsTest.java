@@ -26,7 +26,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The log of member a records the epoch and a limit on idempotency keys. Then b and c ask to join, but b does not support one of these two features. */
+/**
+ * The log of member a records the epoch and a limit on idempotency keys. Then b and c ask to join,
+ * but b does not support one of these two features.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class NewcomerWithoutEpochsTest {

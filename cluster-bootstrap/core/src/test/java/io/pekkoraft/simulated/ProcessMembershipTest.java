@@ -32,7 +32,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Tests membership changes that apply to all groups of a process. Three processes run two groups, and process d joins a group when a test starts that group on d. */
+/**
+ * Tests membership changes that apply to all groups of a process. Three processes run two groups,
+ * and process d joins a group when a test starts that group on d.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class ProcessMembershipTest {

@@ -26,7 +26,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The coordination group of a, b and c is restored from a backup. Then b and c restart on their old data, and form a majority of the old group. Process d has no member. */
+/**
+ * The coordination group of a, b and c is restored from a backup. Then b and c restart on their old
+ * data, and form a majority of the old group. Process d has no member.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class ReplacedGroupTest {

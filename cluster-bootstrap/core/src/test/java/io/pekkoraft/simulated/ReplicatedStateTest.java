@@ -449,7 +449,10 @@ final class ReplicatedStateTest {
     }
   }
 
-  /** A hash set keeps its capacity after it shrinks, so a restored copy iterates in a different order. */
+  /**
+   * A hash set keeps its capacity after it shrinks, so a restored copy iterates in a different
+   * order.
+   */
   record Tags(@JsonProperty("all") Set<Long> all) implements Ledger.Json {
     Tags toggle(long tag) {
       if (tag == 0) {

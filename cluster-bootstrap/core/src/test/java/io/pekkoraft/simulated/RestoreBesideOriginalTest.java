@@ -104,7 +104,9 @@ class RestoreBesideOriginalTest {
     }
   }
 
-  /** A 0.2.0 member does not list the coordination group's members, and its grants carry no epoch. */
+  /**
+   * A 0.2.0 member does not list the coordination group's members, and its grants carry no epoch.
+   */
   @Test
   void a_coordinator_of_0_2_0_is_trusted_after_an_upgraded_member_has_reported_the_epoch() {
     try (Tallies tallies = new Tallies()) {

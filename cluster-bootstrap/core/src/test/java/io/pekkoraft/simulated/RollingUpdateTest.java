@@ -26,7 +26,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Restarts three processes one by one, while a fourth sends requests to six singletons without retrying. */
+/**
+ * Restarts three processes one by one, while a fourth sends requests to six singletons without
+ * retrying.
+ */
 @Tag("slow")
 class RollingUpdateTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);

@@ -36,7 +36,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.slf4j.LoggerFactory;
 
-/** Runs random states through snapshots, restarts and leader changes, and compares each reply with that of an unreplicated reference state. A reply may differ only after a serialization warning has been logged. {@code -Draft.states.seeds=N} runs more seeds. */
+/**
+ * Runs random states through snapshots, restarts and leader changes, and compares each reply with
+ * that of an unreplicated reference state. A reply may differ only after a serialization warning
+ * has been logged. {@code -Draft.states.seeds=N} runs more seeds.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 final class SerializedStatesTest {
@@ -161,7 +165,9 @@ final class SerializedStatesTest {
         boolean isReported = !warnings.list.isEmpty();
         String reply = group.ask(at, member -> ref.ask(step));
         if (!reply.equals(DrawnState.run(reference, step))) {
-          assertThat(isReported).as("seed %d: %s gave %s without a warning", seed, step, reply).isTrue();
+          assertThat(isReported)
+              .as("seed %d: %s gave %s without a warning", seed, step, reply)
+              .isTrue();
           return true;
         }
       }
@@ -172,7 +178,10 @@ final class SerializedStatesTest {
     }
   }
 
-  /** Restarts a member from a snapshot, and usually makes it the leader. A failed snapshot is ignored, because the state may not be serializable at the moment. */
+  /**
+   * Restarts a member from a snapshot, and usually makes it the leader. A failed snapshot is
+   * ignored, because the state may not be serializable at the moment.
+   */
   private static void restoreAndLead(ThreeMembers group, String at, Random random) {
     group.ask(at, member -> member.snapshot(ThreeMembers.TIMEOUT).exceptionally(refused -> 0L));
     group.cluster.elapse(Duration.ofMillis(100));

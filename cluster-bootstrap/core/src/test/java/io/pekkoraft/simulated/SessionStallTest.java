@@ -24,7 +24,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** A session makes progress after a lost command, although the group stores only a limited number of replies for it. */
+/**
+ * A session makes progress after a lost command, although the group stores only a limited number of
+ * replies for it.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class SessionStallTest {

@@ -62,7 +62,10 @@ class SleepTest extends SleepFixture {
     assertThat(call(follower(), RaftMember::status).age()).isLessThan(Duration.ofMillis(300));
   }
 
-  /** A follower's reported age is frozen during sleep, so one that fell asleep stale would stay unready. */
+  /**
+   * A follower's reported age is frozen during sleep, so one that fell asleep stale would stay
+   * unready.
+   */
   @Test
   void a_follower_whose_replies_were_late_is_ready_while_it_sleeps() {
     ApplicationCluster cluster = start(kit(""));
@@ -406,7 +409,9 @@ class SleepTest extends SleepFixture {
     assertThat(leadership().term()).isEqualTo(term);
   }
 
-  /** The other follower receives this follower's pre-vote request before it hears from the leader. */
+  /**
+   * The other follower receives this follower's pre-vote request before it hears from the leader.
+   */
   @Test
   void a_follower_whose_wake_up_is_lost_does_not_depose_the_leader() {
     ApplicationCluster cluster = startAsleep();

@@ -26,7 +26,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests two kinds of periodic formation messages during sleep. Learners and witnesses poll for the member list. In a group that grew from a single founder, the other members announce the group to that founder, so that it forms no second group after losing its disk. Sleep suspends both kinds only while they are not needed. */
+/**
+ * Tests two kinds of periodic formation messages during sleep. Learners and witnesses poll for the
+ * member list. In a group that grew from a single founder, the other members announce the group to
+ * that founder, so that it forms no second group after losing its disk. Sleep suspends both kinds
+ * only while they are not needed.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class SleepingFormationTest extends SleepFixture {
@@ -173,7 +178,10 @@ class SleepingFormationTest extends SleepFixture {
     requireReturnOfFounderTo(epoch);
   }
 
-  /** The founder's process still answers c, so only the leader can tell c that the founder is absent. */
+  /**
+   * The founder's process still answers c, so only the leader can tell c that the founder is
+   * absent.
+   */
   @Test
   void a_follower_announces_the_group_when_its_leader_cannot_reach_the_founder() {
     ApplicationCluster cluster = startAsleep(Shape.GROWN, "b");

@@ -34,7 +34,10 @@ class SlowGroupTest extends SleepFixture {
     replaceLeader(TEN_SECONDS);
   }
 
-  /** If the candidate did not wait, a single slow voter would never answer, because each new term cancels the vote that it is writing. */
+  /**
+   * If the candidate did not wait, a single slow voter would never answer, because each new term
+   * cancels the vote that it is writing.
+   */
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
   void a_leader_is_elected_although_flushes_take_1500_ms(int slowFollowers) {
@@ -84,7 +87,10 @@ class SlowGroupTest extends SleepFixture {
     return messages - before;
   }
 
-  /** Heartbeats must not stop entirely, because a follower of an older version waits for only one election timeout. */
+  /**
+   * Heartbeats must not stop entirely, because a follower of an older version waits for only one
+   * election timeout.
+   */
   @Test
   void late_replies_reduce_the_heartbeat_rate() {
     ApplicationCluster cluster = startAsleep();

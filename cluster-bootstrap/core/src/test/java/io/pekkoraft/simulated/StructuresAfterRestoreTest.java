@@ -149,7 +149,8 @@ class StructuresAfterRestoreTest {
 
   @ParameterizedTest
   @EnumSource
-  void holders_and_waiters_are_notified_and_their_locks_and_keys_become_free(Tool tool) throws IOException {
+  void holders_and_waiters_are_notified_and_their_locks_and_keys_become_free(Tool tool)
+      throws IOException {
     RaftHolding lock = done(REMOTE, one -> one.lock("kept").acquire(LIMIT));
     RaftHolding key = done(REMOTE, one -> config(one).register("key", "d", LIMIT));
     CompletionStage<TypedOutcome<RaftHolding>> waiter =
@@ -237,7 +238,9 @@ class StructuresAfterRestoreTest {
     }
   }
 
-  /** Stops all members, and starts only member a, on the data directory that the tool has written. */
+  /**
+   * Stops all members, and starts only member a, on the data directory that the tool has written.
+   */
   private void rollBack(Tool tool) throws IOException {
     MEMBERS.stream()
         .filter(name -> tool == Tool.RESTORE || !name.equals("a"))

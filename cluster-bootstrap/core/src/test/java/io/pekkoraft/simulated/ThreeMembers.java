@@ -9,7 +9,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Three simulated processes that run the group {@link #GROUP}. The constructor waits for a leader. */
+/**
+ * Three simulated processes that run the group {@link #GROUP}. The constructor waits for a leader.
+ */
 final class ThreeMembers implements AutoCloseable {
   static final String GROUP = "group";
   static final Duration TIMEOUT = Duration.ofSeconds(10);

@@ -52,7 +52,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests application code that throws errors or undeclared checked exceptions, as Scala and Kotlin code can. */
+/**
+ * Tests application code that throws errors or undeclared checked exceptions, as Scala and Kotlin
+ * code can.
+ */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 final class ThrowingCodeTest {

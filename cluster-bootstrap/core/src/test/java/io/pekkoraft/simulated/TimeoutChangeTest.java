@@ -8,7 +8,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Isolates the leader during a rolling restart that changes {@code pekko-raft.election-timeout}, while the leader has the longer timeout. {@link Invoicing} checks that at most one process holds the singleton's lease. */
+/**
+ * Isolates the leader during a rolling restart that changes {@code pekko-raft.election-timeout},
+ * while the leader has the longer timeout. {@link Invoicing} checks that at most one process holds
+ * the singleton's lease.
+ */
 @ExtendWith({QuietLog.class, PictureExtension.class})
 @Tag("slow")
 class TimeoutChangeTest {

@@ -113,7 +113,9 @@ final class UnwritableStateTest {
     }
   }
 
-  /** The repair needs c for its majority, so c must get the last good snapshot and the whole log. */
+  /**
+   * The repair needs c for its majority, so c must get the last good snapshot and the whole log.
+   */
   @ParameterizedTest
   @CsvSource({"2000", "1"})
   void a_member_that_needs_a_snapshot_catches_up_while_none_can_be_written(int bytes) {

@@ -1,4 +1,7 @@
-/** Tests of groups, clients, structures, singletons and leases in simulated actor systems, under faults. */
+/**
+ * Tests of groups, clients, structures, singletons and leases in simulated actor systems, under
+ * faults.
+ */
 @NullMarked
 package io.pekkoraft.simulated;
 

@@ -40,7 +40,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the examples with real actor systems, sockets and files. Node a is the member, and b is a client. */
+/**
+ * Runs the examples with real actor systems, sockets and files. Node a is the member, and b is a
+ * client.
+ */
 @Tag("slow")
 class ActorsAndStreamsTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);

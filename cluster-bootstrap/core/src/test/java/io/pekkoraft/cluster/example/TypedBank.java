@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Bank accounts. A transfer returns the sender's new balance, and a query returns the balance of the named account. */
+/**
+ * Bank accounts. A transfer returns the sender's new balance, and a query returns the balance of
+ * the named account.
+ */
 final class TypedBank extends TypedStateMachine<TypedBank.Transfer, String, Long> {
   record Transfer(String from, String to, long cents) {
     byte[] toBytes() {
