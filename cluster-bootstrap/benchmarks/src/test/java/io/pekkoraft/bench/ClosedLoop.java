@@ -13,8 +13,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts a {@link Load} on a member: one thread of its own proposes, as many as may be unanswered,
- * and the next one whenever one is answered.
+ * Runs a {@link Load} on the calling thread. It keeps a fixed number of requests outstanding, by sending a new one whenever one is answered.
  */
 final class ClosedLoop {
   static final Duration KEYS_KEPT = Duration.ofMinutes(10);
@@ -37,7 +36,7 @@ final class ClosedLoop {
   }
 
   /**
-   * Returns when the time is over, or the writes are done, and everything is answered.
+   * Runs the load up to its time or write limit, and waits for the outstanding replies.
    *
    * @param request sends one request with the given payload
    */

@@ -31,9 +31,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /**
- * How fast a group of three is: real members as applications embed them, with connections on
- * loopback, a data directory and a write-ahead log each, a flush on every commit. {@code
- * bin/benchmark} runs it; docs/performance.md explains its rows.
+ * Measures a group of three embedded members, connected over loopback. Each has its own data directory and write-ahead log, and flushes every commit. {@code bin/benchmark} runs this class, and docs/performance.md explains the output.
  */
 public final class ClusterBenchmark {
   private static final long REPORT_SECONDS = 5;
@@ -41,17 +39,17 @@ public final class ClusterBenchmark {
   private static final int SMALL_BYTES = 16;
   private static final int FILLING_OUTSTANDING = 1024;
 
-  /** From this share of the machine's processor time on, the work of others spoils a figure. */
+  /** A result is unreliable if other processes used at least this share of the CPU time. */
   private static final double MUCH_OTHER_WORK = 0.05;
 
   private static final String ROW = "| %s | %s | %s | %s | %s | %s | %s | %s | %s |%n";
   private static final PrintStream OUT = System.out;
 
-  /** True while a comparison may start further processes. It fails when one of them is killed. */
+  /** True while a comparison may start further processes. Killing one ends the comparison. */
   private static volatile boolean startsProcesses;
 
   private final Options options;
-  private final List<String> spoilt = new ArrayList<>();
+  private final List<String> unreliableRows = new ArrayList<>();
 
   private ClusterBenchmark(Options options) {
     this.options = options;
@@ -73,7 +71,7 @@ public final class ClusterBenchmark {
     }
   }
 
-  /** It goes with this process, however that ends, if only it can still do something. */
+  /** Creates the directory, and a shutdown hook that kills child processes and deletes it. */
   private static void create(Path directory) throws IOException {
     Files.createDirectories(directory.toAbsolutePath().getParent());
     try {
@@ -174,10 +172,10 @@ public final class ClusterBenchmark {
     } else {
       measureRows();
     }
-    if (!spoilt.isEmpty()) {
+    if (!unreliableRows.isEmpty()) {
       OUT.printf(
           "%nOther work took more than %.0f %% of the machine's CPU: these rows mean little: %s.%n",
-          100 * MUCH_OTHER_WORK, String.join("; ", spoilt));
+          100 * MUCH_OTHER_WORK, String.join("; ", unreliableRows));
     }
   }
 
@@ -239,13 +237,13 @@ public final class ClusterBenchmark {
     return Double.isNaN(share) ? "?" : String.format("%.0f %%", 100 * share);
   }
 
-  /** Tells, and remembers, what share of the machine others have had during a row. */
-  private String judge(String row, OtherWork others) {
+  /** Formats the CPU share of other processes, and marks the row as unreliable if it is high. */
+  private String checkOtherWork(String row, OtherWork others) {
     double share = others.share();
     if (share < MUCH_OTHER_WORK || Double.isNaN(share)) {
       return percent(share);
     }
-    spoilt.add(row);
+    unreliableRows.add(row);
     return "**" + percent(share) + "**";
   }
 
@@ -328,7 +326,7 @@ public final class ClusterBenchmark {
         "%.1f".formatted(result.maxMillis()),
         "%.1f".formatted((after.cpuNanos() - before.cpuNanos()) / 1e3 / result.writes()),
         "%.3f".formatted((after.flushes() - before.flushes()) / 3.0 / result.writes()),
-        judge(name, others));
+        checkOtherWork(name, others));
     return result;
   }
 
@@ -341,8 +339,8 @@ public final class ClusterBenchmark {
       others = new OtherWork();
       for (int i = 0; i < options.kills(); i++) {
         int leader = group.awaitComplete();
-        // A member votes again an election timeout after its start; and no kill is to come in step
-        // with the heartbeats.
+        // A restarted member does not vote for one election timeout. The jitter keeps the kills
+        // out of phase with the heartbeats.
         Waiting.letPass(Duration.ofMillis(1000 + random.nextInt(100)));
         samples.add(group.kill(leader));
       }
@@ -355,7 +353,7 @@ public final class ClusterBenchmark {
     Samples samples = new Samples();
     OtherWork others;
     long retained;
-    // With the default the members would write snapshots and cut their logs long before.
+    // With the default limit, the members would compact their logs before the restart.
     try (ThreeProcesses group =
         openProcesses("restarts", "pekko-raft.retained-log-bytes = 1 GiB")) {
       group
@@ -389,7 +387,7 @@ public final class ClusterBenchmark {
         Samples.millis(samples.quantileNanos(1)),
         "",
         "",
-        judge(name, others));
+        checkOtherWork(name, others));
   }
 
   private void runWrites(Group group) throws Exception {
@@ -481,7 +479,7 @@ public final class ClusterBenchmark {
     return bytes;
   }
 
-  /** Files come and go while they are counted. */
+  /** Returns 0 for a file that was deleted after it was listed. */
   private static long sizeOf(Path file) throws IOException {
     try {
       return Files.isRegularFile(file) ? Files.size(file) : 0;

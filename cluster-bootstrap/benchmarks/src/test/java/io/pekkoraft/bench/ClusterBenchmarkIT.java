@@ -47,7 +47,7 @@ class ClusterBenchmarkIT {
         .containsPattern("(?s)" + COMPARED + ".*After another 2 s.*" + COMPARED);
   }
 
-  /** The second run of each side finds neither the servers nor the files of the first. */
+  /** The first run of each system must leave no servers or files behind for the second. */
   @Test
   void entities_without_sharding_are_compared_over_several_runs() throws IOException {
     Files.setPosixFilePermissions(temp, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -85,7 +85,7 @@ class ClusterBenchmarkIT {
         Program.java(ClusterBenchmark.class)
             .with("--directory", data, "--warm-up", 1)
             .with(options)
-            // For the members' processes too: here nothing is measured.
+            // The members' processes inherit this option. Peak speed does not matter here.
             .variable("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1")
             .output();
     assertThat(data).doesNotExist();

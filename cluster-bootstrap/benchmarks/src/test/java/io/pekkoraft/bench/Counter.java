@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Counts the commands it is given and answers the count; so a lost or doubled one shows. */
+/** Counts commands and replies with the count, which reveals a lost or duplicated command. */
 final class Counter implements StateMachine {
   private record Awaited(long count, CompletableFuture<Void> reached) {}
 
@@ -30,23 +30,22 @@ final class Counter implements StateMachine {
   }
 
   /**
-   * Completes when so many were counted. Safe to call from any thread; a later call takes the place
-   * of an earlier one.
+   * Returns a stage that completes when the count reaches {@code least}. Safe to call from any thread. Only the stage of the latest call is completed.
    */
   CompletionStage<Void> reaches(long least) {
     Awaited next = new Awaited(least, new CompletableFuture<>());
     awaited = next;
-    look(count.get());
+    completeIfReached(count.get());
     return next.reached();
   }
 
-  /** For a count that is kept elsewhere. */
+  /** Sets the count from a snapshot or from a {@link TypedCounter}. */
   void set(long now) {
     count.set(now);
-    look(now);
+    completeIfReached(now);
   }
 
-  private void look(long now) {
+  private void completeIfReached(long now) {
     Awaited next = awaited;
     if (next != null && now >= next.count()) {
       next.reached().complete(null);
@@ -56,7 +55,7 @@ final class Counter implements StateMachine {
   @Override
   public byte[] apply(long index, byte[] command) {
     long now = count.incrementAndGet();
-    look(now);
+    completeIfReached(now);
     return ByteBuffer.allocate(Long.BYTES).putLong(now).array();
   }
 

@@ -109,7 +109,7 @@ final class EntityNode {
     return journal.members();
   }
 
-  /** The leader's process would save a round trip, so runs would differ by who won the election. */
+  /** Makes the member a follower. A leader saves a round trip, which would make runs incomparable. */
   private static void follow(RaftMember member) {
     Waiting.await("another process leads the journal")
         .until(

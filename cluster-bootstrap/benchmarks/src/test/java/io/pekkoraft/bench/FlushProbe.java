@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-/** How long a disk takes to make a small write durable, in a file that has its size already. */
+/** Measures how long a disk takes to flush a small write to a preallocated file. */
 final class FlushProbe {
   private static final int WRITE_BYTES = 4096;
   private static final int WRITES = 1024;

@@ -34,10 +34,10 @@ final class GrowingNode implements AutoCloseable {
 
   private static final int OUTSTANDING_EVENTS = 1000;
 
-  /** These entities start the shards, so that no measurement includes that. */
+  /** These entities start all shards before the measurement begins. */
   private static final int IDS_FOR_ALL_SHARDS = 500;
 
-  /** Persists some events. The reply is the number of all events of the entity. */
+  /** Persists some events. The reply is the entity's total number of events. */
   record Append(int events, ActorRef<Integer> replyTo) {}
 
   /** An entity that counts its events. */

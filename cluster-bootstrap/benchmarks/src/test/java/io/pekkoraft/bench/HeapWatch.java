@@ -41,7 +41,7 @@ final class HeapWatch {
     }
   }
 
-  /** As the pools of the collectors of this JDK are named; the others hold code and classes. */
+  /** Recognizes the heap pools of the JDK's collectors. The other pools hold code and classes. */
   private static boolean isHeap(String pool) {
     return pool.contains("Eden")
         || pool.contains("Survivor")
@@ -51,7 +51,7 @@ final class HeapWatch {
         || pool.contains("Shenandoah");
   }
 
-  /** In bytes; 0 before the first collection. */
+  /** Returns the peak heap use after a collection, in bytes, or 0 before the first collection. */
   static long mostAfterCollection() {
     return MOST.get();
   }

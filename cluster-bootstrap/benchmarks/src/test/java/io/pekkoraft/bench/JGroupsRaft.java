@@ -41,7 +41,7 @@ import org.jgroups.raft.StateMachine;
 final class JGroupsRaft {
   private static final List<String> NAMES = List.of("n0", "n1", "n2");
 
-  /** With its default of 1 MB, it would spend the benchmark on snapshots. */
+  /** With the default of 1 MB, jgroups-raft would spend the benchmark writing snapshots. */
   private static final long MAX_LOG_BYTES = 1L << 30;
 
   private final List<RaftHandle> members = new ArrayList<>();
@@ -83,7 +83,7 @@ final class JGroupsRaft {
               .logUseFsync(true);
       JChannel channel = channel(addresses.get(i), addresses, raft).name(NAMES.get(i));
       members.add(new RaftHandle(channel, new Count()));
-      // Its diagnostics would listen to a multicast address.
+      // The diagnostics handler would listen on a multicast address.
       channel.getProtocolStack().getTransport().getDiagnosticsHandler().setEnabled(false);
       channel.connect("benchmark");
       if (!raft.log().useFsync()) {

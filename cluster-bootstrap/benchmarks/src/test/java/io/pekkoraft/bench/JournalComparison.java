@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * would catch up during the other's turns, and would take its cores.
  */
 final class JournalComparison {
-  /** A run is measured again after this many further warm-ups. */
+  /** Each run is measured a second time, after this many additional warm-up periods. */
   private static final int FURTHER_WARM_UPS = 2;
 
   /** A single sharded entity has one turn on each node. More turns would warm the JVMs up. */
@@ -125,7 +125,7 @@ final class JournalComparison {
     try (InputStream schema =
         Objects.requireNonNull(JournalComparison.class.getResourceAsStream(SCHEMA))) {
       String script = new String(schema.readAllBytes(), StandardCharsets.UTF_8);
-      List.of(script.split(";", -1)).forEach(database::query); // some refuse a transaction
+      List.of(script.split(";", -1)).forEach(database::query); // some fail in a transaction
     }
     // The defaults of these two are too small for a server that takes many writes.
     database.query("ALTER SYSTEM SET shared_buffers = '512MB'");

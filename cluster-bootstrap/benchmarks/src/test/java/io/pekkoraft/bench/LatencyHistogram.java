@@ -4,11 +4,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Counts durations in buckets of at most 1.6 % of their size. Safe for use by any thread; read it
- * when all have ended.
+ * A histogram of durations with a relative error of at most 1.6 %. Any thread may record. Read it only after recording has finished.
  */
 final class LatencyHistogram {
-  /** Buckets of one octave, as a power of two. */
+  /** Log2 of the number of buckets between two consecutive powers of two. */
   private static final int STEP_BITS = 6;
 
   private static final int STEPS = 1 << STEP_BITS;
@@ -40,7 +39,7 @@ final class LatencyHistogram {
   }
 
   /**
-   * The duration that a share of all did not exceed, in milliseconds; 0 if there were none.
+   * Returns a quantile in milliseconds, or 0 if nothing was recorded.
    *
    * @param share from 0 to 1
    */

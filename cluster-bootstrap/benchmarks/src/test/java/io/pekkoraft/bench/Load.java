@@ -3,26 +3,26 @@ package io.pekkoraft.bench;
 /**
  * A load to put on a group.
  *
- * @param outstanding how many commands are kept unanswered
- * @param payloadBytes size of each command
- * @param millis for how long at most
- * @param writes how many at most
- * @param what it consists of
+ * @param outstanding the number of requests kept in flight
+ * @param payloadBytes the size of each command
+ * @param millis the maximum duration
+ * @param writes the maximum number of successful requests
+ * @param what the kind of requests
  */
 record Load(int outstanding, int payloadBytes, long millis, long writes, What what) {
 
   /** Kinds of requests. */
   enum What {
     WRITES,
-    /** Each has a new idempotency key, and the load ends when one is refused. */
+    /** Writes with a new idempotency key each. The load ends when one is refused. */
     KEYED_WRITES,
-    /** Linearizable ones, which cost no entry. */
+    /** Linearizable reads, which append no log entry. */
     READS,
-    /** Messages to another member and back, and no more. */
+    /** Plain messages to another member and back. */
     ROUND_TRIPS
   }
 
-  /** Of writes. */
+  /** Creates a load of writes. */
   Load(int outstanding, int payloadBytes, long millis, long writes) {
     this(outstanding, payloadBytes, millis, writes, What.WRITES);
   }
@@ -39,7 +39,7 @@ record Load(int outstanding, int payloadBytes, long millis, long writes, What wh
     return new Load(outstanding, payloadBytes, millis, writes, instead);
   }
 
-  /** One line, for {@link #parse}. */
+  /** Returns a line that {@link #parse} reads. */
   String toLine() {
     return outstanding + " " + payloadBytes + " " + millis + " " + writes + " " + what;
   }

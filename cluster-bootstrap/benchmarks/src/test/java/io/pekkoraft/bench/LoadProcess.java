@@ -8,10 +8,10 @@ import java.nio.file.Path;
 
 /**
  * A process of a {@link Contender}. It answers {@code ready} and {@code load} in the manner of
- * {@link MemberProcess}, and ends with its standard input.
+ * {@link MemberProcess}, and exits when its standard input closes.
  */
 final class LoadProcess {
-  /** What the process runs. */
+  /** The system that the process runs. */
   enum Kind {
     RAFT_GROUP,
     JGROUPS_GROUP,
@@ -20,7 +20,7 @@ final class LoadProcess {
     LOCAL_ENTITIES
   }
 
-  /** Takes the loads of a process. */
+  /** The system under test. */
   interface Target {
     LoadResult run(Load load) throws InterruptedException;
   }
@@ -34,7 +34,7 @@ final class LoadProcess {
    */
   public static void main(String[] arguments) {
     try {
-      obey(start(Kind.valueOf(arguments[0]), Path.of(arguments[1]), arguments[2]));
+      serveRequests(start(Kind.valueOf(arguments[0]), Path.of(arguments[1]), arguments[2]));
     } catch (Throwable e) {
       System.err.println("a process of the comparison has failed:");
       e.printStackTrace(System.err);
@@ -52,13 +52,13 @@ final class LoadProcess {
     };
   }
 
-  private static void obey(Target target) throws IOException, InterruptedException {
-    BufferedReader orders =
+  private static void serveRequests(Target target) throws IOException, InterruptedException {
+    BufferedReader requests =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-    for (String line = orders.readLine(); line != null; line = orders.readLine()) {
-      String[] order = line.split(" ", 2);
+    for (String line = requests.readLine(); line != null; line = requests.readLine()) {
+      String[] request = line.split(" ", 2);
       MemberProcess.answer(
-          order[0], order[0].equals("load") ? target.run(Load.parse(order[1])).toLine() : "yes");
+          request[0], request[0].equals("load") ? target.run(Load.parse(request[1])).toLine() : "yes");
     }
   }
 }

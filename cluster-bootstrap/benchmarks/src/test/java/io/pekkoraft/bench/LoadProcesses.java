@@ -8,13 +8,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Some {@link LoadProcess}es. Those that write share each load evenly. */
+/** A set of {@link LoadProcess}es. Each load is divided evenly among the processes that write. */
 final class LoadProcesses implements Contender, AutoCloseable {
   private final List<MemberHandle> processes = new ArrayList<>();
   private final List<ProcessHandle> servers;
   private final int writing;
 
-  /** Counts the loads of each size, so that a single writer visits each process in turn. */
+  /** Counts the loads of each size, so that a load with one writer rotates among the processes. */
   private final Map<Integer, Integer> loads = new HashMap<>();
 
   /**

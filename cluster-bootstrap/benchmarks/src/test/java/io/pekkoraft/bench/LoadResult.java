@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.Locale;
 
 /**
- * What a closed loop has measured.
+ * The measurements of one load.
  *
  * @param writes commands that were committed and applied
  * @param failures commands that ended otherwise
@@ -45,7 +45,7 @@ record LoadResult(
     return writes / seconds;
   }
 
-  /** One line, for {@link #parse}. */
+  /** Returns a line that {@link #parse} reads. */
   String toLine() {
     return String.format(
         Locale.ROOT,

@@ -30,10 +30,10 @@ import org.jspecify.annotations.Nullable;
 final class Member implements AutoCloseable {
   private static final long ASK_EVERY_MILLIS = 5;
 
-  /** Set by who wants to see what it costs that the leader says the time with each command. */
+  /** A setting that makes the leader timestamp each command, in order to measure that cost. */
   private static final String USES_TIME = "benchmark.uses-time";
 
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final Counter counter;
   private final Path directory;
@@ -43,10 +43,10 @@ final class Member implements AutoCloseable {
   private final RoundTrips roundTrips;
 
   /**
-   * @param index its place among the ports
-   * @param directory its data directory
-   * @param settings of the user; they override the others
-   * @param ports of all members
+   * @param index this member's position in {@code ports}
+   * @param directory the data directory
+   * @param settings the user's settings, which override the defaults
+   * @param ports the ports of all members
    */
   Member(int index, Path directory, String settings, List<Integer> ports) {
     this.directory = directory;
@@ -78,7 +78,7 @@ final class Member implements AutoCloseable {
         .collect(Collectors.joining(", "));
   }
 
-  /** Free now; another process could take one before it is used, then the run fails. */
+  /** Returns three free ports. The run fails if another process binds one of them first. */
   static List<Integer> freePorts() throws IOException {
     InetAddress loopback = InetAddress.getLoopbackAddress();
     try (ServerSocket a = new ServerSocket(0, 1, loopback);
@@ -112,25 +112,24 @@ final class Member implements AutoCloseable {
     return switch (what) {
       case WRITES ->
           typed == null
-              ? group.propose(payload, PATIENCE)
+              ? group.propose(payload, TIMEOUT)
               : typed.ask(new TypedCounter.Count(payload));
       case KEYED_WRITES ->
-          group.proposeOnce(UUID.randomUUID().toString(), ClosedLoop.KEYS_KEPT, payload, PATIENCE);
-      case READS -> group.read(payload, ReadConsistency.linearizable(), PATIENCE);
+          group.proposeOnce(UUID.randomUUID().toString(), ClosedLoop.KEYS_KEPT, payload, TIMEOUT);
+      case READS -> group.read(payload, ReadConsistency.linearizable(), TIMEOUT);
       case ROUND_TRIPS -> roundTrips.ask();
     };
   }
 
   /**
-   * Proposes something every few milliseconds, whatever became of what was proposed before, until
-   * one of these is acknowledged.
+   * Proposes a command every few milliseconds, without waiting for replies, until one is committed.
    */
   void writeOnce() {
     CompletableFuture<Outcome> written = new CompletableFuture<>();
     while (!written.isDone()) {
       var unused =
           group
-              .propose(new byte[1], PATIENCE)
+              .propose(new byte[1], TIMEOUT)
               .thenAccept(
                   outcome -> {
                     if (outcome instanceof Outcome.Committed) {
@@ -141,7 +140,7 @@ final class Member implements AutoCloseable {
     }
   }
 
-  /** What was applied was journalled before, so then the store is open. */
+  /** Returns the flush count. The write-ahead log is certainly open once a command was applied. */
   long flushes() {
     return counter.count() == 0
         ? 0

@@ -12,7 +12,7 @@ final class MemberHandle implements AutoCloseable {
   private final Map<String, CompletableFuture<String>> waiting = new ConcurrentHashMap<>();
 
   MemberHandle(Program member) {
-    process = member.onLine(this::hear).start();
+    process = member.onLine(this::onOutputLine).start();
     var unused =
         process
             .endOfOutput()
@@ -30,7 +30,7 @@ final class MemberHandle implements AutoCloseable {
         main,
         "-Xmx" + heap,
         "-XX:+ExitOnOutOfMemoryError",
-        // JDK 24 and later warn of what Pekko uses; older ones do not know the option.
+        // JDK 24 and later warn that Pekko uses Unsafe; older ones do not know the option.
         "-XX:+IgnoreUnrecognizedVMOptions",
         "--sun-misc-unsafe-memory-access=allow");
   }
@@ -40,7 +40,7 @@ final class MemberHandle implements AutoCloseable {
         .orElseThrow(() -> new IllegalStateException("a member's process has ended"));
   }
 
-  private void hear(String line) {
+  private void onOutputLine(String line) {
     if (line.startsWith(MemberProcess.ANSWER)) {
       String[] answer = line.substring(MemberProcess.ANSWER.length()).split(" ", 2);
       complete(answer[0], answer[1]);
@@ -49,25 +49,25 @@ final class MemberHandle implements AutoCloseable {
     }
   }
 
-  private void complete(String order, String text) {
-    CompletableFuture<String> answer = waiting.remove(order);
+  private void complete(String request, String text) {
+    CompletableFuture<String> answer = waiting.remove(request);
     if (answer != null) {
       answer.complete(text);
     }
   }
 
   /**
-   * Gives an order.
+   * Sends a request to the process.
    *
-   * @param order no other of the same first word may be unanswered
+   * @param request a line whose first word differs from that of every pending request
    */
-  CompletableFuture<String> ask(String order) {
+  CompletableFuture<String> ask(String request) {
     CompletableFuture<String> answer = new CompletableFuture<>();
-    waiting.put(order.split(" ", 2)[0], answer);
+    waiting.put(request.split(" ", 2)[0], answer);
     if (!process.isAlive()) {
       answer.completeExceptionally(new IllegalStateException("a member's process has ended"));
     }
-    process.tell(order);
+    process.tell(request);
     return answer;
   }
 
@@ -75,12 +75,12 @@ final class MemberHandle implements AutoCloseable {
     return Standing.parse(ask("standing").join());
   }
 
-  /** As {@code kill -9}; returns at once. */
+  /** Sends SIGKILL, and returns at once. */
   void kill() {
     process.kill();
   }
 
-  /** Waits for its end. */
+  /** Waits for the process to exit. */
   @Override
   public void close() {
     process.closeInput();

@@ -8,16 +8,14 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * One member in a process of its own. It takes orders as lines from standard input and answers each
- * with a line that starts with {@link #ANSWER}; it ends with its standard input, so never outlives
- * its parent.
+ * Runs one member in a child process. It reads requests from standard input, one per line, and answers each with a line that starts with {@link #ANSWER}. It exits when its standard input closes, so it never outlives its parent.
  *
  * <pre>
  * standing            answered at once
  * usage               answered at once
- * applied COUNT       answered when so many commands are applied
- * write               answered when something that was proposed after the order is acknowledged
- * load ...            answered when it is over
+ * applied COUNT       answered when COUNT commands are applied
+ * write               answered when a new command is acknowledged
+ * load ...            answered when the load has ended
  * </pre>
  */
 final class MemberProcess {
@@ -32,7 +30,7 @@ final class MemberProcess {
   /**
    * Runs a member.
    *
-   * @param arguments its index, its directory, settings, and the ports of all
+   * @param arguments the member's index, directory and settings, and the ports of all members
    */
   public static void main(String[] arguments) throws IOException {
     HeapWatch.start();
@@ -43,21 +41,21 @@ final class MemberProcess {
                   Path.of(arguments[1]),
                   arguments[2],
                   Arrays.stream(arguments, 3, arguments.length).map(Integer::valueOf).toList()))
-          .obey();
+          .serveRequests();
     } catch (RuntimeException wrong) {
       System.err.println("a member has ended: " + wrong);
     } finally {
-      // At once and in no order: its data are about to be deleted.
+      // No orderly shutdown is needed, because the data is about to be deleted.
       Runtime.getRuntime().halt(1);
     }
   }
 
-  private void obey() throws IOException {
-    BufferedReader orders =
+  private void serveRequests() throws IOException {
+    BufferedReader requests =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-    for (String line = orders.readLine(); line != null; line = orders.readLine()) {
-      String[] order = line.split(" ", 2);
-      switch (order[0]) {
+    for (String line = requests.readLine(); line != null; line = requests.readLine()) {
+      String[] request = line.split(" ", 2);
+      switch (request[0]) {
         case "standing" -> answer("standing", member.standing().toLine());
         case "usage" ->
             answer(
@@ -67,10 +65,10 @@ final class MemberProcess {
         case "applied" ->
             member
                 .counter()
-                .reaches(Long.parseLong(order[1]))
-                .thenRun(() -> answer("applied", order[1]));
+                .reaches(Long.parseLong(request[1]))
+                .thenRun(() -> answer("applied", request[1]));
         case "write" -> new Thread(this::write, "write").start();
-        case "load" -> new Thread(() -> load(Load.parse(order[1])), "load").start();
+        case "load" -> new Thread(() -> load(Load.parse(request[1])), "load").start();
         default -> throw new IllegalArgumentException("no such order: " + line);
       }
     }

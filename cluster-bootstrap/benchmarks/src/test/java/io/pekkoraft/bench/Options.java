@@ -9,12 +9,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What the command line says; {@code bin/benchmark --help} explains each. */
+/** The command-line options, which {@code bin/benchmark --help} explains. */
 final class Options {
   private static final List<Load> ROWS =
       List.of(row(1, 256), row(64, 256), row(1024, 256), row(64, 4096), row(1024, 4096));
 
-  /** A long measurement, which takes the place of all rows. */
+  /** A long measurement that runs instead of the standard table. */
   enum Large {
     GROUPS,
     IDLE_CLIENTS,
@@ -55,7 +55,7 @@ final class Options {
   }
 
   /**
-   * @throws IllegalArgumentException for people, naming what it does not understand
+   * @throws IllegalArgumentException if an argument is invalid; the message names it
    */
   static Options parse(String[] arguments) {
     List<String> rest = new ArrayList<>(List.of(arguments));
@@ -152,7 +152,7 @@ final class Options {
     return Load.forMillis(outstanding, payloadBytes, 0);
   }
 
-  /** Those to measure, one by one, each for {@link #seconds}. */
+  /** Returns the write loads to measure, each for {@link #seconds}. */
   List<Load> rows() {
     return rowsGiven ? givenRows() : ROWS;
   }
@@ -162,7 +162,7 @@ final class Options {
     return outstanding.stream().map(each -> row(each, payloadBytes)).toList();
   }
 
-  /** Rows of reads, behind those of writes; first what a single one costs at least. */
+  /** Returns the read loads, preceded by a plain round trip as the lower bound for a read. */
   List<Load> reads() {
     Stream<Load> least = reads.stream().limit(1).map(any -> row(1, 0).of(What.ROUND_TRIPS));
     Stream<Load> rows = reads.stream().map(each -> row(each, payloadBytes).of(What.READS));
@@ -192,7 +192,7 @@ final class Options {
     return processes == 3 ? restarts : 0;
   }
 
-  /** How many are in the log when all members are started again. */
+  /** The number of log entries at the time when all members are restarted. */
   int entries() {
     return entries;
   }
@@ -205,7 +205,7 @@ final class Options {
     return heap;
   }
 
-  /** 0 if there are rows; otherwise how many writes there are instead, and with what. */
+  /** The number of writes of a single long run, or 0 to measure the standard table. */
   int writes() {
     return writes;
   }

@@ -17,14 +17,14 @@ class OptionsTest {
   }
 
   @Test
-  void rows_are_the_usual_ones_unless_one_of_their_two_options_is_given() {
+  void default_rows_apply_unless_outstanding_or_payload_is_given() {
     assertThat(rows()).containsExactly("256x1", "256x64", "256x1024", "4096x64", "4096x1024");
     assertThat(rows("--outstanding", "8,2")).containsExactly("256x8", "256x2");
     assertThat(rows("--payload", "10")).containsExactly("10x1024", "10x64", "10x1");
   }
 
   @Test
-  void the_long_form_changes_what_is_not_given_wherever_it_stands() {
+  void the_long_option_changes_only_defaults_regardless_of_its_position() {
     Options options = Options.parse(new String[] {"--kills", "3", "--long", "--entries", "10"});
     assertThat(options.kills()).isEqualTo(3);
     assertThat(options.entries()).isEqualTo(10);
@@ -39,7 +39,7 @@ class OptionsTest {
     "--outstanding 8;0, '--outstanding takes numbers from 1 to 8192, not 0'",
     "--processes 2, '--processes must be 1 or 3, not 2'"
   })
-  void what_is_wrong_is_named(String line, String complaint) {
+  void the_error_names_the_invalid_argument(String line, String complaint) {
     assertThatThrownBy(() -> Options.parse(line.replace(';', ',').split(" ", -1)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage(complaint);

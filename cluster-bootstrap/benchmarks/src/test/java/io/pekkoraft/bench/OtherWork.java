@@ -9,9 +9,7 @@ import java.util.Arrays;
 import java.util.stream.Stream;
 
 /**
- * What share of the machine's processor time others take: all of it, less that of this process and
- * its children. Known on Linux, from {@code /proc}. Interrupts are left out: most serve the
- * members' own connections and disks.
+ * Measures the share of the machine's CPU time that is used outside this process and its children. It needs Linux's {@code /proc}. Interrupts are excluded, because most of them serve the members' own connections and disks.
  */
 public final class OtherWork {
   private static final Path PROC = Path.of("/proc");
@@ -19,14 +17,14 @@ public final class OtherWork {
 
   private final long[] start = read();
 
-  /** Since this object was made, from 0 to 1; NaN where it is not known. */
+  /** Returns the share since this object was created, from 0 to 1, or NaN if it is unknown. */
   public double share() {
     long[] now = read();
     double all = now[0] - start[0];
     return all <= 0 ? Double.NaN : Math.max(0, (now[1] - start[1]) / all);
   }
 
-  /** All ticks of all processors, and those that were others' work. */
+  /** Returns the total CPU ticks, and the ticks used by other processes. */
   private static long[] read() {
     if (!Files.exists(PROC.resolve("stat"))) {
       return new long[2];
@@ -53,11 +51,11 @@ public final class OtherWork {
         : process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos();
   }
 
-  /** With those of its children that have ended. */
+  /** Returns the CPU ticks of a process, including its terminated children. */
   private static long ticksOf(long pid) {
     try {
       String stat = Files.readString(PROC.resolve(pid + "/stat"));
-      // Fields 14 to 17: utime, stime, cutime, cstime; the name, the second, may have spaces.
+      // Fields 14 to 17: utime, stime, cutime, cstime. Field 2, the name, may contain spaces.
       return Arrays.stream(numbers(stat.substring(stat.lastIndexOf(')') + 4), 10, 14)).sum();
     } catch (IOException endedMeanwhile) {
       return 0;

@@ -14,21 +14,20 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * Says something to another member, whose actor says it back, as heartbeats go: a read that a
- * majority has to confirm cannot be quicker. Each member answers those of the others.
+ * Sends messages that another member echoes, over the transport that heartbeats use. This round trip is the lower bound for a read that a majority has to confirm.
  */
 final class RoundTrips {
   private static final String ASKED = "benchmark-asked";
   private static final String ANSWERED = "benchmark-answered";
   private static final ReadOutcome DONE = new ReadOutcome.Answered(0, new byte[0]);
-  private static final long PATIENCE_SECONDS = 10;
+  private static final long TIMEOUT_SECONDS = 10;
 
   private final Queue<CompletableFuture<ReadOutcome>> waiting = new ConcurrentLinkedQueue<>();
   private final Transport.Recipient other;
   private final String self;
 
   /**
-   * @param system with a member: its connections are used
+   * @param system the member's actor system, whose connections are used
    * @param other Artery address of another member
    */
   RoundTrips(ActorSystem<?> system, String other) {
@@ -56,7 +55,7 @@ final class RoundTrips {
             }));
   }
 
-  /** What is said is who says it. */
+  /** Starts a receiver. Each message consists of its sender's address. */
   private static void start(Transport transport, String name, Behavior<String> behavior) {
     var unused =
         transport.start(
@@ -71,6 +70,6 @@ final class RoundTrips {
     CompletableFuture<ReadOutcome> answer = new CompletableFuture<>();
     waiting.add(answer);
     other.tell(self);
-    return answer.orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    return answer.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 }

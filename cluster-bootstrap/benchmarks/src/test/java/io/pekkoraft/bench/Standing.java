@@ -1,14 +1,14 @@
 package io.pekkoraft.bench;
 
 /**
- * How a member stands in its group.
+ * A member's role and the state of its log.
  *
  * @param applied the last entry that its state machine has applied
  * @param retained how many entries are in its log
  */
 record Standing(boolean leads, long applied, long retained) {
 
-  /** One line, for {@link #parse}. */
+  /** Returns a line that {@link #parse} reads. */
   String toLine() {
     return leads + " " + applied + " " + retained;
   }

@@ -30,8 +30,8 @@ final class Tenfold {
   private static final int LIVE_ROUNDS = 3;
   private static final int PROJECTED_ENTITIES = 1000;
 
-  private interface Scene {
-    /** Prepares a node, and returns the work whose time counts. */
+  private interface Scenario {
+    /** Prepares a node, and returns the work to be timed. */
     Runnable prepare(GrowingNode node, int size);
   }
 
@@ -57,11 +57,11 @@ final class Tenfold {
   }
 
   /** The usual size comes last, so that a cold JVM cannot lower the ratio. */
-  private void row(String name, int size, Scene scene) throws IOException {
+  private void row(String name, int size, Scenario scenario) throws IOException {
     System.out.println("Measuring " + name + " ...");
-    var unusedWarmUp = measure(scene, size);
-    Cost large = measure(scene, 10 * size);
-    Cost usual = measure(scene, size);
+    var unusedWarmUp = measure(scenario, size);
+    Cost large = measure(scenario, 10 * size);
+    Cost usual = measure(scenario, size);
     rows.add(
         String.format(
             "| %s | %,d | %.2f | %.2f | %.1f | %d | %d |",
@@ -74,10 +74,10 @@ final class Tenfold {
             large.heapMib()));
   }
 
-  private Cost measure(Scene scene, int size) throws IOException {
+  private Cost measure(Scenario scenario, int size) throws IOException {
     Path directory = Files.createTempDirectory(options.directory().toAbsolutePath(), "node");
     try (GrowingNode node = new GrowingNode(directory, options.settings())) {
-      Runnable work = scene.prepare(node, size);
+      Runnable work = scenario.prepare(node, size);
       long startNanos = System.nanoTime();
       work.run();
       double seconds = (System.nanoTime() - startNanos) / 1e9;

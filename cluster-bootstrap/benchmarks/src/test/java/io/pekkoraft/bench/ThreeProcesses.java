@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Three members in processes of their own; the load is put on in the process that leads. */
+/** Three members in separate processes. The load runs in the leader's process. */
 final class ThreeProcesses implements Group {
   private final Path directory;
   private final String settings;
@@ -19,7 +19,7 @@ final class ThreeProcesses implements Group {
   private final List<MemberHandle> members = new ArrayList<>();
 
   /**
-   * @param heap the most heap of each, as the JVM's option wants it
+   * @param heap the maximum heap of each process, in the format of {@code -Xmx}
    */
   ThreeProcesses(Path directory, String settings, String heap) throws IOException {
     this.directory = directory;
@@ -62,12 +62,12 @@ final class ThreeProcesses implements Group {
   }
 
   /**
-   * Waits until one member leads and all have applied the same.
+   * Waits until there is one leader and all members have the same applied index.
    *
-   * @return the one that leads
+   * @return the leader's position in the list of members
    */
   int awaitComplete() {
-    // The options set no limit on the log that the members have to apply.
+    // No timeout, because the options allow a log of any length.
     return indexOfLeader(
         Waiting.await("all have applied the same")
             .forever()
@@ -78,7 +78,7 @@ final class ThreeProcesses implements Group {
                         && all.stream().mapToLong(Standing::applied).distinct().count() == 1));
   }
 
-  /** The least that a member has in its log. */
+  /** Returns the number of entries in the shortest log. */
   long retained() {
     return members.stream().mapToLong(member -> member.standing().retained()).min().orElseThrow();
   }

@@ -22,7 +22,7 @@ final class TypedCounter extends Replicated<Long> {
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record Count(byte[] payload) implements Command<Long> {}
 
-  /** It copies the payload, as any serializer of fields would. */
+  /** Copies the payload, as a real serializer would. */
   static final class CountSerializer extends SerializerWithStringManifest {
     @Override
     public int identifier() {
@@ -45,14 +45,14 @@ final class TypedCounter extends Replicated<Long> {
     }
   }
 
-  private final Counter shown;
+  private final Counter mirror;
 
   /**
-   * @param shown is told each new count, so that the benchmark can see it
+   * @param mirror receives each new count, so that the benchmark can read it
    */
-  TypedCounter(Counter shown) {
+  TypedCounter(Counter mirror) {
     super("counter");
-    this.shown = shown;
+    this.mirror = mirror;
   }
 
   @Override
@@ -67,7 +67,7 @@ final class TypedCounter extends Replicated<Long> {
             Count.class,
             (count, command) -> {
               Long next = count + 1;
-              shown.set(next);
+              mirror.set(next);
               return Update.of(next, next);
             });
   }

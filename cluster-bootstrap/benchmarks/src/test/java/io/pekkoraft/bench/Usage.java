@@ -5,13 +5,13 @@ import java.lang.management.ManagementFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a process has used since its start, or several together.
+ * The resource usage of one or more processes since their start.
  *
  * @param cpuNanos processor time
- * @param flushes how often the members' journals were flushed
- * @param heapBytes the most heap that was in use after a collection, of any one process
- * @param applied the least that a member's state machine has applied
- * @param term the highest that a member knows: each election has begun one
+ * @param flushes how often the members' logs were flushed
+ * @param heapBytes the peak heap use after a collection, in any one process
+ * @param applied the lowest number of commands that a member has applied
+ * @param term the highest term of any member, which reveals elections
  */
 record Usage(long cpuNanos, long flushes, long heapBytes, long applied, long term) {
 
@@ -33,7 +33,7 @@ record Usage(long cpuNanos, long flushes, long heapBytes, long applied, long ter
             Math.max(term, other.term));
   }
 
-  /** One line, for {@link #parse}. */
+  /** Returns a line that {@link #parse} reads. */
   String toLine() {
     return cpuNanos + " " + flushes + " " + heapBytes + " " + applied + " " + term;
   }

@@ -16,14 +16,13 @@ import org.apache.pekko.persistence.typed.javadsl.EventHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
 
 /**
- * The event-sourced entities of one process. Under a load, each persists an event, and the next one
- * when that is confirmed. A command is the time at which it was sent.
+ * The event-sourced entities of one process. Under load, each entity persists its next event as soon as the previous one is confirmed. A command contains only its send time.
  */
 final class Writers {
   /** Starts an entity, and persists nothing. */
   private static final long START = Long.MIN_VALUE;
 
-  private static final long PATIENCE_MILLIS = 30_000;
+  private static final long TIMEOUT_MILLIS = 30_000;
 
   private final Function<String, RecipientRef<Long>> references;
   private final Set<String> recovered = ConcurrentHashMap.newKeySet();
@@ -99,7 +98,7 @@ final class Writers {
     Round next = new Round(load);
     round = next;
     writers.forEach(id -> send(id, System.nanoTime()));
-    if (!next.writing.await(load.millis() + PATIENCE_MILLIS, TimeUnit.MILLISECONDS)) {
+    if (!next.writing.await(load.millis() + TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)) {
       throw new IllegalStateException(next.writing.getCount() + " entities have failed or moved");
     }
     return LoadResult.of(

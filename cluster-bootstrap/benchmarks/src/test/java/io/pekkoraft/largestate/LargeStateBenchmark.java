@@ -13,15 +13,15 @@ import java.util.function.Function;
  * --state-mib N}. {@link BareFlushes} and {@link OtherWork} show whether the disk or the machine
  * was busy with something else.
  *
- * @param ofNewcomer holds the data of the new members, perhaps on another disk
+ * @param newcomerDirectory holds the data of the new members, perhaps on another disk
  */
-public record LargeStateBenchmark(Path directory, Path ofNewcomer, int mib) {
-  private static final int REHEARSED_MIB = 64;
+public record LargeStateBenchmark(Path directory, Path newcomerDirectory, int mib) {
+  private static final int WARM_UP_MIB = 64;
 
-  /** A bare flush that takes longer shows that the disk, or the machine, stood still for all. */
+  /** A bare flush that takes longer indicates a stall of the whole disk or machine. */
   private static final Duration STALL = Duration.ofMillis(40);
 
-  /** A measurement, which begins when this is made. */
+  /** A measured period, which begins when the record is created. */
   private record Phase(String name, long sinceNanos, OtherWork others) {
     Phase(String name) {
       this(name, System.nanoTime(), new OtherWork());
@@ -34,15 +34,15 @@ public record LargeStateBenchmark(Path directory, Path ofNewcomer, int mib) {
   }
 
   private void measure(StateKind kind) throws Exception {
-    Path other = Files.createDirectories(ofNewcomer.resolve(kind.name()));
+    Path other = Files.createDirectories(newcomerDirectory.resolve(kind.name()));
     try (LargeGroup group = new LargeGroup(directory.resolve(kind.name()), other, kind, "256m")) {
-      group.found(REHEARSED_MIB);
-      rehearse(group);
+      group.found(WARM_UP_MIB);
+      warmUp(group);
       group.add((int) Math.max(0, mib - group.leader().content().length() / Blocks.BLOCK));
 
       settle(group);
       Phase quiet = new Phase(kind + ", quiet");
-      // Long enough for a disk that stalls now and then; it ends before a snapshot is due.
+      // Long enough to include occasional disk stalls, but too short to trigger a snapshot.
       Waiting.letPass(Duration.ofMillis(65L * mib));
       print(group, quiet);
 
@@ -63,10 +63,9 @@ public record LargeStateBenchmark(Path directory, Path ofNewcomer, int mib) {
   }
 
   /**
-   * Each founder leads once while a guest joins. Code that runs for the first time has its JVM
-   * compile for seconds, and here all JVMs would do that at once, on the same cores.
+   * Warms up the JVMs: each founder leads once while a temporary member joins. Otherwise all JIT compilers would compete for the cores during the measurement.
    */
-  private static void rehearse(LargeGroup group) throws Exception {
+  private static void warmUp(LargeGroup group) throws Exception {
     group.writeLongLog();
     for (int i = 0; i < group.founders.size(); i++) {
       Member guest = group.guests.get(i);
@@ -83,14 +82,13 @@ public record LargeStateBenchmark(Path directory, Path ofNewcomer, int mib) {
   }
 
   /**
-   * No snapshot falls due in the phase that follows. All founders would write theirs at once, and
-   * here to one disk: the phase that happens to have them would measure that.
+   * Takes snapshots now, so that none is due in the next phase. All founders would write theirs to the same disk at once, which would distort the measurement.
    */
   private void settle(LargeGroup group) throws Exception {
     group.write(false);
     group.snapshots();
     group.write(true);
-    Waiting.letPass(Duration.ofMillis(30L * mib)); // for the compilers, and the disk
+    Waiting.letPass(Duration.ofMillis(30L * mib)); // lets the JIT and the disk become idle
   }
 
   private static void print(LargeGroup group, Phase phase) throws Exception {

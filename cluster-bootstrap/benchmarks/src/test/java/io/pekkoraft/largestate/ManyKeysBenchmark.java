@@ -24,7 +24,7 @@ public final class ManyKeysBenchmark {
       for (Member founder : group.founders) {
         long began = System.nanoTime();
         founder.snapshot();
-        snapshot = secondsSince(began); // by the last turn no earlier one is being written
+        snapshot = secondsSince(began); // the last one counts: it overlaps no earlier snapshot
       }
       double install = start(group, group.newcomer);
       group.newcomer.kill();
@@ -35,7 +35,7 @@ public final class ManyKeysBenchmark {
     }
   }
 
-  /** Returns the seconds until it has applied all. */
+  /** Starts the member, and returns the seconds that it takes to apply all entries. */
   private static double start(LargeGroup group, Member member) throws Exception {
     member.start();
     member.status();

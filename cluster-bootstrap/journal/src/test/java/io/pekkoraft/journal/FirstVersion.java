@@ -4,11 +4,11 @@ import io.pekkoraft.message.NodeCommand.Envelope;
 import io.pekkoraft.message.PeerMessage.HeartbeatReply;
 import java.util.function.Predicate;
 
-/** Lets a member appear to its leader as one of release 0.3.0, which knows only version 1. */
+/** Makes a member look to its leader like release 0.3.0, which has only state machine version 1. */
 public final class FirstVersion {
   private FirstVersion() {}
 
-  /** Returns the message with no newer version in it, if it belongs to one of these groups. */
+  /** Caps the version in a heartbeat reply of the given groups at 1. Other messages are unchanged. */
   public static Object offeredBy(Object message, Predicate<String> groups) {
     if (!(message instanceof Envelope envelope
         && envelope.message() instanceof HeartbeatReply reply

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.pekkoraft.testkit.fullstack.ApplicationCluster;
 import java.time.Duration;
 
-/** A new journal begins in version 1 of its state machine, and changes within a moment. */
+/** Waits for a new journal, which starts in state machine version 1, to upgrade itself. */
 public final class JournalVersions {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -73,7 +73,7 @@ class PersistentSingletonTest {
 
   @ParameterizedTest
   @CsvSource({"1, false", "3, false", "3, true"})
-  void it_drains_its_stash_at_a_shutdown(int processes, boolean allStop) {
+  void the_singleton_drains_its_stash_at_shutdown(int processes, boolean allStop) {
     try (ApplicationCluster cluster =
         ApplicationTestKit.of(this::proxy)
             .processes(processes)

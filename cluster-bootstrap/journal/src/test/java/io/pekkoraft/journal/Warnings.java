@@ -7,12 +7,12 @@ import ch.qos.logback.core.read.ListAppender;
 import java.util.List;
 import org.slf4j.LoggerFactory;
 
-/** Collects what the journal warns of. */
+/** Collects the warnings that the journal logs. */
 public final class Warnings {
   private Warnings() {}
 
   /**
-   * @param type the name of the class that logs, below the package of the journal
+   * @param type the name of the logging class, relative to the journal's package
    */
   public static List<String> of(String type, Runnable action) {
     return of((Logger) LoggerFactory.getLogger("io.pekkoraft.journal." + type), Level.WARN, action);
@@ -28,18 +28,18 @@ public final class Warnings {
   }
 
   private static List<String> of(Logger logger, Level level, Runnable action) {
-    ListAppender<ILoggingEvent> said = new ListAppender<>();
-    said.start();
+    ListAppender<ILoggingEvent> logged = new ListAppender<>();
+    logged.start();
     logger.setLevel(level);
     logger.setAdditive(false);
-    logger.addAppender(said);
+    logger.addAppender(logged);
     try {
       action.run();
     } finally {
-      logger.detachAppender(said);
+      logger.detachAppender(logged);
       logger.setAdditive(true);
       logger.setLevel(null);
     }
-    return said.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+    return logged.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
   }
 }

@@ -43,7 +43,7 @@ class SpreadLeadersTest {
   private ManyGroups groups;
   private ApplicationCluster cluster;
 
-  /** The transfers that were begun, successful or not. Each ends a leadership. */
+  /** Counts the leadership transfers that have started. Even a failed one ends a leadership. */
   private int transfers;
 
   private int wakeUps;
@@ -142,7 +142,7 @@ class SpreadLeadersTest {
   }
 
   @Test
-  void a_process_that_is_cut_off_is_offered_nothing_until_it_is_back() {
+  void an_isolated_process_gets_no_leadership_until_it_is_back() {
     start(ON);
     cluster.isolate("c");
     cluster.elapse(LONG_ENOUGH);
@@ -153,7 +153,7 @@ class SpreadLeadersTest {
   }
 
   @Test
-  void a_member_that_does_not_apply_is_offered_nothing() {
+  void a_member_that_has_stopped_applying_gets_no_leadership() {
     start(ON);
     for (String group : groups.names) {
       groups.ask("a", system -> groups.member("a", group).propose(ManyGroups.FAILS_ON_C, LIMIT));
@@ -164,7 +164,7 @@ class SpreadLeadersTest {
   }
 
   @Test
-  void a_witness_is_offered_nothing() {
+  void a_witness_gets_no_leadership() {
     start(
         ON
             + """
@@ -180,7 +180,7 @@ class SpreadLeadersTest {
   }
 
   @Test
-  void a_learner_is_offered_nothing() {
+  void a_learner_gets_no_leadership() {
     start(ON);
     for (String group : groups.names) {
       RaftMember leader = groups.member("a", group);
@@ -205,7 +205,7 @@ class SpreadLeadersTest {
   }
 
   @Test
-  void transfers_that_fail_become_rare() {
+  void failing_transfers_back_off() {
     start(ON);
     cluster.hold(PeerMessage.TimeoutNow.class);
     cluster.elapse(Duration.ofSeconds(50));
@@ -213,7 +213,7 @@ class SpreadLeadersTest {
   }
 
   @Test
-  void a_process_that_keeps_losing_its_new_leaderships_gets_them_ever_more_rarely() {
+  void transfers_back_off_from_a_process_that_keeps_losing_its_leaderships() {
     start(ON);
     cluster.crash("b");
     for (int pauseSeconds : List.of(8, 16)) {
@@ -224,7 +224,7 @@ class SpreadLeadersTest {
     }
     awaitCounts(3, 0, 3);
 
-    // Once it has kept them, the next pause is short again.
+    // The backoff is reset once process c has kept its leaderships for a while.
     cluster.elapse(LONG_ENOUGH);
     for (int i = 0; i < 2; i++) {
       groups.handOver("c", "a");
@@ -233,7 +233,7 @@ class SpreadLeadersTest {
   }
 
   @Test
-  void partitions_spread_among_themselves_and_the_coordination_group_stays() {
+  void partitions_are_balanced_separately_and_the_coordination_leader_stays() {
     start(
         ON
             + """
@@ -285,7 +285,7 @@ class SpreadLeadersTest {
         "spread-leaders.steady-for = 2 d",
         "max-logged-groups = 0"
       })
-  void a_setting_out_of_range_is_refused_by_name(String setting) {
+  void the_error_names_the_setting_that_is_out_of_range(String setting) {
     Config config =
         ConfigFactory.parseString(setting)
             .withFallback(ConfigFactory.defaultReference().getConfig("pekko-raft"));

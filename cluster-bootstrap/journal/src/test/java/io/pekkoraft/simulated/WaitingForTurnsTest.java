@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What must not be delayed while many groups of a process wait for their turns. */
+/** Urgent work must not be delayed while many groups are queued in a process's rate limiters. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class WaitingForTurnsTest {
@@ -53,7 +53,7 @@ class WaitingForTurnsTest {
     return status.commitIndex() > 0 && status.configuration().isVoter(status.node());
   }
 
-  /** Returns how long it has taken until the process votes in the group. */
+  /** Waits until the process is a voter of the group, and returns the time that this took. */
   private static Duration awaitVoter(ApplicationCluster cluster, String process, String group) {
     Duration began = cluster.now();
     while (!votes(ask(cluster, process, raft -> raft.group(group).orElseThrow().status()))) {
@@ -63,7 +63,7 @@ class WaitingForTurnsTest {
     return cluster.now().minus(began);
   }
 
-  /** Queues the turns of other groups, enough for at least five seconds. */
+  /** Fills the rate limiters' queues with at least five seconds of other work. */
   private static void fillQueues(ActorSystem<?> system) {
     Pacers pacers = Host.of(system).pacers();
     for (Pacer pacer : List.of(pacers.starts(), pacers.questions(), pacers.checks())) {
@@ -73,7 +73,7 @@ class WaitingForTurnsTest {
   }
 
   @Test
-  void a_founder_that_has_lost_its_disk_is_told_before_it_leads_a_second_group() {
+  void a_wiped_founder_learns_of_its_group_before_it_can_lead_a_second_one() {
     try (ApplicationCluster cluster =
         kit(system -> PekkoRaft.get(system).start(group("g")))
             .config("a", "pekko-raft.node.members = [{ id = a, host = a, port = 2551 }]")
@@ -98,7 +98,7 @@ class WaitingForTurnsTest {
   }
 
   @Test
-  void members_that_are_set_to_join_restart_in_turn_unless_their_group_has_a_sole_founder() {
+  void a_restarted_member_with_join_on_waits_its_turn_if_the_group_has_several_founders() {
     try (ApplicationCluster cluster =
         kit(system -> {}).config("pekko-raft.node.join = true").start()) {
       cluster.names().forEach(process -> start(cluster, process, group("g")));
@@ -120,7 +120,7 @@ class WaitingForTurnsTest {
   }
 
   @Test
-  void a_founder_that_has_lost_its_disk_is_told_by_members_that_have_just_restarted() {
+  void a_wiped_founder_learns_of_its_group_from_members_that_have_just_restarted() {
     try (ApplicationCluster cluster =
         kit(system -> {})
             .config("a", "pekko-raft.node.members = [{ id = a, host = a, port = 2551 }]")
@@ -165,7 +165,7 @@ class WaitingForTurnsTest {
     }
   }
 
-  /** With so short an interval, 50 groups ask as often as 500 do by default. */
+  /** With this short interval, 50 groups send as many requests as 500 do by default. */
   @Test
   void a_learner_of_many_groups_joins_another_group_at_once() {
     try (ApplicationCluster cluster =

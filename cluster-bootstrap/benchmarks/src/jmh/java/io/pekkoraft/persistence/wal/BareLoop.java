@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 
-/** The limit: appends to a file whose bytes were written before, whole sectors, and flushes. */
+/** The baseline: appends to a pre-filled file at sector boundaries, and flushes each write. */
 final class BareLoop implements LogUnderTest {
   private static final int SIZE = 64 << 20;
   private static final int SECTOR = 512;
@@ -19,8 +19,7 @@ final class BareLoop implements LogUnderTest {
   private long at;
 
   /**
-   * @param added how many bytes more than it is given it appends each time; what it is given first,
-   *     it takes to be given always
+   * @param added the number of extra bytes in each write. All payloads are assumed to equal the first.
    */
   BareLoop(Path directory, int added) throws IOException {
     this.added = added;

@@ -16,17 +16,17 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /**
- * Prints how many events a second become durable: through a bare file, through one that is given as
- * many bytes as the log writes for these events, through the write-ahead log alone and as a
- * plug-in, through RocksDB alone and as a plug-in; and what Pekko's way to a journal and back
- * allows, and that of direct replies, through a plug-in that confirms at once and keeps nothing. An
- * event carries a batch of entries of 256 bytes; each id has one write in flight. All take turns of
- * a second, several times, so that they meet the same disk; the median counts. Some turns before
- * are not counted, the same number for all, so that the code is compiled.
+ * Prints how many events per second become durable. The columns compare:
  *
- * <p>The log writes every byte of a new file twice: once as zeros, before the file is used; files
- * of dropped segments it uses again. What that leaves of the cost where the disk's bandwidth
- * matters, a last line shows: there the file is so large that no second one is needed.
+ * <ul>
+ *   <li>a bare file, without and with the bytes that the write-ahead log adds to the events;
+ *   <li>the write-ahead log and RocksDB, each alone and as a plug-in;
+ *   <li>a plug-in that stores nothing, with Pekko's replies and with direct replies.
+ * </ul>
+ *
+ * <p>An event is a batch of 256-byte entries, and each persistence id has one write in flight. The candidates take turns of one second, so that all see the same disk conditions. The result is the median of the turns after the JIT warm-up.
+ *
+ * <p>The log fills each new file with zeros, but reuses the files of dropped segments. To show the cost of the zeros, the last row uses a file so large that no second one is needed.
  *
  * <p>Arguments: directory (on the disk to be measured; default the system's temporary directory),
  * rounds (default 5), one point, such as {@code 256x1} for 256 ids and batches of 1 (default all).
@@ -48,9 +48,9 @@ public final class LogBenchmark {
 
   private LogBenchmark() {}
 
-  /** How to open what is measured. */
+  /** Opens the log to be measured. */
   @FunctionalInterface
-  private interface Opening {
+  private interface LogFactory {
     LogUnderTest open(Path directory) throws IOException;
   }
 
@@ -87,7 +87,7 @@ public final class LogBenchmark {
         "of bare: writer, plug-in; of longer: writer");
     for (Point point : POINTS) {
       if (only.isEmpty() || only.equals(point.name())) {
-        print(point.toString(), measure(point, openings(point), base, rounds));
+        print(point.toString(), measure(point, factories(point), base, rounds));
       }
     }
     if (only.isEmpty()) {
@@ -97,42 +97,42 @@ public final class LogBenchmark {
     }
   }
 
-  private static Map<String, Opening> openings(Point point) {
+  private static Map<String, LogFactory> factories(Point point) {
     int ids = point.ids();
     boolean one = ids == 1;
-    Map<String, Opening> openings = new LinkedHashMap<>();
+    Map<String, LogFactory> factories = new LinkedHashMap<>();
     int payload = ids * point.entries() * ENTRY_BYTES;
     int added = OwnLog.batchLength(ids, point.entries() * ENTRY_BYTES) - payload;
-    openings.put("bare", directory -> new BareLoop(directory, 0));
-    openings.put("bare, longer", directory -> new BareLoop(directory, added));
-    openings.put("writer", directory -> new OwnLog(directory, ids, one, SEGMENT_SIZE));
-    openings.put("plug-in", directory -> new PluginLog(directory, PLUG_IN, ids));
-    openings.put("RocksDB", directory -> new RocksLog(directory, one));
-    openings.put("R. plug-in", directory -> new PluginLog(directory, "rocks-journal", ids));
-    openings.put("no disk", directory -> new PluginLog(directory, "memory-journal", ids));
-    openings.put("direct", directory -> new PluginLog(directory, "direct-memory-journal", ids));
-    return openings;
+    factories.put("bare", directory -> new BareLoop(directory, 0));
+    factories.put("bare, longer", directory -> new BareLoop(directory, added));
+    factories.put("writer", directory -> new OwnLog(directory, ids, one, SEGMENT_SIZE));
+    factories.put("plug-in", directory -> new PluginLog(directory, PLUG_IN, ids));
+    factories.put("RocksDB", directory -> new RocksLog(directory, one));
+    factories.put("R. plug-in", directory -> new PluginLog(directory, "rocks-journal", ids));
+    factories.put("no disk", directory -> new PluginLog(directory, "memory-journal", ids));
+    factories.put("direct", directory -> new PluginLog(directory, "direct-memory-journal", ids));
+    return factories;
   }
 
-  private static Map<String, Opening> withoutSecondFile() {
-    Map<String, Opening> openings = new LinkedHashMap<>();
-    openings.put("bare", directory -> new BareLoop(directory, 0));
-    openings.put("writer", directory -> new OwnLog(directory, 1, true, LARGE_SEGMENT_SIZE));
-    return openings;
+  private static Map<String, LogFactory> withoutSecondFile() {
+    Map<String, LogFactory> factories = new LinkedHashMap<>();
+    factories.put("bare", directory -> new BareLoop(directory, 0));
+    factories.put("writer", directory -> new OwnLog(directory, 1, true, LARGE_SEGMENT_SIZE));
+    return factories;
   }
 
   private static Map<String, double[]> measure(
-      Point point, Map<String, Opening> openings, Path base, int rounds)
+      Point point, Map<String, LogFactory> factories, Path base, int rounds)
       throws IOException, InterruptedException {
     Map<String, double[]> rates = new LinkedHashMap<>();
     Map<String, LogUnderTest> logs = new LinkedHashMap<>();
     Path directory = Files.createTempDirectory(base, "log-benchmark");
     try {
-      for (Map.Entry<String, Opening> opening : openings.entrySet()) {
-        Path own = directory.resolve(opening.getKey());
+      for (Map.Entry<String, LogFactory> factory : factories.entrySet()) {
+        Path own = directory.resolve(factory.getKey());
         Files.createDirectory(own);
-        logs.put(opening.getKey(), opening.getValue().open(own));
-        rates.put(opening.getKey(), new double[rounds]);
+        logs.put(factory.getKey(), factory.getValue().open(own));
+        rates.put(factory.getKey(), new double[rounds]);
       }
       Map<String, Turns> turns = new LinkedHashMap<>();
       logs.forEach((name, log) -> turns.put(name, new Turns(log, point)));
@@ -232,7 +232,7 @@ public final class LogBenchmark {
       return (written.get() - before) * 1e9 / (System.nanoTime() - start);
     }
 
-    /** The bare file for many ids: one write and flush for all of them. */
+    /** With many ids, the bare file gets a single write and flush for all of them. */
     private void runInGroups() {
       byte[] all = new byte[payload.length * point.ids()];
       while (System.nanoTime() < until) {

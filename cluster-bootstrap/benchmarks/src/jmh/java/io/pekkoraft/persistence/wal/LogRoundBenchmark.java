@@ -22,12 +22,9 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * How many rounds a second become durable, in which each id writes one event, of so many entries of
- * 256 bytes: a flush each for the bare file and the log. {@code
- * java @cluster-bootstrap/benchmarks/target/jmh.args LogRoundBenchmark}; {@code -p
- * directory=/dev/shm} leaves the disk out and shows what the processor does, {@code -prof gc} the
- * bytes allocated in a round. A disk changes from minute to minute: for a comparison take {@link
- * LogBenchmark}, in which all take turns.
+ * Measures rounds per second. In a round, each persistence id durably writes one event, which is a batch of 256-byte entries.
+ *
+ * <p>Run it with {@code java @cluster-bootstrap/benchmarks/target/jmh.args LogRoundBenchmark}. Add {@code -p directory=/dev/shm} to measure only the CPU, or {@code -prof gc} for allocations. Disk speed varies over time, so compare logs with {@link LogBenchmark}, which alternates between them.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.Throughput)
@@ -39,14 +36,14 @@ public class LogRoundBenchmark {
   private static final int ENTRY_BYTES = 256;
   private static final int SEGMENT_SIZE = 64 << 20;
 
-  /** Ids, and entries in an event of each. */
+  /** The number of ids and the number of entries per event. */
   @Param({"1x1", "1x16", "1x128", "64x1", "256x1"})
   public String point = "";
 
   @Param({"bare", "writer", "plug-in", "RocksDB"})
   public String log = "";
 
-  /** On the disk to be measured; empty for the system's temporary directory. */
+  /** A directory on the disk to be measured; empty for the system's temporary directory. */
   @Param("")
   public String directory = "";
 
@@ -57,7 +54,7 @@ public class LogRoundBenchmark {
   private int events;
   private long sequenceNr;
 
-  /** Before one is opened. */
+  /** A placeholder until a log is opened. */
   private static final class NoLog implements LogUnderTest {
     @Override
     public void write(int id, long sequenceNr, byte[] payload, Runnable done) {
@@ -80,7 +77,7 @@ public class LogRoundBenchmark {
     ids = Integer.parseInt(point.substring(0, by));
     boolean one = ids == 1;
     boolean bare = log.equals("bare");
-    // The bare file for many ids: one write and flush for all of them.
+    // With many ids, the bare file gets a single write and flush for all of them.
     events = bare ? 1 : ids;
     int entries = Integer.parseInt(point.substring(by + 1));
     payload = new byte[ENTRY_BYTES * entries * (bare ? ids : 1)];
@@ -97,7 +94,7 @@ public class LogRoundBenchmark {
         };
   }
 
-  /** One event of each id; returns when all are durable. */
+  /** Writes one event for each id, and waits until all are durable. */
   @Benchmark
   public void round() throws InterruptedException {
     sequenceNr++;

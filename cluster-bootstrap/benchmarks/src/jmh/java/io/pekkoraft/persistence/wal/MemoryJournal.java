@@ -15,9 +15,7 @@ import scala.concurrent.Future;
 import scala.runtime.BoxedUnit;
 
 /**
- * Confirms every write at once and keeps nothing: what is left is the price of the way from a
- * persistent actor to its journal and back, Pekko's own or that of direct replies, which no journal
- * that goes the same way can be faster than.
+ * Acknowledges every write at once and stores nothing. This measures only the round trip between a persistent actor and its journal, with Pekko's replies or with direct replies.
  */
 final class MemoryJournal extends AsyncWriteJournal {
   private final boolean directReplies;

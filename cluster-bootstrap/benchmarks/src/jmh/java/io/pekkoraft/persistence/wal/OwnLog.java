@@ -22,7 +22,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The write-ahead log without Pekko; all events but a few are deleted now and then. */
+/** The write-ahead log without Pekko. Old events are deleted periodically. */
 final class OwnLog implements LogUnderTest {
   private static final int DELETE_EVERY = 1000;
   private static final byte[] MANIFEST = "raft".getBytes(UTF_8);
@@ -36,8 +36,8 @@ final class OwnLog implements LogUnderTest {
   private final byte[][] idBytes;
 
   /**
-   * @param inline whether the writer runs on the thread that asks, so that nothing is handed over
-   * @param segmentSize of its files, in bytes
+   * @param inline whether the writer runs on the calling thread
+   * @param segmentSize the size of a segment file, in bytes
    */
   OwnLog(Path directory, int ids, boolean inline, int segmentSize) throws IOException {
     this.inline = inline;

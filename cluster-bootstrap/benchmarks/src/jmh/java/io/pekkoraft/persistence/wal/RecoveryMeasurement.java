@@ -25,7 +25,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.testkit.javadsl.TestKit;
 
-/** How long a member's journal with a million small entries takes to be recovered. */
+/** Measures the recovery time of a member's log with a million small entries. */
 final class RecoveryMeasurement {
   private static final int BATCHES = 10_000;
   private static final int ENTRIES = 100;
@@ -41,12 +41,12 @@ final class RecoveryMeasurement {
         ActorSystem system = system(directory);
         try {
           long started = System.nanoTime();
-          BlockingQueue<Object> heard = new LinkedBlockingQueue<>();
-          PersistentJournal journal = open(system, run == 0, heard);
-          RecoveredLog recovered = (RecoveredLog) heard.take();
+          BlockingQueue<Object> notifications = new LinkedBlockingQueue<>();
+          PersistentJournal journal = open(system, run == 0, notifications);
+          RecoveredLog recovered = (RecoveredLog) notifications.take();
           long end = System.nanoTime();
           if (run == 0) {
-            fill(journal, heard);
+            fill(journal, notifications);
           } else {
             System.out.printf(
                 "recovery of %d batches of %d entries: %.2f s (and %.2f s for the actor system)%n",
@@ -64,7 +64,7 @@ final class RecoveryMeasurement {
     }
   }
 
-  private static void fill(PersistentJournal journal, BlockingQueue<Object> heard)
+  private static void fill(PersistentJournal journal, BlockingQueue<Object> notifications)
       throws InterruptedException {
     long hash = ChainHash.EMPTY;
     long index = 0;
@@ -76,12 +76,12 @@ final class RecoveryMeasurement {
         entries.add(entry);
       }
       journal.write(i, new LogBatch(new HardState(1, null), null, 0, entries));
-      heard.take();
+      notifications.take();
     }
   }
 
   private static PersistentJournal open(
-      ActorSystem system, boolean mayFound, BlockingQueue<Object> heard) {
+      ActorSystem system, boolean mayFound, BlockingQueue<Object> notifications) {
     NodeId node = NodeId.of("a");
     Founded founded =
         new Founded(
@@ -101,17 +101,17 @@ final class RecoveryMeasurement {
         new Journal.Listener() {
           @Override
           public void recovered(RecoveredLog log) {
-            heard.add(log);
+            notifications.add(log);
           }
 
           @Override
           public void persisted(long ticket) {
-            heard.add(ticket);
+            notifications.add(ticket);
           }
 
           @Override
           public void failed(Throwable cause) {
-            heard.add(cause);
+            notifications.add(cause);
           }
         });
   }

@@ -1,7 +1,5 @@
 /**
- * Measurements of the write-ahead log beside a bare file and RocksDB. In the log's own package, so
- * that its writer can be measured without Pekko. Start with {@link
- * io.pekkoraft.persistence.wal.LogBenchmark}.
+ * Compares the write-ahead log with a bare file and RocksDB. The benchmarks share the log's package, so that they can measure its writer without Pekko. Start with {@link io.pekkoraft.persistence.wal.LogBenchmark}.
  */
 @NullMarked
 package io.pekkoraft.persistence.wal;

@@ -101,7 +101,7 @@ class BatchingJournalClientTest {
   }
 
   @Test
-  void waiting_writes_share_commands_up_to_the_largest_size() {
+  void pending_writes_are_batched_up_to_the_maximum_command_size() {
     Caller caller = in(group.leader());
     caller.call(c -> all(200, n -> write(c, "batched|" + n, 1)));
 
@@ -141,7 +141,7 @@ class BatchingJournalClientTest {
   }
 
   @Test
-  void a_burst_does_not_fill_the_room_for_waiting_writes_while_the_group_keeps_up() {
+  void a_burst_does_not_overflow_the_write_queue_while_the_group_keeps_up() {
     var settings = new JournalClientSettings(TIMEOUT, 1 << 20, 1 << 20, 2, true);
     Caller caller = group.new Caller(group.leader(), settings);
     for (int n = 0; n < 5; n++) {
@@ -183,7 +183,7 @@ class BatchingJournalClientTest {
   }
 
   @Test
-  void every_kind_of_change_keeps_its_order_and_acts_once_although_outcomes_are_lost() {
+  void all_kinds_of_changes_are_applied_once_and_in_order_although_outcomes_are_lost() {
     Caller caller = in("d");
     caller.traffic.losesEveryOtherOutcome = true;
     caller.call(c -> all(10, n -> write(c, "lost", n)));
@@ -258,7 +258,7 @@ class BatchingJournalClientTest {
   }
 
   @Test
-  void a_recovery_deposes_the_earlier_writer_unless_that_is_turned_off() {
+  void a_recovery_fences_the_earlier_writer_unless_fencing_is_off() {
     Caller first = in("a");
     first.call(c -> c.open("moved").thenCompose(n -> write(c, "moved", 1)));
     assertThat(in("b").<Long>call(c -> c.open("moved"))).isEqualTo(1);
@@ -276,7 +276,7 @@ class BatchingJournalClientTest {
   }
 
   @Test
-  void waiting_writes_do_not_keep_a_query_from_moving_the_clock() {
+  void a_full_write_queue_does_not_keep_a_query_from_advancing_the_clock() {
     Caller caller =
         group
         .new Caller(
@@ -291,7 +291,7 @@ class BatchingJournalClientTest {
   }
 
   @Test
-  void without_a_majority_requests_end_by_their_deadline_and_say_whether_they_may_be_done() {
+  void without_a_majority_requests_time_out_and_report_whether_they_may_have_been_applied() {
     String leader = group.leader();
     Caller caller =
         group.new Caller(leader, new JournalClientSettings(TIMEOUT, COMMAND_BYTES, 2500, 1, true));
@@ -318,7 +318,7 @@ class BatchingJournalClientTest {
   }
 
   @Test
-  void waiting_snapshots_count_with_their_whole_size_and_hold_up_no_write() {
+  void pending_snapshots_count_fully_towards_the_limit_and_block_no_write() {
     int limit = 10 * COMMAND_BYTES;
     Caller caller =
         group.new Caller("a", new JournalClientSettings(TIMEOUT, COMMAND_BYTES, limit, 2, true));
@@ -339,7 +339,7 @@ class BatchingJournalClientTest {
   }
 
   @Test
-  void invalid_and_oversized_requests_fail_alone() {
+  void invalid_and_oversized_requests_fail_without_affecting_others() {
     Caller caller = in("a");
     int room = caller.client.maxWriteBytes() - event(1, 0).get(0).sizeBound();
     caller.call(c -> c.write("\u20ac".repeat(JournalLimits.NAME_LENGTH), 0, event(1, room)));
@@ -356,7 +356,7 @@ class BatchingJournalClientTest {
   }
 
   @Test
-  void a_late_copy_of_a_deletion_beyond_the_last_event_covers_no_later_event() {
+  void a_late_duplicate_of_a_deletion_does_not_delete_events_written_since() {
     Caller caller = in("d");
     caller.call(c -> write(c, "late", 1));
     caller.traffic.commands.clear();
@@ -374,7 +374,7 @@ class BatchingJournalClientTest {
   }
 
   @Test
-  void a_write_waits_for_a_deletion_of_several_steps_beyond_its_own_deadline() {
+  void a_write_does_not_time_out_while_it_waits_for_a_multi_step_deletion() {
     Caller caller = group.new Caller("d", JournalClientSettings.of(Duration.ofSeconds(1), 1 << 20));
     List<EntityEvent> events =
         LongStream.rangeClosed(1, 14_000).mapToObj(n -> event(n, 0).get(0)).toList();
@@ -393,7 +393,7 @@ class BatchingJournalClientTest {
   }
 
   @Test
-  void many_waits_for_news_share_one_read_and_end_soon_after_a_write() {
+  void many_waiting_queries_share_one_read_and_wake_soon_after_a_write() {
     Caller writer = in("a");
     for (String process : List.of("b", "d")) {
       Caller caller = in(process);
@@ -423,7 +423,7 @@ class BatchingJournalClientTest {
   }
 
   @Test
-  void a_new_epoch_ends_waits_and_fails_the_writes_of_entities_that_have_not_recovered(
+  void a_new_epoch_wakes_queries_and_fails_writes_until_the_entity_recovers(
       @TempDir Path files) {
     Backup backup = group.backUp(files);
     Caller writing = in("d");
@@ -455,7 +455,7 @@ class BatchingJournalClientTest {
   }
 
   @Test
-  void closing_fails_what_waits_and_what_comes_later() {
+  void closing_fails_pending_and_later_requests() {
     Caller caller = in(group.leader());
     JournalPage<StampedId> page = caller.call(c -> c.persistenceIds(0, 0, 1, linearizable()));
     CompletableFuture<Void> news =

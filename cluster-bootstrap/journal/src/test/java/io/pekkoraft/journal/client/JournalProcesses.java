@@ -61,7 +61,7 @@ final class JournalProcesses {
     long epochOfLastCommand;
     boolean losesEveryOtherOutcome;
 
-    /** Makes the members reject what those of 0.3.0 do not know. */
+    /** Makes the members reject the queries that release 0.3.0 does not know. */
     boolean rejectsNewQueries;
 
     EpochRoute around(EpochRoute group) {
@@ -190,7 +190,7 @@ final class JournalProcesses {
     return new Backup(cluster, leader, member(leader), directory);
   }
 
-  /** The members lose their disks, and a backup is restored at a, while d goes on. */
+  /** Wipes the members' disks and restores a backup on node a. Node d keeps running. */
   void restore(Backup backup) {
     MEMBERS.forEach(cluster::crash);
     MEMBERS.forEach(name -> cluster.machine(name).disk().wipe());

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** No wait of a live query outlasts a write to its topic, or its epoch. */
+/** A waiting live query wakes up when its topic is written to or the epoch changes. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class NewsAcrossRestoreTest {
@@ -50,7 +50,7 @@ class NewsAcrossRestoreTest {
   }
 
   @Test
-  void a_wait_that_begins_after_a_write_has_met_the_restore_ends(@TempDir Path files) {
+  void a_query_from_the_old_epoch_wakes_although_a_write_detected_the_restore_first(@TempDir Path files) {
     client.call(it -> it.write("x", 0, event(1)));
     Backup backup = group.backUp(files);
     for (long n = 2; n < 30; n++) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Which live queries of a process without a member are woken. The tests share one group. */
+/** Tests which live queries a write wakes on a client-only node. The tests share one group. */
 @ExtendWith(QuietLog.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
@@ -41,7 +41,7 @@ class NewsWatchTest {
     group.cluster.close();
   }
 
-  /** The waits of one client, by names that the test gives them. */
+  /** The waiting queries of one client, by name. */
   private final class Waits {
     final Caller caller = group.new Caller("d", SETTINGS);
     private final Map<String, CompletableFuture<Void>> waits = new LinkedHashMap<>();
@@ -54,7 +54,7 @@ class NewsWatchTest {
       waits.put(name, caller.start(it -> it.awaitNews(topic, after.index(), after.epoch())));
     }
 
-    /** Returns and forgets those that end soon. */
+    /** Removes the queries that wake within 300 ms, and returns their names. */
     List<String> woken() {
       group.cluster.elapse(Duration.ofMillis(300));
       List<String> woken =
@@ -98,7 +98,7 @@ class NewsWatchTest {
   }
 
   @Test
-  void a_query_that_begins_to_wait_late_hears_of_what_was_written_since_its_read() {
+  void a_query_that_starts_waiting_late_is_woken_by_writes_since_its_last_read() {
     write("late", 1, List.of());
     Waits waits = new Waits();
     JournalPage<?> older = waits.read();
@@ -125,7 +125,7 @@ class NewsWatchTest {
   }
 
   @Test
-  void with_members_of_the_last_release_each_write_wakes_all_queries() {
+  void with_members_of_0_3_0_each_write_wakes_all_queries() {
     Waits waits = new Waits();
     waits.caller.traffic.rejectsNewQueries = true;
     waits.add("idle", Topic.eventsOf("idle"), waits.read());

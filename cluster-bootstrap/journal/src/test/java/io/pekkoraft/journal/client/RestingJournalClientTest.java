@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The journal of a process without a member, whose remote client has been idle. */
+/** Tests the journal on a client-only node after its remote client has been idle. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class RestingJournalClientTest {

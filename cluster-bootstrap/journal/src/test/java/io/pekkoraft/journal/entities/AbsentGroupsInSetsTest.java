@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a set has of a group that does not run. */
+/** Tests how backup sets treat a group that is stopped, lost or deleted. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class AbsentGroupsInSetsTest {
@@ -119,7 +119,7 @@ class AbsentGroupsInSetsTest {
   }
 
   @Test
-  void a_deleted_group_is_no_obstacle_when_the_node_that_gave_its_backup_is_gone() {
+  void a_set_succeeds_when_the_former_backup_source_of_a_deleted_group_is_down() {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
       ApplicationCluster cluster = entities.cluster();
       OfflineTools tools = new OfflineTools(cluster, work);
@@ -136,7 +136,7 @@ class AbsentGroupsInSetsTest {
   }
 
   @Test
-  void a_deletion_before_the_last_set_does_not_explain_why_a_group_is_missing() {
+  void a_missing_group_fails_the_set_if_it_was_recreated_after_its_deletion() {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
       ApplicationCluster cluster = entities.cluster();
       OfflineTools tools = new OfflineTools(cluster, work);
@@ -157,7 +157,7 @@ class AbsentGroupsInSetsTest {
   }
 
   @Test
-  void a_group_that_is_younger_than_the_restored_set_is_not_missed() throws IOException {
+  void a_group_created_after_the_restored_set_is_not_expected_in_later_sets() throws IOException {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
       ApplicationCluster cluster = entities.cluster();
       OfflineTools tools = new OfflineTools(cluster, work);

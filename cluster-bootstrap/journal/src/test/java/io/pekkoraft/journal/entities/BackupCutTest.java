@@ -60,7 +60,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A set holds the journal's partitions in the state of one moment. */
+/** A backup set is a consistent cut: it holds all partitions of the journal as of one moment. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class BackupCutTest {
@@ -83,7 +83,7 @@ class BackupCutTest {
     return SteadyDiaries.idIn((partition + 1) % PARTITIONS, PARTITIONS, "shipments");
   }
 
-  /** Copies each event of the orders to an entity in another partition, unless that has it. */
+  /** Copies each order event to an entity in another partition, and skips duplicates. */
   private static void ship(ActorSystem<?> system) {
     Map<String, Diary> shipped = new TreeMap<>();
     for (int i = 0; i < PARTITIONS; i++) {
@@ -127,7 +127,7 @@ class BackupCutTest {
   }
 
   @Test
-  void after_a_restore_a_projection_has_shipped_each_order_once_and_no_other() throws Exception {
+  void after_a_restore_a_projection_has_shipped_exactly_the_restored_orders() throws Exception {
     try (SimulatedEntities entities =
         SimulatedEntities.start(FOUR.config(schedule(backups, "1 s")))) {
       ApplicationCluster cluster = entities.cluster();
@@ -181,7 +181,7 @@ class BackupCutTest {
 
   private record Write(String group, long index) {}
 
-  /** Proposes each write when the one before is confirmed, and each to the next partition. */
+  /** Writes to the partitions in turn. Each write starts after the previous one has ended. */
   private static void keepWriting(ActorSystem<?> system, List<Write> chain, int number) {
     String group = GROUPS.get(number % PARTITIONS);
     var unused =
@@ -197,7 +197,7 @@ class BackupCutTest {
                 });
   }
 
-  private static void assertHasAllCauses(BackupSet set, List<Write> chain, int confirmedBefore) {
+  private static void assertHasPrefixOf(BackupSet set, List<Write> chain, int confirmedBefore) {
     List<Boolean> contained =
         chain.stream()
             .map(
@@ -218,10 +218,10 @@ class BackupCutTest {
     LEADER_HANDS_OVER
   }
 
-  /** The process a writes, b drives, and c leads one partition. */
+  /** Node a writes, node b drives the backup, and node c leads one partition. */
   @ParameterizedTest
   @EnumSource
-  void a_set_has_the_causes_of_each_write_whenever_a_fault_strikes(Fault fault) throws IOException {
+  void a_set_holds_a_prefix_of_the_writes_whenever_a_fault_occurs(Fault fault) throws IOException {
     try (SimulatedEntities entities = SimulatedEntities.start(FOUR)) {
       ApplicationCluster cluster = entities.cluster();
       OfflineTools tools = new OfflineTools(cluster, work);
@@ -243,9 +243,9 @@ class BackupCutTest {
         lead(entities, GROUPS.get(2), "c");
         int confirmed = chain.size();
         var written = tools.beginSet("b", "a", backups, Tolerance.NONE, new BackupProgress());
-        // Most of the steps belong to the cut, which comes first.
+        // The quadratic spacing puts most faults into the cut, which is the first phase.
         cluster.elapse(whole.multipliedBy((long) step * step).dividedBy(STEPS * STEPS));
-        strike(entities, fault);
+        injectFault(entities, fault);
         if (fault != Fault.DRIVER_DIES) {
           cluster.await("the end of the run", LIMIT, written::isDone);
         }
@@ -253,7 +253,7 @@ class BackupCutTest {
         cluster.await(
             "further writes", Duration.ofSeconds(3), () -> chain.size() > before + PARTITIONS);
         if (written.isDone() && !written.isCompletedExceptionally()) {
-          assertHasAllCauses(written.join().set(), chain, confirmed);
+          assertHasPrefixOf(written.join().set(), chain, confirmed);
           finished++;
         }
         cluster.names().forEach(entities::awaitReady);
@@ -262,7 +262,7 @@ class BackupCutTest {
       assertThat(finished).isGreaterThanOrEqualTo(fault == Fault.DRIVER_DIES ? 0 : STEPS / 2);
       BackupSet last = tools.set("b", backups);
       for (BackupSet set : sets()) {
-        assertHasAllCauses(set, chain, 0);
+        assertHasPrefixOf(set, chain, 0);
       }
       try (Stream<Path> left = Files.list(backups)) {
         assertThat(left).as("unfinished sets are deleted").hasSameSizeAs(sets());
@@ -273,7 +273,7 @@ class BackupCutTest {
   }
 
   @Test
-  void no_set_is_written_if_the_holds_end_before_the_backups_have_begun() throws Exception {
+  void no_set_is_written_if_writes_resume_before_the_backups_have_begun() throws Exception {
     try (SimulatedEntities entities = SimulatedEntities.start(FOUR)) {
       ApplicationCluster cluster = entities.cluster();
       entities.awaitReady("a");
@@ -293,7 +293,7 @@ class BackupCutTest {
   }
 
   @Test
-  void writes_go_on_if_the_driver_dies_while_it_holds_them() throws Exception {
+  void paused_writes_resume_if_the_backup_driver_dies() throws Exception {
     try (SimulatedEntities entities = SimulatedEntities.start(FOUR)) {
       ApplicationCluster cluster = entities.cluster();
       entities.awaitReady("a");
@@ -323,7 +323,7 @@ class BackupCutTest {
     return new JournalBatch(1, 0, 0, 0, List.of()).encode();
   }
 
-  private static void strike(SimulatedEntities entities, Fault fault) {
+  private static void injectFault(SimulatedEntities entities, Fault fault) {
     ApplicationCluster cluster = entities.cluster();
     String victim = fault.name().startsWith("DRIVER") ? "b" : "c";
     switch (fault) {
@@ -342,7 +342,7 @@ class BackupCutTest {
   }
 
   @Test
-  void a_hold_takes_a_few_round_trips_also_if_followers_give_the_backups() {
+  void writes_pause_for_only_a_few_round_trips_even_if_followers_are_the_backup_sources() {
     try (SimulatedEntities entities = SimulatedEntities.start(FOUR)) {
       ApplicationCluster cluster = entities.cluster();
       OfflineTools tools = new OfflineTools(cluster, work);
@@ -400,7 +400,7 @@ class BackupCutTest {
   }
 
   @Test
-  void a_run_that_fails_spares_the_set_that_another_run_is_writing() throws IOException {
+  void a_failed_run_does_not_delete_the_set_that_another_run_is_writing() throws IOException {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
       ApplicationCluster cluster = entities.cluster();
       entities.awaitReady("a");

@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** What the tests of sets of backups share. */
+/** Helpers for the tests of backup sets. */
 final class BackupScenes {
   static final int PARTITIONS = 4;
   static final List<String> GROUPS = new Partitioning("journal", PARTITIONS).groups();
@@ -62,7 +62,7 @@ final class BackupScenes {
     }
   }
 
-  /** Delays the questions of a driver, and their answers. */
+  /** Delays the backup driver's requests and their replies. */
   static void delayDriver(ApplicationCluster cluster, Duration delay)
       throws ClassNotFoundException {
     cluster.delay(Class.forName("io.pekkoraft.cluster.remote.AdminMessage"), delay);

@@ -9,12 +9,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The requests that wait in the plug-in's mailbox need one round trip, and not two. */
+/** Requests that are queued in the plug-in's mailbox share a single round trip. */
 @Tag("slow")
 class BurstsTest {
   private static final String PLUGIN = "pekko.persistence.dispatchers.default-plugin-dispatcher";
 
-  /** The simulation has no pinned dispatchers, which empty a mailbox before their next task. */
+  /** Imitates a pinned dispatcher, which the simulation lacks, by draining the mailbox in one go. */
   private static final String AS_IF_PINNED = PLUGIN + ".throughput = 1000";
 
   private final SimulatedEntities entities =

@@ -21,7 +21,7 @@ import org.apache.pekko.persistence.SaveSnapshotSuccess;
 import org.apache.pekko.persistence.SnapshotOffer;
 import scala.Option;
 
-/** A running classic persistent actor, which does what a test tells it and notes what happens. */
+/** A classic persistent actor that runs a test's code and records each result as a note. */
 final class ClassicEntity {
   private record Run(Consumer<Actor> code) {}
 
@@ -43,7 +43,7 @@ final class ClassicEntity {
     actor.tell(new Run(code), ActorRef.noSender());
   }
 
-  /** Waits for so many notes, checks them and forgets them. */
+  /** Waits for the expected notes, asserts them, and clears the list. */
   void expect(ApplicationCluster cluster, String... expected) {
     cluster.await(
         "the actor's notes", SimulatedEntities.LIMIT, () -> notes.size() >= expected.length);
@@ -51,7 +51,7 @@ final class ClassicEntity {
     notes.clear();
   }
 
-  /** Waits in real time for the next note, and forgets it. */
+  /** Waits in real time for the next note, and removes it. */
   String nextNote() {
     Systems.await("a note of the actor", () -> !notes.isEmpty());
     return notes.remove(0);

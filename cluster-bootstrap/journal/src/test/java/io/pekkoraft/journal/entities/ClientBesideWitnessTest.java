@@ -21,7 +21,7 @@ class ClientBesideWitnessTest {
       """;
 
   @Test
-  void without_a_link_to_the_leader_its_requests_go_through_the_other_full_member() {
+  void a_client_that_is_cut_off_from_the_leader_uses_the_other_full_member() {
     ApplicationTestKit kit = KIT.processes(4);
     for (String name : List.of("a", "b", "c")) {
       kit = kit.config(name, MEMBERS);

@@ -111,7 +111,7 @@ class ClientWithLaggingMemberTest {
                     .runForeach(event -> seen.incrementAndGet(), system));
   }
 
-  /** The member hears its leader, but gets no further entries, as during a long transfer. */
+  /** The follower gets heartbeats but no further entries, as during a long snapshot transfer. */
   private void letOneFollowerLag() {
     String lagging = cluster.others(entities.leader(), CLIENT).get(0);
     cluster

@@ -42,7 +42,7 @@ class CopiedSectionTest {
   }
 
   @Test
-  void the_queries_and_the_states_of_such_a_copy_are_refused_by_name() {
+  void queries_and_durable_state_reject_a_copy_with_another_group_and_name_the_setting() {
     try (SimulatedEntities entities = start("tenant.group = two")) {
       ActorSystem<?> system = entities.cluster().system("a");
       assertThatThrownBy(

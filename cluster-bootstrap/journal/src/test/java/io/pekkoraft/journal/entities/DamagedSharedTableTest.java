@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A store shares its tables with the snapshot that it came from, so damage affects both. */
+/** A store shares table files with the snapshot it was restored from, so damage affects both. */
 @Tag("slow")
 class DamagedSharedTableTest {
 

@@ -41,7 +41,7 @@ class DamagedStoreTest {
   }
 
   @Test
-  void members_that_are_all_damaged_say_so_and_go_on() throws IOException {
+  void if_all_members_are_damaged_they_report_it_and_keep_serving() throws IOException {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT.config(FOR_AN_HOUR))) {
       ApplicationCluster cluster = entities.cluster();
       entities.await(entities.diary("a", "1").append("x"));
@@ -93,7 +93,7 @@ class DamagedStoreTest {
   }
 
   @Test
-  void the_only_copy_stays_where_it_is() throws IOException {
+  void the_damaged_store_of_a_sole_member_is_not_set_aside() throws IOException {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT.processes(1))) {
       entities.await(entities.diary("a", "1").append("x"));
       restartDamaged(entities, "a");
@@ -107,7 +107,7 @@ class DamagedStoreTest {
   private static void restartDamaged(SimulatedEntities entities, String name) throws IOException {
     ApplicationCluster cluster = entities.cluster();
     entities.commit(name);
-    cluster.elapse(Duration.ofSeconds(1)); // until its log records the commit
+    cluster.elapse(Duration.ofSeconds(1)); // until the log records the store's commit
     String store = store(entities, name);
     cluster.crash(name);
     cluster.machine(name).disk().spoil(store, "state", bytes -> bytes[bytes.length / 2] ^= 1);

@@ -82,7 +82,7 @@ class DeletionsTest {
   }
 
   @Test
-  void a_recovery_elsewhere_never_finds_a_part_of_a_large_deletion() {
+  void a_recovery_on_another_node_never_sees_a_large_deletion_half_done() {
     ClassicEntity old = withLongHistory();
     old.run(actor -> actor.deleteMessages(Long.MAX_VALUE));
     while (eventsOfType() == 10_000) {
@@ -109,7 +109,7 @@ class DeletionsTest {
   }
 
   @Test
-  void the_removal_goes_on_in_a_quiet_journal_after_all_nodes_have_lost_power() {
+  void key_removal_resumes_in_an_idle_journal_after_all_nodes_have_lost_power() {
     ClassicEntity entity = withLongHistory();
     entity.run(actor -> actor.deleteMessages(Long.MAX_VALUE));
     entity.expect(cluster, "deleted");
@@ -124,7 +124,7 @@ class DeletionsTest {
   }
 
   @Test
-  void the_removal_goes_on_after_a_restore(@TempDir Path directory) {
+  void key_removal_resumes_after_a_restore(@TempDir Path directory) {
     ClassicEntity entity = withLongHistory(6);
     entity.run(actor -> actor.deleteMessages(Long.MAX_VALUE));
     entity.expect(cluster, "deleted");
@@ -138,7 +138,7 @@ class DeletionsTest {
   }
 
   @Test
-  void a_deposed_instance_cannot_delete_or_replace_the_snapshot_of_the_owner() {
+  void a_fenced_instance_cannot_delete_or_replace_the_snapshot_of_the_owner() {
     ClassicEntity old = recover(leader, "recovered");
     old.run(actor -> actor.write("one"));
     old.expect(cluster, "stored 1");

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real actor systems, sockets and files. */
+/** Tests entities on RocksDB, with real actor systems, sockets and files. */
 @Tag("slow")
 class EntitiesOnRocksDbTest {
   static final Duration LIMIT = Duration.ofSeconds(90);
@@ -92,7 +92,7 @@ class EntitiesOnRocksDbTest {
   }
 
   @Test
-  void a_list_of_files_is_backed_up_fetched_recovered_and_restored(@TempDir Path directory)
+  void an_incremental_snapshot_is_backed_up_fetched_recovered_and_restored(@TempDir Path directory)
       throws Exception {
     Path backups = Files.createDirectory(directory.resolve("backups"));
     try (Systems systems = new Systems(directory, "a", "b")) {
@@ -130,7 +130,7 @@ class EntitiesOnRocksDbTest {
       systems.kill("a");
       systems.kill("b");
 
-      // Without the store, the recovery depends on the list that was fetched.
+      // Without the store, the recovery depends on the files of the fetched snapshot.
       Files.move(store, directory.resolve("lost-again"));
       PrintStream warnings = System.err;
       try (LostMajority lost = LostMajority.of(List.of(systems.data("b")), warnings)) {
@@ -180,7 +180,7 @@ class EntitiesOnRocksDbTest {
   }
 
   @Test
-  void a_leader_replaces_a_store_that_is_damaged_in_a_query_in_a_command_or_at_its_start(
+  void a_leader_replaces_its_store_when_a_query_a_command_or_a_restart_finds_damage(
       @TempDir Path directory) throws Exception {
     try (Systems systems = new Systems(directory, "a", "b")) {
       ActorSystem<?> a = systems.start("a", PATIENT);
@@ -193,7 +193,7 @@ class EntitiesOnRocksDbTest {
       ActorSystem<?> leader = name.equals("a") ? a : b;
       Path store = systems.data(name).resolve("group-journal/store");
 
-      readFromOwnMember(leader); // the commit has to hold the event
+      readFromOwnMember(leader); // so that the store's commit includes the event
       await(member(leader).snapshot(LIMIT));
       damage(store, ".sst");
       assertThat(await(new Diary(leader, "1").read())).isEqualTo(text);
@@ -202,7 +202,7 @@ class EntitiesOnRocksDbTest {
 
       Note note = new Note(leader, "1");
       await(note.append(text));
-      readFromOwnMember(leader); // it may follow now, and has to apply before it commits
+      readFromOwnMember(leader); // it may be a follower now, and must apply the write first
       await(member(leader).snapshot(LIMIT));
       damage(store, ".sst");
       assertThat(await(note.append("!"))).isEqualTo(text + "!"); // reads the stored revision
@@ -220,7 +220,7 @@ class EntitiesOnRocksDbTest {
   }
 
   @Test
-  void entities_go_on_when_each_member_has_another_damaged_table(@TempDir Path directory)
+  void entities_keep_working_when_each_member_has_a_different_damaged_table(@TempDir Path directory)
       throws Exception {
     List<String> names = List.of("a", "b", "c");
     try (Systems systems = new Systems(directory, "a", "b", "c")) {
@@ -230,7 +230,7 @@ class EntitiesOnRocksDbTest {
       new Random(1).nextBytes(noise);
       String text = HexFormat.of().formatHex(noise);
       for (String id : List.of("a", "b", "c", "newest")) {
-        // The neighbours keep the searches for other ids away from the block in the middle.
+        // Parts 0 and 2 are padding, so that lookups of other ids avoid the middle block.
         for (String part : List.of("0", "1", "2")) {
           await(new Diary(ready(nodes.get(0)), id + part).append(text));
         }
@@ -265,7 +265,7 @@ class EntitiesOnRocksDbTest {
     }
   }
 
-  /** Flips a bit in the middle of each such file of the last commit. */
+  /** Flips a bit in the middle of each file of the last commit that has the suffix. */
   private static void damage(Path store, String suffix) throws Exception {
     try (var commits = Files.newDirectoryStream(store, "commit-*");
         var files = Files.newDirectoryStream(commits.iterator().next(), "*" + suffix)) {
@@ -291,8 +291,7 @@ class EntitiesOnRocksDbTest {
   }
 
   /**
-   * Waits until the system's member has caught up, and has read a diary from its store. An entity
-   * does not show that, because it may use the other member.
+   * Waits until the local member has caught up, and reads a diary from its store. A read by an entity would not prove that, because it may go to another member.
    */
   static void readFromOwnMember(ActorSystem<?> system) throws Exception {
     JournalClientSettings settings = JournalClientSettings.of(LIMIT, 1 << 20);

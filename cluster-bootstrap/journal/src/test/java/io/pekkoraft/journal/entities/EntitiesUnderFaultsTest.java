@@ -24,7 +24,7 @@ class EntitiesUnderFaultsTest {
   }
 
   @Test
-  void the_loss_of_the_leader_at_any_moment_of_a_write_fails_no_entity_and_stores_it_once() {
+  void a_write_succeeds_exactly_once_whenever_the_leader_crashes_during_it() {
     String expected = "";
     for (int round = 0; round < 8; round++) {
       String leader = entities.leader();
@@ -48,7 +48,7 @@ class EntitiesUnderFaultsTest {
   }
 
   @Test
-  void a_deletion_that_has_timed_out_fails_no_update_of_the_next_instance() {
+  void a_timed_out_deletion_does_not_fail_the_updates_of_the_next_instance() {
     String cutOff = cluster.others(entities.leader()).get(0);
     Note first = entities.note(cutOff, "1");
     entities.await(first.append("one"));
@@ -64,7 +64,7 @@ class EntitiesUnderFaultsTest {
   }
 
   @Test
-  void a_recovery_deposes_the_earlier_writer_before_the_new_one_has_written() {
+  void a_recovery_fences_the_earlier_writer_before_the_new_one_has_written() {
     Diary first = entities.diary("a", "1");
     entities.await(first.append("one"));
     Diary second = entities.diary("b", "1");
@@ -120,7 +120,7 @@ class EntitiesUnderFaultsTest {
   }
 
   @Test
-  void everything_survives_a_power_loss_of_all_members_after_their_logs_were_shortened() {
+  void data_survives_a_power_loss_of_all_members_after_log_compaction() {
     Diary diary = entities.diary("a", "1");
     entities.await(diary.append("stored"));
     entities.await(entities.note("a", "1").append("stored"));
@@ -141,7 +141,7 @@ class EntitiesUnderFaultsTest {
     entities.await(diary.append("one"));
     cluster.elapse(Duration.ofSeconds(1));
     entities.commit(outdated);
-    cluster.elapse(Duration.ofSeconds(1)); // until its log records the commit
+    cluster.elapse(Duration.ofSeconds(1)); // until the log records the store's commit
     Disk disk = cluster.machine(outdated).disk();
     cluster.crash(outdated);
     Disk.Copy earlier = disk.copy();
@@ -155,7 +155,7 @@ class EntitiesUnderFaultsTest {
     disk.putBack(earlier);
     cluster.isolate(outdated);
     cluster.start(outdated);
-    cluster.elapse(Duration.ofSeconds(1)); // it opens the store before it learns of the loss
+    cluster.elapse(Duration.ofSeconds(1)); // the store opens before the stale disk is detected
     cluster.heal();
     cluster.await(
         "the member sets its files aside",

@@ -24,16 +24,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Erased data is searched for in the real files of three members. */
+/** Searches the real files of three members for erased data. */
 @Tag("slow")
 class ErasureOnRocksDbTest {
-  /** Compression leaves the first occurrence of such a text as it is. */
+  /** A random text, whose first occurrence stays readable in a compressed file. */
   private static final String EVENT = "Zq8Xw3Kv7Jp1Ym5T";
 
   private static final String STATE = "Hd4Rb9Nc2Lf6Gs0W";
 
   @Test
-  void no_file_of_any_member_has_the_data_afterwards(@TempDir Path directory) {
+  void no_file_of_any_member_contains_the_erased_data(@TempDir Path directory) {
     List<String> nodes = List.of("a", "b", "c");
     try (Systems systems = new Systems(directory, "a", "b", "c")) {
       List<ActorSystem<Void>> all = nodes.stream().map(id -> systems.start(id, PATIENT)).toList();
@@ -74,7 +74,7 @@ class ErasureOnRocksDbTest {
   }
 
   @Test
-  void the_directory_that_a_restore_has_kept_is_named(@TempDir Path directory) throws IOException {
+  void an_erasure_reports_the_old_directory_that_a_restore_has_kept(@TempDir Path directory) throws IOException {
     try (Systems systems = new Systems(directory, "a")) {
       ActorSystem<?> a = systems.start("a", PATIENT);
       await(new Diary(a, "1").append(EVENT));
@@ -96,7 +96,7 @@ class ErasureOnRocksDbTest {
     }
   }
 
-  /** The members of a large store keep more of their log for each other. */
+  /** Grows the store, because members with a large store retain more log for lagging peers. */
   private static void makeLarge(ActorSystem<?> system) {
     Random random = new Random(1);
     byte[] noise = new byte[600_000];

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Erases entities on simulated disks, and searches copies of those. */
+/** Erases entities, and then searches the simulated disks for their data. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class ErasureTest {
@@ -66,7 +66,7 @@ class ErasureTest {
   }
 
   @Test
-  void a_full_journal_erases_and_the_running_entities_cannot_write_their_state_back()
+  void erasure_works_in_a_full_journal_and_running_entities_cannot_write_their_state_back()
       throws IOException {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
       ApplicationCluster cluster = entities.cluster();
@@ -98,7 +98,7 @@ class ErasureTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 300, 2000})
-  void a_leader_that_dies_meanwhile_is_named_and_a_repetition_finishes(int afterMillis)
+  void an_erasure_reports_a_leader_that_crashes_during_it_and_a_retry_finishes(int afterMillis)
       throws IOException {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
       ApplicationCluster cluster = entities.cluster();
@@ -150,7 +150,7 @@ class ErasureTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"Diary|1", "Diary|without events"})
-  void an_interrupted_snapshot_is_erased_and_a_repetition_tells_its_id_from_a_misspelt_one(
+  void an_interrupted_snapshot_is_erased_and_a_retry_does_not_report_its_id_as_unknown(
       String id) throws IOException {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT.processes(1))) {
       ApplicationCluster cluster = entities.cluster();
@@ -192,7 +192,7 @@ class ErasureTest {
   }
 
   @Test
-  void an_entity_that_writes_meanwhile_is_named() {
+  void an_erasure_reports_an_entity_that_writes_during_it() {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
       entities.await(entities.diary("a", "1").append(SECRET));
       CompletionStage<Erasure> erasure = erase(entities.cluster(), "a", "Diary|1");
@@ -206,7 +206,7 @@ class ErasureTest {
   }
 
   @Test
-  void the_log_of_a_node_that_a_partition_has_left_is_cleaned_too() throws IOException {
+  void the_log_of_a_node_is_cleaned_even_after_its_partition_has_moved_away() throws IOException {
     try (PlacedJournal journal = new PlacedJournal(2)) {
       journal.entities.await(journal.entities.diary("a", "1").append(SECRET));
       journal.add("d");
@@ -232,7 +232,7 @@ class ErasureTest {
   }
 
   @Test
-  void beside_an_older_member_events_are_shown_and_changes_are_refused() {
+  void with_an_older_member_events_can_be_listed_but_other_admin_requests_are_refused() {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
       ApplicationCluster cluster = entities.cluster();
       cluster
@@ -307,7 +307,7 @@ class ErasureTest {
   }
 
   @Test
-  void the_answer_names_the_data_that_no_id_leads_to() {
+  void the_result_lists_the_data_that_cannot_be_erased_by_id() {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT.processes(1))) {
       entities.await(entities.diary("a", "1").append(SECRET));
       assertThat(entities.await(erase(entities.cluster(), "a", "Diary|1")).remains())

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the meters and the status say of sets that {@code raft backup} writes elsewhere. */
+/** Tests the metrics and the status for backup sets that {@code raft backup} fetches. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class FetchedBackupsTest {
@@ -69,7 +69,7 @@ class FetchedBackupsTest {
   }
 
   @Test
-  void the_wait_for_the_first_set_and_the_age_of_the_last_outlast_restarts() {
+  void the_awaited_and_age_gauges_survive_restarts() {
     try (SimulatedEntities entities = SimulatedEntities.start(watched)) {
       ApplicationCluster cluster = entities.cluster();
       OfflineTools tools = new OfflineTools(cluster, work);
@@ -93,7 +93,7 @@ class FetchedBackupsTest {
   }
 
   @Test
-  void the_status_has_the_last_set_without_any_setting_and_at_a_node_that_missed_it() {
+  void the_status_shows_the_last_set_by_default_even_on_a_node_that_missed_it() {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
       ApplicationCluster cluster = entities.cluster();
       OfflineTools tools = new OfflineTools(cluster, work);
@@ -103,14 +103,14 @@ class FetchedBackupsTest {
       BackupSet missed = tools.set("a", backups);
       cluster.start("c");
       entities.awaitReady("c");
-      // A simulated node answers the others only after this.
+      // A simulated node answers admin requests only after its extension is loaded.
       cluster.names().forEach(id -> cluster.on(id, JournalAdmin::get));
       assertThat(lastBackup(entities, "c")).contains(missed.time());
     }
   }
 
   @Test
-  void a_set_from_a_machine_whose_clock_is_ahead_grows_old() {
+  void the_age_of_a_set_grows_although_the_clock_of_its_machine_was_ahead() {
     try (SimulatedEntities entities = SimulatedEntities.start(watched)) {
       ApplicationCluster cluster = entities.cluster();
       cluster.names().forEach(entities::awaitReady);
@@ -123,7 +123,7 @@ class FetchedBackupsTest {
   }
 
   @Test
-  void a_node_with_a_full_disk_counts_a_set() {
+  void a_node_with_a_full_disk_still_updates_the_age_gauge() {
     try (SimulatedEntities entities = SimulatedEntities.start(watched)) {
       ApplicationCluster cluster = entities.cluster();
       cluster.names().forEach(entities::awaitReady);
@@ -155,7 +155,7 @@ class FetchedBackupsTest {
   }
 
   @Test
-  void a_schedule_does_not_hide_that_nothing_is_fetched() {
+  void scheduled_sets_do_not_count_as_fetched() {
     try (SimulatedEntities entities =
         SimulatedEntities.start(watched.config(schedule(backups, "1 s")))) {
       entities

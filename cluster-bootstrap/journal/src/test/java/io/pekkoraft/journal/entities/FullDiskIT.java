@@ -45,7 +45,7 @@ class FullDiskIT {
           """;
 
   /**
-   * A report of a low disk would make the journal refuse the writes that are to meet a full one.
+   * Turns off the low-space check, which would reject writes before they reach the full disk.
    */
   private static final String NEVER_LOW =
       "pekko-raft.persistence.journal { free-space-reserve = 0, free-space-margin = 0 }\n";
@@ -65,7 +65,7 @@ class FullDiskIT {
   }
 
   @Test
-  void the_member_goes_on_after_its_store_and_after_its_log_was_full() throws Exception {
+  void the_member_resumes_after_its_store_or_its_log_has_run_out_of_space() throws Exception {
     try (Systems systems = new Systems(mount, "a")) {
       ActorSystem<?> a = ready(systems.start("a", SETTINGS + NEVER_LOW));
       await(new Diary(a, "1").append("committed"));
@@ -105,7 +105,7 @@ class FullDiskIT {
   }
 
   @Test
-  void a_process_that_starts_without_room_for_its_log_goes_on_when_there_is_room()
+  void a_process_that_starts_on_a_full_disk_resumes_when_space_is_freed()
       throws Exception {
     Path other = Files.write(mount.resolve("other"), new byte[63 << 20]);
     try (Systems systems = new Systems(mount, "a")) {
@@ -119,7 +119,7 @@ class FullDiskIT {
   }
 
   @Test
-  void a_journal_that_has_filled_its_disk_goes_on_after_a_deletion_and_a_purge() throws Exception {
+  void a_journal_that_has_filled_its_disk_resumes_after_a_deletion_and_a_purge() throws Exception {
     Program.of("mount", "-o", "remount,size=512m", mount).output();
     try (Systems systems = new Systems(mount, "a")) {
       ActorSystem<?> a =
@@ -134,7 +134,7 @@ class FullDiskIT {
         byte[] event = new byte[500_000];
         random.nextBytes(event);
         filler.run(actor -> actor.write(event));
-        Waiting.letPass(Duration.ofMillis(10)); // the volume is small, so the load is too
+        Waiting.letPass(Duration.ofMillis(10)); // scales the write rate to the small volume
         note = filler.nextNote();
       } while (note.startsWith("stored"));
       assertThat(note).startsWith("failed");

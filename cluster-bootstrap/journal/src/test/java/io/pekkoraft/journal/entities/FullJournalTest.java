@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The disks of the members are low, so the journal refuses new data before any write fails. */
+/** When the members are low on disk space, the journal refuses new data before a disk is full. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class FullJournalTest {
@@ -46,7 +46,7 @@ class FullJournalTest {
   }
 
   @Test
-  void a_full_journal_serves_all_but_new_data_and_goes_on_when_there_is_room() {
+  void a_full_journal_refuses_only_new_data_and_resumes_when_space_is_freed() {
     JournalVersions.awaitSecond(cluster);
     entities.await(entities.diary("a", "1").append("x"));
     ClassicEntity classic = cluster.on("b", ClassicEntity::new);
@@ -73,7 +73,7 @@ class FullJournalTest {
   }
 
   @Test
-  void one_low_disk_stops_the_writes_only_when_another_member_is_gone() {
+  void low_space_on_one_member_stops_writes_only_when_another_member_is_down() {
     JournalVersions.awaitSecond(cluster);
     leaveLittleRoom("b");
     assertThat(entities.await(entities.diary("a", "1").append("x"))).isEqualTo("x");
@@ -85,7 +85,7 @@ class FullJournalTest {
   }
 
   @Test
-  void one_low_disk_refuses_no_write_when_version_2_comes_into_force() {
+  void low_space_on_one_member_fails_no_write_during_the_upgrade_to_version_2() {
     cluster.machine("b").disk().setUsable(1L << 30);
     entities.awaitReady("a");
     var client = JournalGroup.of(cluster.system("a")).clients().all().get(0);
@@ -101,7 +101,7 @@ class FullJournalTest {
 
   /** Only a commit frees the files that RocksDB has rewritten. */
   @Test
-  void a_quiet_member_commits_whenever_half_of_its_room_has_gone() {
+  void an_idle_member_commits_its_store_whenever_its_free_space_has_halved() {
     JournalVersions.awaitSecond(cluster);
     long first = lastCommitWithRoom(100);
 

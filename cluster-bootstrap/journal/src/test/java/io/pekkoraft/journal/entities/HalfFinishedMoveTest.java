@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
-/** What a node logs at its start. The JDBC plugin is on the class path, as during a move. */
+/** Tests the startup messages of a node that is moving from JDBC and still has that plug-in. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class HalfFinishedMoveTest {
@@ -75,7 +75,7 @@ class HalfFinishedMoveTest {
         "pekko.cluster.downing-provider-class ="
             + " org.apache.pekko.cluster.sbr.SplitBrainResolverProvider"
       })
-  void a_setting_that_overrides_an_include_is_named_with_its_line(String setting) {
+  void the_warning_about_an_overridden_include_names_the_setting_and_its_line(String setting) {
     assertThat(warnings(REDIRECTED + setting))
         .singleElement()
         .asString()
@@ -83,7 +83,7 @@ class HalfFinishedMoveTest {
   }
 
   @Test
-  void a_read_journal_that_nothing_writes_to_is_named_with_the_remedy() {
+  void the_warning_about_a_leftover_jdbc_read_journal_gives_the_fix() {
     assertThat(warnings("")).singleElement().asString().contains(REDIRECTED.strip());
     assertThat(warnings("pekko.persistence.journal.plugin = jdbc-journal"))
         .noneMatch(warning -> warning.contains("read journal"));

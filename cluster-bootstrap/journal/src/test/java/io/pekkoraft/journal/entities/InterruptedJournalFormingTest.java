@@ -115,7 +115,7 @@ class InterruptedJournalFormingTest {
   }
 
   @Test
-  void placement_and_then_a_longer_list_are_rolled_out_with_each_process_ready() {
+  void all_nodes_stay_ready_when_placement_is_rolled_out_before_a_longer_member_list() {
     withThreeOfFourListed(
         entities -> {
           assertThat(rollOut(entities, settings("abc", "3"))).isEmpty();
@@ -124,9 +124,9 @@ class InterruptedJournalFormingTest {
         });
   }
 
-  /** The empty process cannot tell this from a lost disk until the placement group exists. */
+  /** Until the placement group exists, the new node d cannot rule out that it has lost its disk. */
   @Test
-  void placement_is_turned_on_together_with_a_longer_list() {
+  void placement_is_turned_on_together_with_a_longer_member_list() {
     withThreeOfFourListed(
         entities -> {
           assertThat(rollOut(entities, settings("abcd", "3"))).containsExactly("d");

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
-/** Lost disks do not give the application an empty journal. */
+/** After a loss of disks, the nodes must not silently form a new, empty journal. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class JournalFormingTest {
@@ -45,17 +45,17 @@ class JournalFormingTest {
 
   private static List<String> warningsOfForming(SimulatedEntities entities) {
     Logger logger = (Logger) LoggerFactory.getLogger("io.pekkoraft.cluster.GroupForming");
-    ListAppender<ILoggingEvent> said = new ListAppender<>();
-    said.start();
+    ListAppender<ILoggingEvent> logged = new ListAppender<>();
+    logged.start();
     logger.setLevel(Level.WARN);
-    logger.addAppender(said);
+    logger.addAppender(logged);
     try {
       assertThat(form(entities)).isNotEmpty();
     } finally {
-      logger.detachAppender(said);
+      logger.detachAppender(logged);
       logger.setLevel(null);
     }
-    return said.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+    return logged.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
   }
 
   private static void wipeAll(ApplicationCluster cluster) {
@@ -96,7 +96,7 @@ class JournalFormingTest {
         SimulatedEntities.start(KIT.config(JOIN + layout(replicas, partitions)))) {
       entities.cluster().elapse(Duration.ofSeconds(3));
       assertThat(form(entities)).containsExactly(groups.split(" ", -1));
-      // The partitions of a placed journal are formed later, and need no second permission.
+      // With placement, the partitions form later, without a second call of form().
       entities.cluster().crash("c");
       entities.cluster().start("c");
       entities.awaitReady("a");
@@ -109,7 +109,7 @@ class JournalFormingTest {
 
   @ParameterizedTest
   @CsvSource({"all, 1, 1", "3, 2, 2", "all, 1, 2"})
-  void without_join_no_journal_forms_beside_the_backups_of_another(
+  void without_join_no_journal_forms_while_backups_of_an_earlier_one_exist(
       String replicas, int partitions, int partitionsAfterwards) {
     String schedule = "pekko-raft.backup { every = 2 s, directory = \"%s\" }\n".formatted(backups);
     try (SimulatedEntities entities =
@@ -138,7 +138,7 @@ class JournalFormingTest {
 
   /** The coordination group forms by itself, so the processes have data at their second start. */
   @Test
-  void a_backup_that_cannot_be_read_keeps_processes_unready_that_have_other_groups()
+  void an_unreadable_backup_prevents_forming_even_on_nodes_that_have_other_groups()
       throws IOException {
     Files.writeString(backups.resolve("journal.backup"), "damaged");
     String settings =
@@ -155,7 +155,7 @@ class JournalFormingTest {
   }
 
   @Test
-  void placement_is_turned_on_with_a_permission_and_forms_no_partition_again() {
+  void turning_on_placement_forms_only_the_placement_group() {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT.config(JOIN))) {
       ApplicationCluster cluster = entities.cluster();
       form(entities);

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A recovery is sent by two routes, and the first copy arrives after the entity has moved. */
+/** A recovery request takes two routes, and the first copy arrives after the entity has moved. */
 @Tag("slow")
 class LateRecoveryTest {
 

@@ -18,7 +18,7 @@ import org.apache.pekko.persistence.journal.EventSeq;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A replay waits for its entity, so its memory does not grow with the history. */
+/** A replay applies backpressure, so its memory use does not grow with the entity's history. */
 @Tag("pekko-internals")
 class LongReplayTest {
   private static final int EVENTS = 6000;

@@ -18,14 +18,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A member whose disk was full goes on without a restart. */
+/** A member whose disk was full resumes without a restart. */
 @Tag("pekko-internals")
 @Tag("slow")
 class MemberWithoutRoomTest {
   private static final Duration A_WHILE = Duration.ofSeconds(8);
 
   @Test
-  void entities_write_while_the_logs_are_full_one_after_the_other() {
+  void entities_keep_writing_while_the_disk_of_each_member_is_full_in_turn() {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
       ApplicationCluster cluster = entities.cluster();
       for (String name : cluster.names()) {
@@ -48,7 +48,7 @@ class MemberWithoutRoomTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"on", "off"})
-  void a_write_waits_until_the_only_log_has_room(String directReplies) {
+  void a_write_waits_until_the_sole_member_has_disk_space(String directReplies) {
     String setting = "pekko-raft.persistence.journal.direct-replies = " + directReplies;
     try (SimulatedEntities entities = SimulatedEntities.start(KIT.processes(1).config(setting))) {
       Diary diary = entities.diary("a", "1");
@@ -64,7 +64,7 @@ class MemberWithoutRoomTest {
   }
 
   @Test
-  void the_journal_is_formed_when_the_log_of_a_founder_has_room() {
+  void the_journal_forms_once_a_founder_with_a_full_disk_has_space_again() {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
       ApplicationCluster cluster = entities.cluster();
       cluster.crash("b");
@@ -163,11 +163,11 @@ class MemberWithoutRoomTest {
   }
 
   @Test
-  void a_low_disk_is_remarked_on_and_its_node_stays_ready() {
+  void low_disk_space_is_reported_and_the_node_stays_ready() {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
       entities.awaitReady("a");
       entities.cluster().machine("a").disk().setUsable(3L << 30);
-      entities.cluster().elapse(Duration.ofSeconds(1)); // a reading is used for so long
+      entities.cluster().elapse(Duration.ofSeconds(1)); // free space is cached for a second
 
       assertThat(why(entities, "a").reason()).contains("low on space", "5120 MiB should be");
       var health = entities.cluster().on("a", system -> PekkoRaft.get(system).health());
@@ -185,7 +185,7 @@ class MemberWithoutRoomTest {
 
   private static Disk fill(ApplicationCluster cluster, String name) {
     Disk disk = cluster.machine(name).disk();
-    disk.setCopiesOnWrite(true); // The log's segment has its space already.
+    disk.setCopiesOnWrite(true); // Otherwise the preallocated segment would accept writes.
     disk.setUsable(0);
     return disk;
   }

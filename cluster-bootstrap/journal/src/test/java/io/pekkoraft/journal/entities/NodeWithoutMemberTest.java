@@ -31,8 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Entities of both kinds and a projection run on node d, which has no member, while the group of a,
- * b and c changes. Node e is a spare machine.
+ * An event-sourced entity, a durable-state entity and a projection run on the client-only node d, while the group on a, b and c changes. Node e is a spare machine.
  */
 @Tag("slow")
 class NodeWithoutMemberTest {
@@ -71,28 +70,28 @@ class NodeWithoutMemberTest {
   }
 
   @Test
-  void they_go_on_when_the_leader_is_cut_off_from_the_other_members() {
+  void the_client_keeps_working_when_the_leader_is_cut_off_from_the_other_members() {
     String leader = entities.leader();
     cluster.others(leader, CLIENT).forEach(other -> cluster.cut(leader, other));
-    assertAllGoesOn();
+    assertClientWorks();
   }
 
   @Test
-  void they_go_on_when_the_state_machine_of_the_leader_hangs() {
+  void the_client_keeps_working_when_the_state_machine_of_the_leader_hangs() {
     cluster.machine(entities.leader()).hang("pekko-raft.state-machine-dispatcher"::equals);
-    assertAllGoesOn();
+    assertClientWorks();
   }
 
   @Test
-  void they_go_on_when_the_leader_is_removed() {
+  void the_client_keeps_working_when_the_leader_is_removed() {
     String leader = entities.leader();
     var removed = cluster.on(leader, system -> PekkoRaft.get(system).removeMember(leader, LIMIT));
-    assertAllGoesOn();
+    assertClientWorks();
     assertThat(entities.await(removed).isDone()).isTrue();
   }
 
   @Test
-  void they_go_on_when_the_leader_crashes_while_a_learner_is_promoted() {
+  void the_client_keeps_working_when_the_leader_crashes_while_a_learner_is_promoted() {
     cluster.configure(
         SPARE,
         """
@@ -126,11 +125,11 @@ class NodeWithoutMemberTest {
         entities.await(cluster.on(follower, system -> entities.member(follower).status()));
     assertThat(status.configuration().isJoint()).isTrue();
     cluster.crash(leader);
-    assertAllGoesOn();
+    assertClientWorks();
   }
 
   @Test
-  void they_go_on_when_only_a_member_that_has_stopped_applying_can_be_elected() {
+  void the_client_keeps_working_when_the_only_electable_member_has_stopped_applying() {
     String leader = entities.leader();
     String stopped = cluster.others(leader).get(0);
     String behind = cluster.others(leader).get(1);
@@ -149,11 +148,11 @@ class NodeWithoutMemberTest {
     write(3);
     cluster.crash(leader);
     cluster.start(behind);
-    assertAllGoesOn();
+    assertClientWorks();
   }
 
   @Test
-  void they_follow_a_member_that_has_moved_to_another_address() {
+  void the_client_finds_a_member_that_has_moved_to_another_address() {
     String moved = members("host = e");
     cluster.terminate("a");
     cluster.machine(SPARE).disk().putBack(cluster.machine("a").disk().copy());
@@ -169,10 +168,10 @@ class NodeWithoutMemberTest {
     write(3);
     cluster.cut(CLIENT, "b");
     cluster.cut(CLIENT, "c");
-    assertAllGoesOn();
+    assertClientWorks();
   }
 
-  private void assertAllGoesOn() {
+  private void assertClientWorks() {
     write(10);
     cluster.await("the projection has all events", LIMIT, () -> projected.size() >= writes);
     assertThat(projected).isEqualTo(LongStream.rangeClosed(1, writes).boxed().toList());

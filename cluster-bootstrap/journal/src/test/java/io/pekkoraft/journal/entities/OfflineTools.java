@@ -25,11 +25,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
-/** Runs the tools for backups on simulated machines, by way of a real directory. */
+/** Runs the backup and recovery tools on simulated disks, by copying them to a real directory. */
 record OfflineTools(ApplicationCluster cluster, Path work) {
   private static final PrintStream NOWHERE = new PrintStream(OutputStream.nullOutputStream());
 
-  /** Lets a process fetch a set from the application that another one belongs to. */
+  /** Starts a backup set on node {@code driver}, which finds the groups through {@code contact}. */
   CompletableFuture<BackupDriver.Written> beginSet(
       String driver, String contact, Path directory, Tolerance tolerance, BackupProgress progress) {
     String address = cluster.system(contact).address().toString();
@@ -67,7 +67,7 @@ record OfflineTools(ApplicationCluster cluster, Path work) {
     cluster.machine(id).disk().putBack(Disk.Copy.readFrom(disk));
   }
 
-  /** Gives a stopped process a new disk with the groups. */
+  /** Restores the groups to an empty disk of a stopped process. */
   void restore(String id, Path backups, String... groups) throws IOException {
     restore(id, backups, Files.createTempDirectory(work, id).resolve("data"), groups);
   }
@@ -89,7 +89,7 @@ record OfflineTools(ApplicationCluster cluster, Path work) {
     install(id, data);
   }
 
-  /** Recovers one group at the first of some stopped processes, and returns the plan. */
+  /** Recovers a group on the first of the stopped {@code survivors}, and returns the plan. */
   List<String> recover(String survivors, String group, boolean empties) throws IOException {
     List<Path> directories = new ArrayList<>();
     for (String id : each(survivors)) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Node d has no member, and meets a journal with another history than the one it has used. */
+/** The client-only node d finds a journal whose history differs from the one it has used. */
 @Tag("slow")
 class OneHistoryTest {
   private static final List<String> MEMBERS = List.of("a", "b", "c");
@@ -46,7 +46,7 @@ class OneHistoryTest {
   }
 
   @Test
-  void it_does_not_go_back_to_the_journal_that_a_restore_has_replaced(@TempDir Path files) {
+  void the_client_does_not_return_to_the_journal_that_a_restore_has_replaced(@TempDir Path files) {
     entities.await(entities.diary("d", "1").append("old"));
     Backup backup = entities.backUp("a", files);
     List.of("b", "c", "d").forEach(cluster::crash);
@@ -64,7 +64,7 @@ class OneHistoryTest {
   }
 
   @Test
-  void it_waits_for_its_journal_while_the_members_run_without_their_volumes() {
+  void the_client_refuses_a_journal_that_the_members_form_without_their_volumes() {
     entities.await(entities.diary("d", "1").append("old"));
     MEMBERS.forEach(cluster::crash);
     List<Disk.Copy> volumes =

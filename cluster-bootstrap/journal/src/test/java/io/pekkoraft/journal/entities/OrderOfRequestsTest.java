@@ -43,7 +43,7 @@ class OrderOfRequestsTest {
     return cluster.on(node, ClassicEntity::new);
   }
 
-  /** The requests that this causes are lost, and are sent again after some seconds. */
+  /** Drops the requests that the action causes. The client retries them after a few seconds. */
   private void loseRequestsOf(Runnable action) {
     cluster.network().hold(any -> true);
     action.run();
@@ -63,14 +63,14 @@ class OrderOfRequestsTest {
   }
 
   @Test
-  void a_recovery_sees_a_write_that_has_to_be_sent_again() {
+  void a_recovery_sees_a_write_that_has_to_be_retried() {
     loseRequestsOf(() -> entity.run(actor -> actor.write("late")));
 
     recover().expect(cluster, "1: old", "2: late", "recovered");
   }
 
   @Test
-  void a_deletion_of_everything_that_has_to_be_sent_again_does_not_cover_a_later_event() {
+  void a_retried_deletion_of_all_events_does_not_delete_a_later_event() {
     loseRequestsOf(() -> entity.run(actor -> actor.deleteMessages(Long.MAX_VALUE)));
     entity.run(actor -> actor.write("new"));
     cluster.elapse(Duration.ofSeconds(9));
@@ -79,7 +79,7 @@ class OrderOfRequestsTest {
   }
 
   @Test
-  void a_recovery_sees_the_deletions_with_which_the_previous_instance_has_ended() {
+  void a_recovery_sees_the_pending_deletions_of_the_previous_instance() {
     entity.run(actor -> actor.saveSnapshot("old"));
     entity.expect(cluster, "saved");
     entity.run(actor -> actor.write("newer"));

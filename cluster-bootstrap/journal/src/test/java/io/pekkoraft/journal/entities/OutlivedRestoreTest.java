@@ -15,8 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * An entity on node b, which has no member, outlives the loss of its last write. A new instance on
- * node a then stores another write with the same number.
+ * An entity keeps running on the client-only node b while a restore discards its last write. A new instance on node a then stores a different write with the same sequence number.
  */
 @Tag("slow")
 class OutlivedRestoreTest {
@@ -30,7 +29,7 @@ class OutlivedRestoreTest {
   @TempDir Path files;
 
   @Test
-  void a_durable_state_from_before_does_not_replace_a_confirmed_update() {
+  void a_stale_durable_state_entity_does_not_overwrite_a_confirmed_update() {
     try (SimulatedEntities entities = SimulatedEntities.start(WITH_CLIENT)) {
       Backup empty = entities.backUp("a", files);
       Note old = entities.note("b", "1");
@@ -47,12 +46,12 @@ class OutlivedRestoreTest {
   }
 
   @Test
-  void an_event_sourced_entity_from_before_stores_no_event() {
+  void a_stale_event_sourced_entity_stores_no_event() {
     assertStoresNoEvent(WITH_CLIENT);
   }
 
   @Test
-  void it_stores_none_without_the_fence_by_recovery_either() {
+  void a_stale_entity_stores_no_event_even_with_fence_by_recovery_off() {
     assertStoresNoEvent(WITH_CLIENT.config("pekko-raft.journal.fence-by-recovery = off"));
   }
 
@@ -72,7 +71,7 @@ class OutlivedRestoreTest {
     }
   }
 
-  /** Node b notices the restore by an unrelated read. */
+  /** Restores the backup, and lets node b detect the restore through an unrelated read. */
   private static void restore(SimulatedEntities entities, Backup backup) {
     ApplicationCluster cluster = entities.cluster();
     entities.restore(backup, "a");

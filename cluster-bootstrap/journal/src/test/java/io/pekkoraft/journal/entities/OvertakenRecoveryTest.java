@@ -48,7 +48,7 @@ class OvertakenRecoveryTest {
   }
 
   @Test
-  void events_are_left_out_if_the_entity_has_no_newer_snapshot_or_does_not_want_it() {
+  void deleted_events_are_skipped_if_no_newer_snapshot_matches_the_recovery_criteria() {
     writeHistory();
     delete(2);
     ClassicEntity owner = recover(Recovery.create());
@@ -71,7 +71,7 @@ class OvertakenRecoveryTest {
     earlier.expect(cluster, "stored 2", "stored 3");
   }
 
-  /** The new instance has its snapshot, and is cut off before it can take the id over. */
+  /** Starts a new instance, and isolates it after it loads the snapshot but before it owns the id. */
   private ClassicEntity recoverUpToTheSnapshot() {
     writeHistory();
     ClassicEntity later = recover(Recovery.create());

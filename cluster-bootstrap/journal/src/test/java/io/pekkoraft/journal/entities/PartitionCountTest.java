@@ -15,7 +15,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The number of partitions stays that of the first start. */
+/** The number of partitions is fixed at the first start. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class PartitionCountTest {
@@ -28,7 +28,7 @@ class PartitionCountTest {
 
   @ParameterizedTest
   @CsvSource({"1, 2", "2, 1", "2, 4"})
-  void a_member_an_empty_member_and_a_client_with_another_number_are_refused(int first, int other) {
+  void members_and_clients_with_a_different_partition_count_are_refused(int first, int other) {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT.config(SETTING + first))) {
       ApplicationCluster cluster = entities.cluster();
       entities.awaitReady("c");

@@ -20,8 +20,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * A simulated journal with three replicas. The processes a, b and c have formed it, d, e and f join
- * when they are started, and g has no member. The zones are a and d, b and e, c and f.
+ * A simulated journal with three replicas per partition. Nodes a, b and c are the founders. Nodes d, e and f join when they are started, and node g is a client. The zones are (a, d), (b, e) and (c, f).
  */
 final class PlacedJournal implements AutoCloseable {
   static final String CLIENT = "g";
@@ -35,35 +34,35 @@ final class PlacedJournal implements AutoCloseable {
   }
 
   /**
-   * @param ofFounders further settings of a, b and c
+   * @param founderSettings further settings of a, b and c
    */
-  PlacedJournal(int partitions, String ofFounders) {
-    this(partitions, ofFounders, "");
+  PlacedJournal(int partitions, String founderSettings) {
+    this(partitions, founderSettings, "");
   }
 
   /**
-   * @param ofAll further settings of all processes
+   * @param commonSettings further settings of all processes
    */
-  PlacedJournal(int partitions, String ofFounders, String ofAll) {
-    this(partitions, ofFounders, ofAll, cluster -> {});
+  PlacedJournal(int partitions, String founderSettings, String commonSettings) {
+    this(partitions, founderSettings, commonSettings, cluster -> {});
   }
 
   /**
    * @param first is called before the journal forms
    */
   PlacedJournal(
-      int partitions, String ofFounders, String ofAll, Consumer<ApplicationCluster> first) {
+      int partitions, String founderSettings, String commonSettings, Consumer<ApplicationCluster> first) {
     this.partitions = partitions;
     ApplicationTestKit kit =
         SimulatedEntities.KIT
             .processes(7)
-            .config(ofAll)
+            .config(commonSettings)
             .config(
                 "pekko-raft { heartbeat-interval = 100 ms, journal.partitions = "
                     + partitions
                     + " }");
     for (String id : each("abc")) {
-      kit = kit.config(id, settings(id, "abc", false) + ofFounders);
+      kit = kit.config(id, settings(id, "abc", false) + founderSettings);
     }
     for (String id : each("def")) {
       kit = kit.config(id, "pekko-raft.journal.enabled = off");

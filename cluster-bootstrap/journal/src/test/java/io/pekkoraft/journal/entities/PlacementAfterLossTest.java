@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The table may be wrong or lost, but no partition is deleted or formed again because of it. */
+/** A wrong or lost placement table never causes a partition to be deleted or formed again. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class PlacementAfterLossTest {
@@ -59,7 +59,7 @@ class PlacementAfterLossTest {
   }
 
   @Test
-  void founders_form_no_partition_that_has_left_them() {
+  void founders_do_not_form_a_partition_again_after_it_has_moved_away() {
     try (PlacedJournal journal = new PlacedJournal(1)) {
       journal.append("a", "1");
       journal.add("def");
@@ -108,7 +108,7 @@ class PlacementAfterLossTest {
   }
 
   @Test
-  void a_second_group_of_a_partitions_name_is_stopped_and_kept() {
+  void an_unrelated_group_with_the_name_of_a_partition_is_stopped_but_not_deleted() {
     try (PlacedJournal journal = new PlacedJournal(1)) {
       journal.append("a", "1");
       journal.settle();
@@ -130,7 +130,7 @@ class PlacementAfterLossTest {
   @Test
   void a_recovery_gathers_the_partitions_from_several_survivors() throws IOException {
     try (PlacedJournal journal = new PlacedJournal(2)) {
-      journal.append("a", DAMAGED); // so only the stores have it, and no log can replace them
+      journal.append("a", DAMAGED); // damaged in the logs, so the recovery needs the stores
       journal.add("d");
       journal.settle();
       assertThat(journal.onDisk("d")).hasSize(1).doesNotContainAnyElementsOf(journal.onDisk("a"));
@@ -155,17 +155,17 @@ class PlacementAfterLossTest {
   }
 
   @Test
-  void recovering_without_placement_uses_the_first_store_beside_a_damaged_log() throws IOException {
+  void recovery_without_placement_uses_the_store_when_the_log_is_damaged() throws IOException {
     recoverWithDamagedLog("all", "ab");
   }
 
   @Test
-  void recovering_without_placement_uses_the_newest_store_too() throws IOException {
+  void recovery_without_placement_uses_the_newest_store_even_if_it_is_listed_last() throws IOException {
     recoverWithDamagedLog("all", "ba");
   }
 
   @Test
-  void recovering_takes_the_only_full_store_although_emptied_directories_are_named_first()
+  void recovery_uses_the_only_store_with_data_although_wiped_directories_are_listed_first()
       throws IOException {
     try (PlacedJournal journal = new PlacedJournal(1, "pekko-raft.journal.replicas = all")) {
       journal.append("c", "1");
@@ -182,7 +182,7 @@ class PlacementAfterLossTest {
   }
 
   @Test
-  void recovering_with_placement_uses_the_newest_store_beside_a_damaged_log() throws IOException {
+  void recovery_with_placement_uses_the_newest_store_when_the_log_is_damaged() throws IOException {
     recoverWithDamagedLog("3", "ba");
   }
 
@@ -193,7 +193,7 @@ class PlacementAfterLossTest {
       journal.commit("ab");
       journal.cluster.crash("b");
       journal.append("a", DAMAGED);
-      journal.cluster.elapse(Duration.ofMillis(200)); // A follower applies it after the answer.
+      journal.cluster.elapse(Duration.ofMillis(200)); // Lets a follower apply the event.
       journal.commit("a");
       List.of(DAMAGED, "3", "4").forEach(event -> journal.append("a", event));
       each("ac").forEach(journal.cluster::crash);
@@ -204,7 +204,7 @@ class PlacementAfterLossTest {
   }
 
   @Test
-  void recovering_stops_the_copies_of_nodes_that_still_run() throws IOException {
+  void recovery_stops_the_old_replicas_on_nodes_that_still_run() throws IOException {
     try (PlacedJournal journal = new PlacedJournal(1)) {
       journal.append("a", "1");
       journal.add("def");
@@ -223,7 +223,7 @@ class PlacementAfterLossTest {
   }
 
   @Test
-  void a_node_without_a_copy_does_not_go_back_to_the_group_from_before_a_recovery()
+  void a_node_without_a_replica_ignores_the_old_group_after_a_recovery()
       throws IOException {
     try (PlacedJournal journal = new PlacedJournal(1)) {
       journal.append("a", "1");
@@ -234,7 +234,7 @@ class PlacementAfterLossTest {
   }
 
   @Test
-  void a_node_without_a_copy_does_not_go_back_to_the_group_from_before_a_new_formation() {
+  void a_node_without_a_replica_ignores_the_old_group_after_a_new_one_is_formed() {
     try (PlacedJournal journal = new PlacedJournal(1)) {
       journal.append("a", "1");
       each("bc").forEach(journal.cluster::crash);
@@ -245,7 +245,7 @@ class PlacementAfterLossTest {
     }
   }
 
-  /** The present group runs on a, and the stopped nodes b and c have a majority of the old one. */
+  /** Expects the current group on node a, and a majority of the old one on the stopped b and c. */
   private static void assertThatOldCopiesServeNoNewNode(PlacedJournal journal) {
     journal.cluster.configure(
         "d", PlacedJournal.settings("d", "abcd", true) + "pekko-raft.node.learner = true");
@@ -323,7 +323,7 @@ class PlacementAfterLossTest {
   }
 
   @Test
-  void a_restore_under_another_cluster_name_uses_its_partitions_and_takes_no_client()
+  void a_journal_restored_under_another_cluster_name_works_but_serves_no_old_client()
       throws IOException {
     try (PlacedJournal journal = new PlacedJournal(1)) {
       journal.append(CLIENT, "1");

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("slow")
 class PlacementTest {
   @Test
-  void from_three_to_six_nodes_and_back_no_write_fails_and_no_query_skips_an_event() {
+  void scaling_from_three_to_six_nodes_and_back_fails_no_write_and_skips_no_event() {
     try (PlacedJournal journal = new PlacedJournal(4)) {
       ApplicationCluster cluster = journal.cluster;
       List<SteadyDiaries> loads =
@@ -68,7 +68,7 @@ class PlacementTest {
   }
 
   @Test
-  void partitions_keep_their_version_while_any_storage_node_lacks_the_next() {
+  void partitions_upgrade_only_when_all_storage_nodes_support_the_new_version() {
     AtomicBoolean isUpgraded = new AtomicBoolean();
     try (PlacedJournal journal =
         new PlacedJournal(
@@ -110,7 +110,7 @@ class PlacementTest {
   }
 
   @Test
-  void a_node_is_not_removed_while_it_would_stay_in_a_partition() {
+  void a_node_cannot_be_removed_while_it_has_a_replica_of_a_partition() {
     try (PlacedJournal journal = new PlacedJournal(1)) {
       journal.add("de");
       journal.settle();
@@ -165,7 +165,7 @@ class PlacementTest {
   }
 
   @Test
-  void a_move_to_a_dead_target_is_given_up_and_made_when_that_returns() {
+  void a_move_to_a_dead_target_is_aborted_and_retried_when_the_target_returns() {
     try (PlacedJournal journal = new PlacedJournal(1)) {
       journal.append("a", "1");
       journal.add("d");

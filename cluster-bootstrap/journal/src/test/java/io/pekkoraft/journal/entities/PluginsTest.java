@@ -29,7 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What Pekko Persistence expects of its plug-ins, on one simulated member. */
+/** Tests the plug-in contracts of Pekko Persistence, on one simulated member. */
 @Tag("pekko-internals")
 @Tag("slow")
 class PluginsTest {
@@ -86,7 +86,7 @@ class PluginsTest {
   }
 
   @Test
-  void a_classic_actor_goes_on_after_each_kind_of_rejection() {
+  void a_classic_actor_continues_after_each_kind_of_rejection() {
     ClassicEntity entity = recover("recovered");
     entity.run(actor -> actor.write("one", UNSERIALIZABLE, 3, new byte[40_000]));
     expect(entity, "stored 1", "rejected 2", "stored 3", "rejected 4");
@@ -99,7 +99,7 @@ class PluginsTest {
   }
 
   @Test
-  void of_two_writers_in_one_process_the_slower_gets_a_failure_and_not_a_rejection() {
+  void the_slower_of_two_writers_in_one_process_gets_a_failure_and_not_a_rejection() {
     ClassicEntity first = recover("recovered");
     ClassicEntity second = recover("recovered");
     second.run(actor -> actor.write("early"));
@@ -109,7 +109,7 @@ class PluginsTest {
   }
 
   @Test
-  void a_rejected_number_that_another_writer_has_used_does_not_let_the_first_go_on() {
+  void a_writer_fails_if_another_has_reused_the_sequence_number_of_its_rejected_event() {
     ClassicEntity first = recover("recovered");
     first.run(actor -> actor.write("one", UNSERIALIZABLE));
     expect(first, "stored 1", "rejected 2");
@@ -130,7 +130,7 @@ class PluginsTest {
   }
 
   @Test
-  void an_actor_goes_on_from_a_snapshot_at_the_number_of_a_rejected_event() {
+  void an_actor_continues_from_a_snapshot_at_the_sequence_number_of_a_rejected_event() {
     ClassicEntity entity = recover("recovered");
     entity.run(actor -> actor.write("one", UNSERIALIZABLE));
     expect(entity, "stored 1", "rejected 2");
@@ -182,7 +182,7 @@ class PluginsTest {
   }
 
   @Test
-  void an_entity_with_durable_state_goes_on_at_once_after_its_deletion() {
+  void a_durable_state_entity_can_write_immediately_after_deleting_its_state() {
     Note note = entities.note("a", "1");
     entities.await(note.append("old"));
     note.delete();

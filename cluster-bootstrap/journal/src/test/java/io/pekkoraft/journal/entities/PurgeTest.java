@@ -27,7 +27,7 @@ class PurgeTest {
   private static final String STORE_FILE = "glob:**/file-*";
 
   @Test
-  void the_files_of_a_backup_go_as_soon_as_it_is_closed(@TempDir Path directory) throws Exception {
+  void a_purge_deletes_the_files_of_a_backup_once_its_stream_is_closed(@TempDir Path directory) throws Exception {
     try (Systems systems = new Systems(directory, "a")) {
       ActorSystem<?> a = systems.start("a", PATIENT);
       Path snapshots = systems.data("a").resolve("group-journal/snapshots");
@@ -47,7 +47,7 @@ class PurgeTest {
   }
 
   @Test
-  void the_files_of_a_transfer_go_at_both_ends(@TempDir Path directory) throws Exception {
+  void a_purge_deletes_the_files_of_a_transfer_on_the_sender_and_the_receiver(@TempDir Path directory) throws Exception {
     try (Systems systems = new Systems(directory, "a", "b")) {
       ActorSystem<?> a = systems.start("a", PATIENT);
       ActorSystem<?> b = systems.start("b", PATIENT);

@@ -20,7 +20,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The health check and {@code whenReady} go by the node's own replicas. */
+/** The health check and {@code whenReady} depend on the node's own replicas. */
 @Tag("slow")
 class ReadinessTest {
 
@@ -41,7 +41,7 @@ class ReadinessTest {
   }
 
   @Test
-  void a_node_that_restarts_without_the_table_goes_by_the_replicas_on_its_disk() {
+  void a_restarted_node_becomes_ready_without_the_placement_table() {
     try (PlacedJournal journal = new PlacedJournal(2)) {
       journal.add("d");
       journal.settle();
@@ -79,7 +79,7 @@ class ReadinessTest {
   }
 
   @Test
-  void disks_can_be_replaced_in_turn_as_soon_as_when_ready_completes() {
+  void the_next_disk_can_be_replaced_as_soon_as_the_previous_node_is_ready() {
     try (PlacedJournal journal = new PlacedJournal(1)) {
       journal.append("a", "1");
       journal.settle();
@@ -113,7 +113,7 @@ class ReadinessTest {
       }
 
       changeLock(entities, new ChangeLock(1, Mode.OPEN, ""));
-      cluster.elapse(Duration.ofMillis(200)); // A follower applies it after the answer.
+      cluster.elapse(Duration.ofMillis(200)); // Lets a follower apply the change.
       assertThat(entities.await(cluster.on("a", it -> PekkoRaft.get(it).health())).ready())
           .isTrue();
     }

@@ -17,8 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * An entity on node b, which has no member, has loaded its snapshot when the group loses its data.
- * The rest of its recovery is answered by the new group, which has another history of that id.
+ * The journal is restored just after an entity on the client-only node b has loaded its snapshot. The rest of the entity's recovery goes to the restored group, where its id has different events.
  */
 @Tag("slow")
 class RecoveryAcrossRestoreTest {
@@ -53,7 +52,7 @@ class RecoveryAcrossRestoreTest {
   }
 
   @Test
-  void without_the_fence_an_entity_that_waits_for_its_highest_number_replaces_none_either() {
+  void without_fencing_an_entity_that_awaits_its_highest_sequence_number_overwrites_no_event() {
     ApplicationTestKit kit = WITH_CLIENT.config("pekko-raft.journal.fence-by-recovery = off");
     try (SimulatedEntities entities = SimulatedEntities.start(kit)) {
       ApplicationCluster cluster = entities.cluster();

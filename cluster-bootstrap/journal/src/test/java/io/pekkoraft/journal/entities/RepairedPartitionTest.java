@@ -64,7 +64,7 @@ class RepairedPartitionTest {
   }
 
   @Test
-  void one_partition_is_set_back_while_the_other_nodes_run_and_they_rejoin_it() throws IOException {
+  void running_nodes_rejoin_a_partition_that_was_restored_on_one_node() throws IOException {
     try (SimulatedEntities entities = SimulatedEntities.start(TWO)) {
       ApplicationCluster cluster = entities.cluster();
       OfflineTools tools = new OfflineTools(cluster, work);
@@ -96,7 +96,7 @@ class RepairedPartitionTest {
   }
 
   @Test
-  void a_node_that_has_heard_of_a_repair_does_not_return_to_one_that_has_not() throws IOException {
+  void a_node_that_knows_of_a_repair_does_not_rejoin_the_old_partition() throws IOException {
     try (SimulatedEntities entities = SimulatedEntities.start(TWO)) {
       ApplicationCluster cluster = entities.cluster();
       append(entities, "a", "1");
@@ -117,7 +117,7 @@ class RepairedPartitionTest {
   }
 
   @Test
-  void a_partition_that_a_restore_has_left_out_is_begun_again_empty() throws IOException {
+  void a_partition_that_was_not_restored_can_be_recreated_empty() throws IOException {
     try (SimulatedEntities entities = SimulatedEntities.start(TWO)) {
       ApplicationCluster cluster = entities.cluster();
       OfflineTools tools = new OfflineTools(cluster, work);
@@ -161,7 +161,7 @@ class RepairedPartitionTest {
   }
 
   @Test
-  void a_placed_partition_that_has_lost_its_majority_goes_on_from_the_copy_of_another_node()
+  void a_partition_without_a_majority_can_be_recovered_onto_another_node()
       throws IOException {
     try (PlacedJournal journal = spread()) {
       List<String> holders = holders(journal, SECOND);
@@ -184,7 +184,7 @@ class RepairedPartitionTest {
   }
 
   @Test
-  void a_placed_partition_of_which_nothing_is_left_begins_empty_and_its_clients_follow()
+  void a_completely_lost_partition_is_recreated_empty_and_clients_switch_to_it()
       throws IOException {
     try (PlacedJournal journal = spread()) {
       journal.append(CLIENT, "3");

@@ -54,7 +54,7 @@ class RestoredOtherHistoryTest {
     }
   }
 
-  /** Node b notices the new epoch by an unrelated read. */
+  /** Restores the backup, and lets node b detect the new epoch through an unrelated read. */
   private static void restore(SimulatedEntities entities, Backup backup) {
     ApplicationCluster cluster = entities.cluster();
     entities.restore(backup, "a");

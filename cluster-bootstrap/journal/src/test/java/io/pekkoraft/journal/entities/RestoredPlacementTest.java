@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A restored journal grows again. */
+/** A journal is restored on one node, and the other nodes join it. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class RestoredPlacementTest {
@@ -58,7 +58,7 @@ class RestoredPlacementTest {
   }
 
   @Test
-  void under_another_cluster_name_it_serves_at_once_and_on_all_nodes() throws IOException {
+  void a_journal_restored_under_another_cluster_name_serves_at_once_on_all_nodes() throws IOException {
     try (PlacedJournal journal = new PlacedJournal(2)) {
       restoreAndGrow(journal, "trial");
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which backups a restore takes, and what the restored journal says of them. */
+/** Tests which backup set a restore chooses, and the warnings and errors that it gives. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class RestoredSetTest {
@@ -39,7 +39,7 @@ class RestoredSetTest {
   @TempDir Path work;
 
   @Test
-  void a_restore_takes_one_intact_set_and_never_returns_to_an_abandoned_history_in_silence()
+  void a_restore_uses_one_intact_set_and_never_silently_picks_an_abandoned_history()
       throws IOException {
     try (SimulatedEntities entities = SimulatedEntities.start(FOUR)) {
       ApplicationCluster cluster = entities.cluster();
@@ -55,7 +55,7 @@ class RestoredSetTest {
       assertThat(BackedUpGroups.of(List.of(backups), Assertions::fail).describe())
           .allMatch(line -> line.contains(right.directory().toString()));
 
-      // The same files as a schedule of release 0.3.0 could have left them.
+      // Separate backup files, as the schedule of release 0.3.0 writes them.
       Path single = Files.createDirectory(work.resolve("single"));
       List<Path> files = new ArrayList<>();
       for (String group : GROUPS) {
@@ -91,7 +91,7 @@ class RestoredSetTest {
   }
 
   @Test
-  void a_set_with_fewer_writes_than_the_one_before_is_taken_only_if_their_runs_overlapped()
+  void a_newer_set_with_fewer_writes_is_used_only_if_the_two_backup_runs_overlapped()
       throws IOException {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
       OfflineTools tools = new OfflineTools(entities.cluster(), work);
@@ -114,7 +114,7 @@ class RestoredSetTest {
   }
 
   @Test
-  void a_journal_from_a_file_that_was_made_during_an_import_is_not_ready_and_says_why()
+  void a_journal_restored_from_a_backup_taken_during_an_import_is_not_ready()
       throws IOException {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
       ApplicationCluster cluster = entities.cluster();

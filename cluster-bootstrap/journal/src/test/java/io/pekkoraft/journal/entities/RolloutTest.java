@@ -73,7 +73,7 @@ class RolloutTest {
     return entities.await(cluster.on(id, system -> PekkoRaft.get(system).health()));
   }
 
-  /** Returns why processes are not ready after some time. */
+  /** Waits up to 15 s for the pods to be ready, and returns the reasons of those that are not. */
   private Map<String, String> unready(String ids) {
     Map<String, String> reasons = new TreeMap<>();
     Duration end = cluster.now().plusSeconds(15);
@@ -98,7 +98,7 @@ class RolloutTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"all", "3"})
-  void the_first_member_of_a_version_that_adds_the_journal_is_ready(String replicas) {
+  void the_first_pod_of_a_rollout_that_adds_the_journal_becomes_ready(String replicas) {
     start(COORDINATION + list("abc"));
     form();
     assertThat(unready("abcd")).isEmpty();
@@ -109,7 +109,7 @@ class RolloutTest {
   }
 
   @Test
-  void a_pod_of_a_version_that_adds_a_group_is_ready_after_a_second_restart() {
+  void a_pod_in_a_rollout_that_adds_a_group_is_ready_even_after_a_second_restart() {
     start(INCLUDE + list("abc"));
     form();
     assertThat(unready("abcd")).isEmpty();
@@ -120,7 +120,7 @@ class RolloutTest {
   }
 
   @Test
-  void pods_without_their_volumes_stay_unready_after_a_group_has_formed_itself() {
+  void wiped_pods_stay_unready_although_another_group_forms_automatically() {
     start(
         ApplicationTestKit.of(
             system -> {
@@ -143,7 +143,7 @@ class RolloutTest {
   }
 
   @Test
-  void a_version_that_adds_a_placed_journal_works_once_it_is_formed() {
+  void a_rollout_can_add_a_journal_with_placement_and_form_it_afterwards() {
     start(COORDINATION + list("abc"));
     form();
     assertThat(unready("abcd")).isEmpty();
@@ -206,9 +206,9 @@ class RolloutTest {
     assertThat(unready("abcd")).isEmpty();
   }
 
-  /** A person may take minutes between the first start and raft init. */
+  /** Minutes may pass between the first start and {@code raft init}. */
   @Test
-  void the_list_is_corrected_before_the_forming() {
+  void the_member_list_can_be_corrected_before_the_groups_are_formed() {
     start(INCLUDE + PLACED + list("abcd"));
     cluster.elapse(Duration.ofSeconds(3));
     each("abc").forEach(id -> restart(id, INCLUDE + PLACED + list("abc")));

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** When the schedule writes a set, and what it reports otherwise. */
+/** Tests when the schedule writes a backup set, and how it reports that it cannot. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class ScheduledSetsTest {
@@ -112,7 +112,7 @@ class ScheduledSetsTest {
 
   @Test
   @SuppressWarnings("NullAway") // without a source, a process answers as release 0.3.0 does
-  void beside_an_older_process_each_leader_writes_single_files() throws IOException {
+  void with_an_older_node_each_leader_writes_its_own_backup_file_instead_of_a_set() throws IOException {
     try (SimulatedEntities entities =
         SimulatedEntities.start(FOUR.config(schedule(backups, "2 s")))) {
       ApplicationCluster cluster = entities.cluster();
@@ -138,7 +138,7 @@ class ScheduledSetsTest {
   }
 
   @Test
-  void a_journal_that_was_formed_again_writes_no_set_beside_those_of_the_lost_one() {
+  void a_newly_formed_journal_adds_no_set_to_the_backups_of_the_lost_one() {
     try (SimulatedEntities entities =
         SimulatedEntities.start(KIT.config(schedule(backups, "1 s")))) {
       ApplicationCluster cluster = entities.cluster();
@@ -157,7 +157,7 @@ class ScheduledSetsTest {
   }
 
   @Test
-  void after_a_restore_the_next_set_does_not_wait_for_those_of_the_abandoned_history()
+  void sets_from_before_a_restore_do_not_delay_the_next_scheduled_set()
       throws IOException {
     try (SimulatedEntities entities =
         SimulatedEntities.start(KIT.config(schedule(backups, "1 m")))) {

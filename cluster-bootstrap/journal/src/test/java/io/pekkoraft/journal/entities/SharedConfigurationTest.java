@@ -57,9 +57,9 @@ class SharedConfigurationTest {
       assertThat(cluster.machine(id).disk().directories("/data")).isEmpty();
     }
     each("def").forEach(cluster::crash);
-    assertGoesOn(writer);
+    assertWritesSucceed(writer);
 
-    // Even a number of pods below that of the list only stops the work for a while.
+    // Scaling below the number of listed members causes only a temporary outage.
     each("bc").forEach(cluster::terminate);
     cluster.elapse(Duration.ofSeconds(30));
     each("bc").forEach(cluster::start);
@@ -73,7 +73,7 @@ class SharedConfigurationTest {
 
   @ParameterizedTest
   @ValueSource(strings = {UNPLACED, PLACED})
-  void a_rolling_update_extends_the_list_to_five(String settings) {
+  void a_rolling_update_extends_the_member_list_to_five(String settings) {
     startThree(settings);
     each("def").forEach(cluster::start);
     each("def").forEach(this::awaitReady);
@@ -86,9 +86,9 @@ class SharedConfigurationTest {
     roll("e");
     assertThat(members("coordination").describe()).as("ready means voting").isEqualTo("a, b, c, e");
     roll("dcb");
-    assertGoesOn(oldList);
+    assertWritesSucceed(oldList);
     roll("a");
-    assertGoesOn(newList);
+    assertWritesSucceed(newList);
     assertThat(members("coordination").describe()).isEqualTo("a, b, c, d, e");
 
     if (settings.equals(PLACED)) {
@@ -123,13 +123,13 @@ class SharedConfigurationTest {
       cluster.terminate(id);
       cluster.machine(id).disk().wipe();
     }
-    assertGoesOn(writer);
+    assertWritesSucceed(writer);
     configure("abc");
     roll("cba");
     each("de").forEach(cluster::start);
     each("de").forEach(this::awaitReady);
 
-    assertGoesOn(write("e"));
+    assertWritesSucceed(write("e"));
     assertThat(raft("e").isMember()).isFalse();
     assertThat(members("coordination").describe()).isEqualTo("a, b, c");
   }
@@ -179,7 +179,7 @@ class SharedConfigurationTest {
     }
   }
 
-  // --- looking at it
+  // --- queries and assertions
 
   private PekkoRaft raft(String id) {
     return PekkoRaft.get(cluster.system(id));
@@ -220,8 +220,8 @@ class SharedConfigurationTest {
     return cluster.on(id, system -> new SteadyDiaries(system, id, PAUSE));
   }
 
-  /** Ends the writes, none of which may have failed. */
-  private void assertGoesOn(SteadyDiaries writer) {
+  /** Asserts that writes make progress and that none has failed, and stops the writer. */
+  private void assertWritesSucceed(SteadyDiaries writer) {
     long before = writer.confirmed();
     cluster.await("further writes", LIMIT, () -> writer.confirmed() > before + 4);
     writer.endWrites();

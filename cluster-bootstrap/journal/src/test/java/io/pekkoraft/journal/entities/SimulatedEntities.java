@@ -21,7 +21,7 @@ record SimulatedEntities(ApplicationCluster cluster) implements AutoCloseable {
     return new SimulatedEntities(kit.start());
   }
 
-  /** A name for an actor, which follows from the seed in a simulation. */
+  /** Returns a unique actor name, which is deterministic in a simulation. */
   static String newName(ActorSystem<?> system) {
     return "entity" + TimeAndChance.of(system).newBootId();
   }
@@ -56,7 +56,7 @@ record SimulatedEntities(ApplicationCluster cluster) implements AutoCloseable {
     await(cluster.on(process, system -> RaftJournal.get(system).whenReady(LIMIT)));
   }
 
-  /** Makes the member commit its store, and shorten its log. */
+  /** Makes the member commit its store and compact its log. */
   void commit(String process) {
     await(cluster.on(process, system -> member(process).snapshot(LIMIT)));
   }

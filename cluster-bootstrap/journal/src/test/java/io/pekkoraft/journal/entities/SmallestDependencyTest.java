@@ -24,13 +24,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs each file that applications include in a JVM that has only the smallest dependency for it.
- * Other tests have libraries such as Sharding on their class path, and would not notice that a file
- * needs them.
+ * Runs each includable configuration file in a JVM that has only the dependencies it requires. Other tests have optional libraries such as Sharding on their class path, so they would miss an accidental dependency.
  */
 @Tag("slow")
 class SmallestDependencyTest {
-  /** The libraries of this module's tests that neither the core nor the journal brings. */
+  /** Matches the test libraries that neither the core nor the journal depends on. */
   private static final String OPTIONAL =
       "(testkit|sharding|management|discovery|projection|jdbc|jackson|micrometer|-tests)[^/]*$"
           + "|/testkit/target/classes$|/core/target/test-classes$";

@@ -22,7 +22,7 @@ final class SteadyDiaries {
   private int writing;
   private boolean isEnding;
 
-  /** Starts one entity in each partition, which pauses between two writes. */
+  /** Starts one entity in each partition. Each entity pauses between its writes. */
   SteadyDiaries(ActorSystem<?> system, String node, Duration pause) {
     int partitions = system.settings().config().getInt(Partitioning.SETTING);
     writing = partitions;
@@ -92,7 +92,7 @@ final class SteadyDiaries {
     return delivered;
   }
 
-  /** An entity stops when a write fails. */
+  /** Returns the problems so far. A stopped entity means that a write has failed. */
   synchronized List<String> problems() {
     return diaries.stream().anyMatch(Diary::isStopped)
         ? List.of("a write has failed")

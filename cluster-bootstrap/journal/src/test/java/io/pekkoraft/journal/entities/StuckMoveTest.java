@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class StuckMoveTest {
 
   @Test
-  void the_meters_show_it_and_the_repair_goes_to_another_node() {
+  void metrics_show_the_stalled_move_and_the_replica_goes_to_another_node() {
     try (PlacedJournal journal = new PlacedJournal(1)) {
       journal.append("a", "1");
       journal.add("de");

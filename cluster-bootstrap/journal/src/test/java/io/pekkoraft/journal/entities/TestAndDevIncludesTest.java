@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * {@code pekko-raft-test.conf} and {@code pekko-raft-dev.conf} over a configuration for production.
+ * Tests {@code pekko-raft-test.conf} and {@code pekko-raft-dev.conf} on top of a production configuration.
  * The carts sample uses them with Pekko's test kits for persistence.
  */
 class TestAndDevIncludesTest {
@@ -141,7 +141,7 @@ class TestAndDevIncludesTest {
   }
 
   @Test
-  void a_test_resolves_without_the_references_and_the_variables_of_production() {
+  void the_test_config_resolves_without_reference_conf_and_environment_variables() {
     String application =
         INCLUDES
             + "pekko-raft.node { id = ${NO_SUCH_ID}, data-dir = ${NO_SUCH_DIRECTORY} }\n"
@@ -154,7 +154,7 @@ class TestAndDevIncludesTest {
   }
 
   @Test
-  void no_setting_of_pekko_names_a_part_of_downing_or_the_journal_in_a_test() {
+  void the_test_config_overrides_every_pekko_setting_that_refers_to_raft_downing_or_the_journal() {
     assertThat(ConfigFactory.parseString(INCLUDES + TEST).getConfig("pekko").entrySet())
         .noneMatch(
             entry ->
@@ -162,7 +162,7 @@ class TestAndDevIncludesTest {
   }
 
   @Test
-  void a_test_that_only_turns_downing_off_is_told_of_the_file() {
+  void turning_only_downing_off_gives_an_error_that_names_the_test_config() {
     ActorTestKit kit =
         start(
             INCLUDES
@@ -173,7 +173,7 @@ class TestAndDevIncludesTest {
   }
 
   @Test
-  void a_test_that_asks_for_the_real_journal_is_told_of_the_other_file() {
+  void using_the_real_journal_in_a_test_gives_an_error_that_names_the_dev_config() {
     ActorTestKit kit = start(production() + TEST);
     assertThatThrownBy(() -> RaftJournal.get(kit.system()))
         .hasMessageContaining("pekko-raft-dev.conf");
@@ -234,14 +234,14 @@ class TestAndDevIncludesTest {
   }
 
   @Test
-  void development_is_refused_for_several_members() {
+  void the_dev_config_is_refused_with_several_members() {
     assertThatThrownBy(() -> start(dev() + production()))
         .hasStackTraceContaining("Include pekko-raft-dev.conf after your own settings");
   }
 
   @Test
   @Tag("slow")
-  void a_pause_longer_than_the_timeouts_of_production_stops_no_entity() throws Exception {
+  void with_the_dev_config_a_long_process_pause_stops_no_entity() throws Exception {
     String hasty = "pekko-raft { downing.stop-after = 500 ms, request-timeout = 3 s }\n";
     try (RunningProgram node =
         Program.java(Writer.class, "-XX:TieredStopAtLevel=1")

@@ -56,7 +56,7 @@ class UnavailableMemberTest {
     assertThat(health().ready()).isFalse();
 
     cluster.machine(node).hangNoMore();
-    for (int i = 0; i < 100; i++) { // the return happens between or during these writes
+    for (int i = 0; i < 100; i++) { // requests switch back to the local member meanwhile
       assertThat(within(AT_ONCE, diary.append("x"))).isEqualTo("one two" + "x".repeat(i + 1));
       cluster.elapse(Duration.ofMillis(10));
     }
@@ -104,7 +104,7 @@ class UnavailableMemberTest {
   }
 
   @Test
-  void a_member_whose_disk_has_failed_is_avoided_also_through_an_election() {
+  void a_member_with_a_failed_disk_is_avoided_even_across_an_election() {
     cluster.machine(node).disk().failFlushAfter(0);
     entities.await(entities.diary(leader, "other").append("x"));
     cluster.await("the member fails", LIMIT, () -> cluster.machine(node).disk().hasFailed());
@@ -115,7 +115,7 @@ class UnavailableMemberTest {
   }
 
   @Test
-  void a_write_that_meets_the_failure_of_its_own_leading_member_is_stored_once() {
+  void a_write_is_stored_once_if_the_local_leader_fails_during_it() {
     Diary diary = entities.diary(leader, "1");
     entities.await(diary.read());
     cluster.machine(leader).disk().failFlushAfter(0);
@@ -125,7 +125,7 @@ class UnavailableMemberTest {
   }
 
   @Test
-  void entities_go_on_when_their_member_is_removed() {
+  void entities_keep_working_when_their_member_is_removed() {
     Diary running = entities.diary(node, "2");
     entities.await(running.append("before"));
     var report = cluster.on(leader, system -> PekkoRaft.get(system).removeMember(node, LIMIT));
@@ -135,14 +135,14 @@ class UnavailableMemberTest {
   }
 
   @Test
-  void entities_go_on_when_their_member_does_not_reach_the_leader() {
+  void entities_keep_working_when_their_member_cannot_reach_the_leader() {
     cluster.cut(node, leader);
     Diary diary = entities.diary(node, "1");
     assertThat(within(Duration.ofSeconds(4), diary.append(" two"))).isEqualTo("one two");
   }
 
   @Test
-  void entities_go_on_when_their_member_hears_the_leader_but_is_not_heard() {
+  void entities_keep_working_when_messages_from_their_member_to_the_leader_are_lost() {
     Diary diary = entities.diary(node, "1");
     entities.await(diary.read());
     cluster.cutOneWay(node, leader);
@@ -150,7 +150,7 @@ class UnavailableMemberTest {
   }
 
   @Test
-  void a_live_query_hears_of_events_that_its_member_does_not_apply() {
+  void a_live_query_gets_events_that_the_local_member_does_not_apply() {
     Diary writer = entities.diary(leader, "1");
     entities.await(writer.read());
     JournalPage<StampedEvent> page = entities.await(lastPage());
@@ -174,7 +174,7 @@ class UnavailableMemberTest {
   }
 
   @Test
-  void a_healthy_member_causes_no_message_to_the_others_while_a_live_query_waits() {
+  void a_waiting_live_query_sends_no_remote_requests_while_the_local_member_is_healthy() {
     entities.await(entities.diary(node, "1").append(" two"));
     JournalPage<StampedEvent> page = entities.await(lastPage());
     cluster
@@ -253,7 +253,7 @@ class UnavailableMemberTest {
     assertThat(written).isNotDone();
   }
 
-  /** Entities of both kinds recover and write on the node, and no read waits for its member. */
+  /** Asserts that entities recover and write on the node without waiting for its member. */
   private Diary assertServed() {
     Diary diary = entities.diary(node, "1");
     assertThat(within(SOON, diary.append(" two"))).isEqualTo("one two");
@@ -264,7 +264,7 @@ class UnavailableMemberTest {
     return diary;
   }
 
-  /** The node's member hears its leader, but gets neither entries nor a snapshot. */
+  /** The node's member gets heartbeats, but neither entries nor a snapshot. */
   private void withholdLog() {
     cluster
         .network()

@@ -16,7 +16,7 @@ import org.apache.pekko.persistence.journal.EventSeq;
 import org.apache.pekko.persistence.query.Offset;
 import org.junit.jupiter.api.Test;
 
-/** A query that meets an unreadable event lets a projection save the offset before it. */
+/** A query fails on an unreadable event only after its consumer has finished the earlier ones. */
 class UnreadableEventTest {
   /** Cannot read the event "bad". */
   public static final class Picky implements EventAdapter {

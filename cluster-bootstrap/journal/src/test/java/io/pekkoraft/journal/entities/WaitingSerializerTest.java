@@ -29,9 +29,9 @@ import org.junit.jupiter.api.Test;
 import scala.concurrent.Future;
 import scala.jdk.javaapi.FutureConverters;
 
-/** An asynchronous serializer, as for a key from another service, holds up only its own entity. */
+/** A slow asynchronous serializer, such as one that fetches a key, delays only its own entity. */
 class WaitingSerializerTest {
-  /** Its serializer waits for so many seconds in each direction, and fails if they are negative. */
+  /** Takes {@code seconds} to serialize or deserialize. A negative value makes that fail. */
   record Secret(int seconds) {
     @Override
     public String toString() {
@@ -114,7 +114,7 @@ class WaitingSerializerTest {
   }
 
   @Test
-  void other_entities_go_on_and_the_events_of_the_waiting_one_keep_their_order() {
+  void slow_serialization_keeps_the_event_order_and_blocks_no_other_entity() {
     ClassicEntity entity = recover("recovered");
     entity.run(actor -> actor.write(new Secret(5), "plain", new Secret(-1), new Secret(1)));
     cluster.await("another write", Duration.ofSeconds(1), entities.diary("a", "1").append("x"));

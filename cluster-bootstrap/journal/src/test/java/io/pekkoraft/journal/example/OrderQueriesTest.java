@@ -233,7 +233,7 @@ class OrderQueriesTest {
   }
 
   @Test
-  void a_projection_without_a_database_goes_on_from_its_stored_offset_after_a_crash() {
+  void a_projection_without_a_database_resumes_from_its_stored_offset_after_a_crash() {
     List<String> shipped = new ArrayList<>();
     spawn("a", cluster.on("a", system -> shipping(system, shipped::add)));
     order("tea");

@@ -1,4 +1,4 @@
-/** The examples of the pages about the journal. */
+/** Runs the examples in the journal's documentation. */
 @NullMarked
 package io.pekkoraft.journal.example;
 

@@ -47,7 +47,7 @@ class JournalConfigurationTest {
     "pekko-raft.journal-plugin, pekko-raft.journal.events",
     "pekko-raft.snapshot-plugin, pekko-raft.journal.snapshots"
   })
-  void a_wrong_setting_is_refused_by_its_name(String key, String value) {
+  void the_error_names_the_invalid_setting(String key, String value) {
     assertThatThrownBy(() -> read(key + " = \"" + value + "\"", ALL))
         .isInstanceOf(OperatorException.class)
         .hasMessageContaining(key);

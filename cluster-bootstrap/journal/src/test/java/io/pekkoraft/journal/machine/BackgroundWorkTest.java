@@ -30,7 +30,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/** The journal under an applier, whose background tasks run only when the test says so. */
+/** Runs the journal in an {@link Applier}. The tests decide when its background tasks run. */
 class BackgroundWorkTest {
   private final MachineUnderTest journal = new MachineUnderTest(4);
   private final Witness adapter =
@@ -51,7 +51,7 @@ class BackgroundWorkTest {
   private final BackgroundReads reads = new BackgroundReads(applier, readTasks::add);
 
   @Test
-  void a_commit_is_reported_only_when_it_is_durable_and_lacks_later_commands() throws IOException {
+  void a_commit_is_reported_only_when_it_is_durable_and_excludes_later_commands() throws IOException {
     append(1);
     assertThat(applier.takeSnapshot(commits::add)).isNull();
     assertThat(applier.storedIndex()).as("too late to skip").isEqualTo(1);
@@ -81,7 +81,7 @@ class BackgroundWorkTest {
   }
 
   @Test
-  void a_replay_sees_the_state_of_its_index_while_commands_go_on() {
+  void a_replay_does_not_see_commands_applied_after_it_began() {
     append(1);
     Read read = replay();
     append(2);
@@ -112,7 +112,7 @@ class BackgroundWorkTest {
   }
 
   @Test
-  void live_queries_that_have_caught_up_and_malformed_ones_need_no_view() {
+  void caught_up_and_malformed_queries_need_no_store_view() {
     append(1);
     long stamp = journal.eventsOf("id", 1).get(0).stamp();
     append(2);
@@ -155,7 +155,7 @@ class BackgroundWorkTest {
       this.query = query;
     }
 
-    /** Each entry up to this index has appended one event. */
+    /** Asserts that the read was answered at this index, with one event per log entry. */
     void assertSaw(int index) {
       assertThat(outcomes).hasSize(1);
       var answered = (ReadOutcome.Answered) outcomes.get(0);

@@ -26,7 +26,7 @@ class DeletedKeysTest {
 
   @ParameterizedTest
   @CsvSource({"1, 2000", "1024, 2000", "1000000007, 5000", "1024, 30", "1024, 9999"})
-  void a_page_steps_over_few_deleted_keys_and_skips_no_other(
+  void a_page_scans_a_bounded_number_of_tombstones_and_misses_no_live_key(
       long spacing, int keepEvery, @TempDir Path directory) throws IOException {
     try (RocksStore store =
         RocksStore.open(directory, new RocksStore.Settings(1 << 20, 8 << 20, Duration.ofDays(7)))) {

@@ -45,8 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Two processes, with clocks an hour apart, write to the same ids. Their commands arrive late, out
- * of order and several times. One member is compared with {@link JournalModel}. A second member has
- * a smaller cache, commits, rolls back and is restored, and has to stay equal to the first. Both
+ * of order and several times. One member is compared with {@link JournalModel}. A second member with a smaller cache is randomly committed, rolled back and restored, and must stay equal to the first. Both
  * begin in version 1, and change to version 2 at a random step.
  */
 @Tag("slow")
@@ -91,7 +90,7 @@ class JournalMachineModelTest {
     private final List<Map.Entry<byte[], byte[]>> log = new ArrayList<>();
     private final long[] counts = new long[2];
 
-    /** What a live query by tag has delivered, and its offset. */
+    /** The events that a live query by tag has delivered so far. */
     private final List<StampedEvent> delivered = new ArrayList<>();
 
     private long offset;
@@ -243,7 +242,7 @@ class JournalMachineModelTest {
       }
     }
 
-    /** In version 1, a deletion that is not done may have deleted some of the oldest events. */
+    /** Updates the model. In version 1, an unfinished deletion may have removed the oldest events. */
     private void deleted(String id, long to, OperationResult result) {
       if (result.code() == Code.DONE) {
         model.deleteTo(id, to);
@@ -331,7 +330,7 @@ class JournalMachineModelTest {
           : isOfType && selection.minSlice() <= slice && slice <= selection.maxSlice();
     }
 
-    /** Reads from the start, and then between two stamps that are at or next to those of items. */
+    /** Checks a full scan, and then random ranges whose bounds are at or next to an item's stamp. */
     private <T> void checkPages(
         Function<PageQuery.Window, PageQuery> query,
         Function<FieldInput, T> item,

@@ -104,7 +104,7 @@ class JournalMachineTest {
   }
 
   @Test
-  void an_entity_whose_events_a_restore_has_lost_must_recover_before_it_writes() {
+  void an_entity_that_lost_events_in_a_restore_must_recover_before_it_writes() {
     journal.apply(A, new Open(ID, 1));
     journal.epochCount = 10;
     assertThat(journal.apply(A, write(11, 5, 6)).code()).isEqualTo(Code.CONFLICT);
@@ -113,7 +113,7 @@ class JournalMachineTest {
   }
 
   @Test
-  void an_entity_that_has_outlived_a_restore_neither_saves_a_snapshot_nor_deletes() {
+  void an_entity_from_before_a_restore_can_neither_save_snapshots_nor_delete() {
     journal.applyAll(A, new Open(ID, 1), write(2, 0, 1, 2), save(3, 1, 0));
     journal.epochCount = 10;
     assertThat(
@@ -137,7 +137,7 @@ class JournalMachineTest {
   }
 
   @Test
-  void an_entity_that_has_outlived_a_restore_does_not_bring_its_lost_durable_state_back() {
+  void an_entity_from_before_a_restore_cannot_write_back_its_lost_durable_state() {
     journal.epochCount = 10;
     assertThat(journal.apply(A, new PutState(ID, 11, 8, value("lost"), "", 0)).code())
         .isEqualTo(Code.CONFLICT);
@@ -145,7 +145,7 @@ class JournalMachineTest {
   }
 
   @Test
-  void without_owners_only_a_write_that_follows_shows_that_a_restore_has_lost_nothing() {
+  void without_fencing_a_snapshot_after_a_restore_needs_a_successful_write_first() {
     journal.epochCount = 10;
     assertThat(journal.apply(A, new Append(ID, 11, false, 7, List.of(event(8)))).code())
         .isEqualTo(Code.CONFLICT);
@@ -155,7 +155,7 @@ class JournalMachineTest {
   }
 
   @Test
-  void a_deposed_writer_cannot_delete_the_events_that_the_new_owner_is_replaying() {
+  void a_fenced_writer_cannot_delete_the_events_that_the_new_owner_is_replaying() {
     journal.applyAll(A, new Open(ID, 1), write(2, 0, 1, 2));
     journal.apply(B, new Open(ID, 1));
     journal.apply(A, save(3, 2, 0));
@@ -166,7 +166,7 @@ class JournalMachineTest {
   }
 
   @Test
-  void new_stamps_exceed_those_that_a_restore_has_lost_although_a_clock_was_once_far_ahead()
+  void stamps_after_a_restore_exceed_the_lost_ones_even_if_a_clock_was_once_far_ahead()
       throws IOException {
     for (long wrong : new long[] {TimeUnit.DAYS.toMicros(999), Long.MAX_VALUE}) {
       MachineUnderTest member = new MachineUnderTest(2);
@@ -217,7 +217,7 @@ class JournalMachineTest {
   }
 
   @Test
-  void heads_without_events_expire_and_others_stay() {
+  void the_head_of_an_id_expires_only_if_the_id_has_no_events() {
     journal.applyAll(A, new Open(ID, 1), write(2, 0, 1));
     for (int i = 0; i < 20; i++) {
       journal.apply(A, new Open("unused" + i, 3 + i));
@@ -242,7 +242,7 @@ class JournalMachineTest {
   }
 
   @Test
-  void a_page_ends_at_its_size_and_after_a_bounded_number_of_keys() {
+  void a_page_is_limited_in_bytes_and_in_scanned_keys() {
     SerializedValue large = new SerializedValue(1, "", new byte[PageBuilder.BYTES / 2]);
     for (long n = 1; n <= 8; n++) {
       EntityEvent event = new EntityEvent(n, "w", "", large, null, List.of(), 0);
@@ -266,7 +266,7 @@ class JournalMachineTest {
   }
 
   @Test
-  void stamps_grow_whatever_the_clocks_say() {
+  void stamps_increase_regardless_of_the_clocks() {
     long count = 0;
     for (long micros : new long[] {Long.MIN_VALUE, 5000, 0, Long.MAX_VALUE, Long.MAX_VALUE, 1}) {
       journal.micros = micros;
@@ -280,7 +280,7 @@ class JournalMachineTest {
   }
 
   @Test
-  void a_snapshot_becomes_visible_with_its_last_part_and_replaces_one_of_its_number() {
+  void the_last_part_of_a_snapshot_makes_it_replace_the_one_with_the_same_sequence_number() {
     journal.apply(A, save(1, 5, 0));
     assertThat(journal.applyAll(A, part(2, 1), part(2, 0), part(2, 0), save(2, 5, 2), part(2, 1)))
         .containsExactly(next(0), next(1), next(1), next(1), next(2));
@@ -368,7 +368,7 @@ class JournalMachineTest {
   }
 
   @Test
-  void a_damaged_command_has_a_result_and_a_malformed_one_changes_nothing() throws IOException {
+  void a_corrupted_command_never_throws_and_a_malformed_one_changes_nothing() throws IOException {
     byte[] valid =
         new JournalBatch(
                 A,
@@ -407,13 +407,13 @@ class JournalMachineTest {
     assertThat(malformed).isBetween(100, 4 * valid.length);
   }
 
-  /** Commits a first command, after which malformed ones have a result. */
+  /** Commits a first command. Before that, a malformed command would stop the member. */
   private void beginJournal() throws IOException {
     journal.machine.apply(1, new JournalBatch(A, 1, 1, 0, List.of(new Open("other", 1))).encode());
     journal.machine.commit(new byte[1]);
   }
 
-  /** Otherwise the next commit of the store would let the member discard that group's log. */
+  /** If the member continued, its next store commit would discard the other group's log. */
   @Test
   void the_log_of_another_group_with_the_same_name_stops_the_member() {
     assertThatThrownBy(() -> journal.machine.apply(1, new byte[] {'a', 'd', 'd'}))
@@ -430,7 +430,7 @@ class JournalMachineTest {
   }
 
   @Test
-  void a_failure_of_the_store_is_never_a_result_and_half_a_command_is_never_committed()
+  void a_store_failure_is_thrown_and_a_half_applied_command_is_never_committed()
       throws IOException {
     OrderedStore real = MachineUnderTest.newStore();
     int[] putsLeft = {1};
@@ -460,7 +460,7 @@ class JournalMachineTest {
   }
 
   @Test
-  void a_snapshot_of_the_group_that_is_cut_short_or_too_new_is_refused() throws IOException {
+  void a_truncated_or_too_new_raft_snapshot_is_refused() throws IOException {
     journal.apply(A, write(1, 0, 1));
     byte[] image = journal.image();
     for (int length = 0; length < image.length; length++) {

@@ -15,7 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What the journal should do with events and durable states, written without keys or pages. */
+/** A reference model of the journal's events and durable states, without keys or pages. */
 final class JournalModel {
   private record Request(long bootId, long count) {}
 

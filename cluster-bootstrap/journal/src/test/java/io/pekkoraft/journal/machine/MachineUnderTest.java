@@ -27,7 +27,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A journal's state machine on a store in memory, with bounds that a test can reach. */
+/** The journal's state machine on an in-memory store, with limits small enough for tests. */
 final class MachineUnderTest {
   static final int EMPTY_HEADS = 4;
   static final int SCANNED_KEYS = 5;

@@ -39,7 +39,7 @@ class MigrationLockTest {
   }
 
   @Test
-  void any_earlier_use_of_the_journal_refuses_an_import() {
+  void an_import_is_refused_if_the_journal_has_been_used() {
     for (JournalOperation use : USES) {
       MachineUnderTest used = new MachineUnderTest(2);
       used.apply(B, use);
@@ -49,7 +49,7 @@ class MigrationLockTest {
   }
 
   @Test
-  void the_lock_of_an_import_is_restored_and_refuses_the_application() throws IOException {
+  void the_import_lock_survives_a_restart_and_blocks_the_application() throws IOException {
     journal.apply(A, lock(0, Mode.IMPORT));
     journal.machine.commit(new byte[1]);
     MachineUnderTest restarted = new MachineUnderTest(journal.store, 2);
@@ -60,7 +60,7 @@ class MigrationLockTest {
   }
 
   @Test
-  void a_second_run_takes_over_and_late_copies_change_nothing() {
+  void a_second_import_takes_over_the_lock_and_late_duplicates_change_nothing() {
     assertThat(journal.applyAll(A, lock(0, Mode.IMPORT), lock(0, Mode.IMPORT), imported(3)))
         .containsOnly(DONE);
     assertThat(journal.applyAll(B, lock(1, Mode.IMPORT), imported(3), imported(2)))

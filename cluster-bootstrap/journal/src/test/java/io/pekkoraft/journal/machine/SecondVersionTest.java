@@ -41,7 +41,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What version 2 of the journal's state machine does differently. */
+/** Tests how version 2 of the journal's state machine differs from version 1. */
 class SecondVersionTest {
   private static final String ID = "cart|1";
   private static final long SECOND = 1_000_000;
@@ -102,7 +102,7 @@ class SecondVersionTest {
   }
 
   @Test
-  void deleting_all_snapshots_removes_the_uploads_of_that_id_and_those_of_version_1()
+  void deleting_all_snapshots_of_an_id_removes_its_uploads_and_all_version_1_uploads()
       throws IOException {
     byte[] part = {'p'};
     journal.machine.useVersion(1);
@@ -123,7 +123,7 @@ class SecondVersionTest {
   }
 
   @Test
-  void a_deletion_beyond_the_budget_takes_effect_at_once_and_its_keys_go_later()
+  void a_large_deletion_takes_effect_at_once_and_its_keys_are_removed_later()
       throws IOException {
     journal.apply(A, write(ID, 0, 40));
 
@@ -146,7 +146,7 @@ class SecondVersionTest {
   }
 
   @Test
-  void the_removals_go_on_after_their_timer_was_skipped_together_with_a_command() {
+  void key_removal_resumes_after_a_skipped_command_has_lost_its_timer() {
     journal.apply(A, write(ID, 0, 40));
     journal.apply(A, new DeleteEvents(ID, true, 40));
     journal.timers.isRunning = false;
@@ -157,7 +157,7 @@ class SecondVersionTest {
   }
 
   @Test
-  void an_export_sees_no_event_whose_keys_wait_for_their_removal() {
+  void an_export_omits_deleted_events_whose_keys_are_not_yet_removed() {
     journal.apply(A, write(ID, 0, 40));
     journal.apply(A, new DeleteEvents(ID, true, 40));
     journal.apply(B, new ChangeLock(0, Mode.EXPORT, ""));
@@ -170,7 +170,7 @@ class SecondVersionTest {
   }
 
   @Test
-  void all_selected_snapshots_go_in_one_command() {
+  void one_command_deletes_all_selected_snapshots() {
     LongStream.rangeClosed(1, 30).forEach(number -> journal.apply(A, snapshot(number)));
 
     SnapshotCriteria all = SnapshotCriteria.ALL.withMaxSequenceNr(30);
@@ -199,7 +199,7 @@ class SecondVersionTest {
   }
 
   @Test
-  void an_owner_refuses_no_snapshots_once_the_events_are_written_without_opens() {
+  void snapshots_are_not_fenced_after_a_write_without_fencing() {
     journal.apply(A, new Open(ID, ++count));
     journal.apply(B, new Append(ID, ++count, false, 0, List.of(event(1))));
 
@@ -207,7 +207,7 @@ class SecondVersionTest {
   }
 
   @Test
-  void an_owner_from_before_an_export_refuses_no_snapshots() {
+  void snapshots_are_not_fenced_by_an_owner_from_before_an_export() {
     journal.apply(A, new Open(ID, ++count));
     journal.apply(B, new ChangeLock(0, Mode.EXPORT, ""));
     journal.apply(B, new ChangeLock(1, Mode.OPEN, ""));
@@ -229,7 +229,7 @@ class SecondVersionTest {
   }
 
   @Test
-  void a_clock_that_is_ahead_does_not_move_the_time_while_another_voter_is_away() {
+  void a_clock_that_is_ahead_does_not_move_the_time_while_another_voter_is_down() {
     for (int round = 0; round < 5; round++) {
       report("a", NOW + YEAR, false);
       report("b", NOW, false);
@@ -273,7 +273,7 @@ class SecondVersionTest {
   }
 
   @Test
-  void one_low_disk_fills_a_partition_that_has_lost_another_voter() {
+  void low_space_on_one_voter_makes_a_partition_full_once_another_stops_reporting() {
     report("c", NOW, false);
     for (int round = 0; round < 4; round++) {
       report("a", NOW, false);
@@ -286,7 +286,7 @@ class SecondVersionTest {
   }
 
   @Test
-  void one_low_disk_refuses_nothing_while_the_first_reports_arrive() {
+  void low_space_on_one_voter_fails_no_write_while_the_first_reports_arrive() {
     report("a", NOW, false);
     report("b", NOW, true);
 
@@ -294,7 +294,7 @@ class SecondVersionTest {
   }
 
   @Test
-  void one_low_disk_refuses_nothing_while_a_voter_is_added() {
+  void low_space_on_one_voter_fails_no_write_while_a_voter_is_added() {
     report("a", NOW, false);
     report("b", NOW, true);
     report("c", NOW, false);
@@ -304,7 +304,7 @@ class SecondVersionTest {
   }
 
   @Test
-  void the_reports_in_a_backup_do_not_judge_the_restored_partition() {
+  void a_restored_partition_ignores_the_disk_and_clock_reports_in_its_backup() {
     journal.apply(A, new Open(ID, ++count));
     List.of("a", "b", "c").forEach(node -> report(node, NOW, true));
     journal.epoch = 2;
@@ -315,7 +315,7 @@ class SecondVersionTest {
   }
 
   @Test
-  void each_restore_leaves_a_gap_that_reaches_two_minutes_ahead() throws IOException {
+  void each_restore_leaves_an_offset_gap_that_reaches_two_minutes_ahead() throws IOException {
     journal.apply(A, write(ID, 0, 1));
     assertThat(condition().gaps()).isEmpty();
     journal.epoch = 2;
@@ -336,7 +336,7 @@ class SecondVersionTest {
   }
 
   @Test
-  void a_clock_that_is_behind_does_not_shorten_a_gap_while_another_voter_is_away() {
+  void a_clock_that_is_behind_does_not_shorten_a_gap_while_another_voter_is_down() {
     journal.apply(A, write(ID, 0, 1));
     long lost = NOW + 30 * MINUTE;
 
@@ -376,7 +376,7 @@ class SecondVersionTest {
   }
 
   @Test
-  void version_1_knows_no_reports_and_leaves_no_gaps() {
+  void version_1_rejects_reports_and_records_no_gaps() {
     journal.machine.useVersion(1);
     journal.apply(A, new Open(ID, ++count));
     journal.epoch = 2;

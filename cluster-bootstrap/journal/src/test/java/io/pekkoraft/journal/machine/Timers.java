@@ -3,7 +3,7 @@ package io.pekkoraft.journal.machine;
 import io.pekkoraft.api.CommandContext;
 import java.time.Duration;
 
-/** The context of a state machine that runs without a group. It only notes that a timer runs. */
+/** A fake command context that records only whether a timer is running. */
 final class Timers implements CommandContext {
   boolean isRunning;
 

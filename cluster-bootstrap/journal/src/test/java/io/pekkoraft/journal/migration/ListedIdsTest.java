@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Files of ids, as editors, shells and database tools save them. */
+/** Reads files of persistence ids in the formats that editors, shells and database tools write. */
 class ListedIdsTest {
   @TempDir Path directory;
 
@@ -52,13 +52,13 @@ class ListedIdsTest {
   }
 
   @Test
-  void two_different_lines_never_stand_for_one_id() throws IOException {
+  void two_different_lines_never_match_the_same_id() throws IOException {
     assertThat(read(" a\n a \n", "UTF-8").lookUp(Set.of("a", "a ")::contains))
         .containsExactly(" a ");
   }
 
   @Test
-  void the_header_and_the_footer_of_a_table_are_named_as_missing() throws IOException {
+  void the_header_and_footer_of_a_table_are_reported_as_missing_ids() throws IOException {
     assertThat(read(" id \n----\n Cart|1\n(1 row)\n", "UTF-8").lookUp("Cart|1"::equals))
         .containsExactlyInAnyOrder(" id ", "----", "(1 row)");
   }

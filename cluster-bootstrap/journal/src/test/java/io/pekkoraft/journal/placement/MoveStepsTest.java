@@ -121,7 +121,7 @@ class MoveStepsTest {
     assertThat(next(table, members, "abc", "abc")).isEqualTo(members);
   }
 
-  /** A store can fail while its member answers, and has the whole log. */
+  /** A member's store can be broken although the member responds and has the whole log. */
   @Test
   void no_step_of_a_random_move_trades_a_working_copy_for_a_failed_one() {
     int promotions = 0;
@@ -172,7 +172,7 @@ class MoveStepsTest {
   }
 
   @Test
-  void a_move_that_never_begins_makes_way_for_another_but_a_slow_one_does_not() {
+  void a_move_that_never_starts_is_replaced_but_a_slow_one_is_not() {
     Planner planner = new Planner(1);
     PlacementTable table = planner.plan(TABLE, answering("abcd"), 0);
     assertThat(planner.plan(table, answering("abcd"), 0).move()).hasToString("p from a to d");
@@ -184,7 +184,7 @@ class MoveStepsTest {
   }
 
   @Test
-  void a_move_that_stands_still_makes_way_for_another_target_with_growing_patience() {
+  void a_stalled_move_gets_another_target_and_a_longer_timeout() {
     Planner planner = new Planner(1);
     List<MemberProgress> all = answering("abcde");
     PlacementTable five = TABLE.withNode(NodeId.of("e"), new StorageNode("", 3, false));
@@ -205,7 +205,7 @@ class MoveStepsTest {
   }
 
   @Test
-  void a_slow_move_goes_on_until_a_repair_is_due() {
+  void a_slow_move_continues_until_a_repair_is_needed() {
     Planner planner = new Planner(1);
     List<MemberProgress> all = answering("abcd");
     PlacementTable table = planner.plan(TABLE, all, 0);
@@ -228,7 +228,7 @@ class MoveStepsTest {
   }
 
   @Test
-  void the_table_is_replaced_only_by_a_table_and_only_if_it_is_the_expected_one() {
+  void the_table_is_replaced_only_by_a_valid_command_that_expects_the_current_table() {
     PlacementMachine machine = new PlacementMachine();
     PlacementTable moving = TABLE.withMove(new Move("p", null, D)).withProgress(new Progress(1, 2));
     byte[] valid = PlacementMachine.replace(TABLE, moving);

@@ -19,7 +19,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A deletion between two pages, which needs a second instance that still owns the id. */
+/** Another instance that still owns the id deletes events between two pages of a replay. */
 class PagedReplayTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final long EVENTS = 1010;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The journal's time if only one or two voters have a store, and report their clocks. */
+/** Tests the journal's time when only one or two voters report their clocks. Witnesses do not. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class FewClocksTest {
@@ -74,7 +74,7 @@ class FewClocksTest {
   }
 
   @Test
-  void stamps_follow_the_time_of_day_while_one_of_two_full_members_is_away() {
+  void stamps_follow_the_time_of_day_while_one_of_two_full_members_is_down() {
     try (QueryCluster world = withWitness()) {
       world.cluster.crash("a");
       world.cluster.elapse(Duration.ofSeconds(90));
@@ -86,7 +86,7 @@ class FewClocksTest {
   }
 
   @Test
-  void one_clock_that_is_behind_does_not_stop_the_time_beside_a_witness() {
+  void in_a_group_with_a_witness_one_clock_that_is_behind_does_not_stop_the_time() {
     try (QueryCluster world = withWitness()) {
       world.cluster.machine("a").setTimeOfDayError(Duration.ofHours(-1));
       world.cluster.elapse(Duration.ofSeconds(30));

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Reads a journal with four partitions from b, which stores nothing. */
+/** Inspects a journal with four partitions from the client-only node b. */
 @ExtendWith(QuietLog.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("pekko-internals")
@@ -76,7 +76,7 @@ class JournalInspectionTest {
   }
 
   @Test
-  void pages_have_each_id_with_data_once() {
+  void paging_lists_each_id_that_has_data_exactly_once() {
     List<String> expected = new ArrayList<>(List.of("Page|é", "Page|" + "x".repeat(200), "Page|"));
     IntStream.range(0, 40).forEach(i -> expected.add("Page|" + i * 37));
     Stream.concat(expected.stream(), Stream.of("P", "Pagd|1", "Pagf|1", "Page|gone"))
@@ -101,7 +101,7 @@ class JournalInspectionTest {
   }
 
   @Test
-  void pekkos_paged_queries_list_events_and_states_apart() {
+  void pekkos_paged_queries_list_the_ids_of_events_and_of_states_separately() {
     List.of("Paged|1", "Paged|2", "Paged|3").forEach(id -> world.store(id, "", "1"));
     state("Paged|4");
     state("Paged|5");
@@ -150,7 +150,7 @@ class JournalInspectionTest {
   }
 
   @Test
-  void large_values_are_cut_and_end_their_page() {
+  void large_values_are_truncated_and_end_their_page() {
     IntStream.range(0, 4).forEach(i -> snapshot("Large|1", i, "x".repeat(600_000)));
     snapshot("Large|1", 4, "x".repeat(9 << 20));
 
@@ -164,7 +164,7 @@ class JournalInspectionTest {
   }
 
   @Test
-  void sizes_and_the_end_are_found_across_pages() {
+  void sizes_and_the_end_offset_are_computed_across_several_pages() {
     world.store("Sized|2", "sized", "first");
     int slice = Stamps.sliceOf("Sized|2");
     Offset first = world.admin("b", admin -> admin.endOfTag("sized"));

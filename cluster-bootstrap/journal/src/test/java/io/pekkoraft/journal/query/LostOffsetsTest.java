@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A reader keeps its offset outside a journal that is restored. */
+/** A reader stores its offset externally, so the offset survives a restore of the journal. */
 @ExtendWith(QuietLog.class)
 @ParameterizedClass(name = "{0} partitions, offsets = {1}")
 @CsvSource({"1, sequence", "4, sequence", "4, timestamp"})
@@ -82,7 +82,7 @@ class LostOffsetsTest {
   }
 
   @Test
-  void the_offset_of_a_lost_event_is_refused_for_good_and_that_of_a_kept_one_never()
+  void offsets_of_lost_events_stay_refused_and_offsets_of_kept_events_stay_valid()
       throws IOException {
     Offset kept = store(id, "kept");
     List<Path> backups = backUpAll();

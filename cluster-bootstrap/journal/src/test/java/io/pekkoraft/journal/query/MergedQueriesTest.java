@@ -54,7 +54,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Queries of four partitions, whose only member is on a. The node b has none. */
+/** Tests queries across four partitions. Node a has the only members, and node b is a client. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class MergedQueriesTest {
@@ -80,7 +80,7 @@ class MergedQueriesTest {
   }
 
   @Test
-  void no_event_appears_behind_an_offset_that_came_from_a_clock_an_hour_ahead() {
+  void a_query_finds_later_events_although_its_offset_came_from_a_clock_an_hour_ahead() {
     storeAhead(2, "ahead");
     Offset offset = current(noOffset()).get(0).offset();
     storeElsewhere(0, "later");
@@ -212,7 +212,7 @@ class MergedQueriesTest {
   }
 
   @Test
-  void a_partition_from_an_older_backup_stores_nothing_behind_an_offset() throws IOException {
+  void new_events_of_a_partition_restored_from_an_older_backup_follow_existing_offsets() throws IOException {
     Running<EventEnvelope> live = world.run("b", journal.eventsByTag(TAG, noOffset()));
     backUp(0);
     storeAhead(1, "ahead");
@@ -240,7 +240,7 @@ class MergedQueriesTest {
   }
 
   @Test
-  void the_offset_within_a_split_event_is_valid_although_the_partition_before_has_a_gap()
+  void an_offset_within_a_split_event_is_valid_although_the_previous_partition_has_a_gap()
       throws IOException {
     String first =
         Stream.iterate(0, i -> i + 1)
@@ -271,7 +271,7 @@ class MergedQueriesTest {
   }
 
   @Test
-  void a_projection_gets_the_new_events_of_a_partition_that_went_back_behind_its_offset()
+  void a_projection_gets_new_events_from_a_partition_restored_to_before_its_offset()
       throws IOException {
     int source = (FOUR.ofId("pekko-raft-projection|orders|key") + 1) % 4;
     List<Object> handled = new ArrayList<>();
@@ -287,7 +287,7 @@ class MergedQueriesTest {
   }
 
   @Test
-  void a_restore_leaves_out_a_partition_only_if_the_files_are_named() throws IOException {
+  void a_restore_omits_a_partition_only_if_the_backup_files_are_listed_explicitly() throws IOException {
     List<Path> files = List.of(backUp(0), backUp(1), backUp(3));
 
     assertThatThrownBy(() -> BackedUpGroups.of(List.of(directory), why -> {}))
@@ -359,7 +359,7 @@ class MergedQueriesTest {
     world.store(idIn("Order", partition), TAG, event);
   }
 
-  /** Stores an id's first event like a process that has seen nothing of the journal yet. */
+  /** Stores an id's first event through a new client, which has not yet seen the journal's clock. */
   private void storeElsewhere(int partition, String event) {
     String id = idIn("Single", partition);
     var first = new EntityEvent(1, "w", "", world.serialize(event), null, List.of(TAG), 7);
@@ -367,7 +367,7 @@ class MergedQueriesTest {
     world.ask("b", system -> own.of(id).write(id, 0, List.of(first)).thenApply(done -> true));
   }
 
-  /** The member's clock is wrong too, or the journal would not take over that time. */
+  /** Stores an event with all clocks an hour ahead. The client's clock alone would be capped. */
   private void storeAhead(int partition, String event) {
     setClocksAhead(Duration.ofHours(1));
     store(partition, event);

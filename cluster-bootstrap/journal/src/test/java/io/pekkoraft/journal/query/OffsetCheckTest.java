@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a query says about its offset after a restore, and which partitions it needs for that. */
+/** Tests how a query validates its offset after a restore, and which partitions that involves. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class OffsetCheckTest {
@@ -108,7 +108,7 @@ class OffsetCheckTest {
   }
 
   @Test
-  void a_query_warns_if_another_partition_has_gone_back_behind_its_offset() throws IOException {
+  void a_query_warns_if_another_partition_was_restored_to_before_its_offset() throws IOException {
     try (QueryCluster world = partitioned(2)) {
       Offset ofBoth = store(world, SECOND, "kept");
       Path older = world.backUp(1, directory);
@@ -136,7 +136,7 @@ class OffsetCheckTest {
   }
 
   @Test
-  void queries_that_wait_for_the_issuer_of_their_offset_hold_up_no_other_partition() {
+  void offset_checks_that_wait_for_a_stopped_partition_block_no_other_partition() {
     try (QueryCluster world = partitioned(2)) {
       store(world, FIRST, "one");
       Offset ofSecond = store(world, SECOND, "two");

@@ -56,7 +56,7 @@ class PartitionFailuresTest {
       world.cluster.machine("b").setTimeOfDayError(Duration.ofHours(1));
       world.store(ids.get(3), TAG, "ahead");
       world.cluster.machine("b").setTimeOfDayError(Duration.ZERO);
-      // This query closes no other partition, so their clocks stay an hour behind its offset.
+      // This query does not advance the other partitions' clocks, so they stay behind its offset.
       var ofLast = world.journal("b").currentEventsBySlices("Order", 768, 1023, noOffset());
       Offset offset = world.all("b", ofLast).get(1).offset();
       world.cluster.elapse(Duration.ofSeconds(1));

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The projection runs on b, which stores nothing, and a is asked. */
+/** Controls a projection on the client-only node b through the admin API of node a. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class ProjectionControlTest {
@@ -80,7 +80,7 @@ class ProjectionControlTest {
     return envelope.event().equals("slow") ? slow : completedFuture(Done.done());
   }
 
-  /** It stores its offset only when it stops, and waits a day after a failure. */
+  /** The projection stores its offset only when it stops, and waits a day after a failure. */
   private RaftProjection<Offset, EventEnvelope<String>> projection(ActorSystem<?> system) {
     Supplier<Handler<EventEnvelope<String>>> handlers = () -> Handler.fromFunction(this::handle);
     return RaftProjection.atLeastOnce(ProjectionId.of(NAME, KEY), source.apply(system), handlers)
@@ -237,7 +237,7 @@ class ProjectionControlTest {
   }
 
   @Test
-  void a_pause_is_stored_but_fails_for_as_long_as_the_handler_works() {
+  void a_pause_is_stored_but_reports_a_failure_while_the_handler_is_busy() {
     store("slow", "2");
     spawn();
     for (int attempt = 0; attempt < 2; attempt++) {
@@ -250,7 +250,7 @@ class ProjectionControlTest {
   }
 
   @Test
-  void a_pause_is_stored_but_fails_if_the_node_of_the_projection_does_not_answer() {
+  void a_pause_is_stored_but_reports_a_failure_if_the_node_of_the_projection_is_unreachable() {
     spawn();
     reset(Offset.noOffset());
     cluster.isolate("b");
@@ -259,7 +259,7 @@ class ProjectionControlTest {
   }
 
   @Test
-  void a_projection_that_is_told_to_stop_first_stores_a_waiting_pause() {
+  void a_projection_stores_a_pending_pause_before_it_stops() {
     store("slow", "2");
     ActorRef<Object> actor = spawnAt("b");
     CompletionStage<Done> paused = beginPause();
@@ -274,7 +274,7 @@ class ProjectionControlTest {
   }
 
   @Test
-  void a_waiting_pause_fails_at_once_if_the_actor_is_killed() {
+  void a_pending_pause_fails_at_once_if_the_actor_is_killed() {
     store("slow");
     ActorRef<Object> actor = spawnAt("b");
     CompletionStage<Done> paused = beginPause();
@@ -285,7 +285,7 @@ class ProjectionControlTest {
   }
 
   @Test
-  void a_pause_waits_for_a_handler_on_the_node_that_the_projection_has_left() {
+  void a_pause_waits_for_a_handler_that_still_runs_on_the_previous_node() {
     store("slow");
     tell(spawnAt("b"), PoisonPill.getInstance());
     source = system -> EventSourcedProvider.eventsByTag(system, RaftReadJournal.IDENTIFIER, "idle");
@@ -320,7 +320,7 @@ class ProjectionControlTest {
   }
 
   @Test
-  void without_creation_times_the_meter_of_the_lag_is_a_number_until_the_projection_stops() {
+  void without_creation_times_the_lag_gauge_has_a_value_until_the_projection_stops() {
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
     cluster.machine("b").run(() -> RaftMetrics.bind(cluster.system("b"), registry));
     source = ProjectionControlTest::bufferedWithoutTimes;
@@ -338,7 +338,7 @@ class ProjectionControlTest {
   }
 
   @Test
-  void a_projection_that_was_not_told_of_its_resumption_notices_it() {
+  void a_projection_resumes_even_if_it_missed_the_notification() {
     store("1");
     spawn();
     pause();
@@ -418,7 +418,7 @@ class ProjectionControlTest {
   }
 
   @Test
-  void a_skip_does_not_jump_from_an_offset_that_the_application_has_cleared() {
+  void a_skip_is_refused_after_the_application_has_cleared_the_offset() {
     store("1", "bad", "3");
     spawn();
     String offset = status().failingEvent().orElseThrow().offset();

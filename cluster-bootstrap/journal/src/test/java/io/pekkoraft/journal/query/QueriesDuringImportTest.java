@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The application runs too early, while an import locks four partitions one after the other. */
+/** The application starts too early, and runs queries while an import locks four partitions. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class QueriesDuringImportTest {
@@ -46,7 +46,7 @@ class QueriesDuringImportTest {
   }
 
   @Test
-  void an_offset_of_the_former_journal_is_named_as_the_projection_has_stored_it() {
+  void the_error_for_an_offset_of_the_former_journal_shows_its_original_value() {
     Running<EventEnvelope> query =
         world.run("a", world.journal("a").eventsByTag(TAG, Offset.sequence(24)));
     assertThat(world.failureOf(query.ended()))
@@ -54,7 +54,7 @@ class QueriesDuringImportTest {
   }
 
   @Test
-  void a_live_query_that_was_open_before_gets_all_imported_events() {
+  void a_live_query_started_before_the_import_gets_all_imported_events() {
     Running<EventEnvelope> live = world.run("a", world.journal("a").eventsByTag(TAG, noOffset()));
     world.cluster.elapse(Duration.ofSeconds(1));
     changeLocks(0, Mode.IMPORT);
@@ -71,7 +71,7 @@ class QueriesDuringImportTest {
   }
 
   @Test
-  void the_first_lock_does_not_make_an_old_offset_valid_in_another_partition() {
+  void locking_one_partition_does_not_make_an_old_offset_valid_in_another() {
     migrate(0, new ChangeLock(0, Mode.IMPORT, ""));
     assertThat(world.failureOf(resumeLastPartition().ended()))
         .isInstanceOfSatisfying(
@@ -98,7 +98,7 @@ class QueriesDuringImportTest {
   }
 
   @Test
-  void a_partition_whose_clock_a_query_has_moved_refuses_the_import() {
+  void an_import_is_refused_after_a_query_has_advanced_the_clock_of_a_partition() {
     migrate(0, new ChangeLock(0, Mode.IMPORT, ""));
     // A refused recovery still moves the clock of its partition, and so makes the offset valid.
     CompletionStage<Long> recovery =

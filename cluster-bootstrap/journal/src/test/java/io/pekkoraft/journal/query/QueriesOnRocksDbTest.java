@@ -40,7 +40,7 @@ class QueriesOnRocksDbTest {
       """;
 
   @Test
-  void more_queries_than_may_read_at_once_deliver_each_event_once(@TempDir Path directory)
+  void queries_beyond_the_limit_on_concurrent_reads_deliver_each_event_once(@TempDir Path directory)
       throws Exception {
     try (Systems systems = new Systems(directory, "a", "b")) {
       ActorSystem<?> writer = systems.start("a", CONFIG);

@@ -38,12 +38,12 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
 
-/** A journal on the simulated processes a, b and c, whose pages have at most three items. */
+/** A journal on the simulated processes a, b and c. Query pages have at most three items. */
 final class QueryCluster implements AutoCloseable {
   static final Duration LIMIT = Duration.ofSeconds(60);
   static final List<String> MEMBERS = List.of("a", "b", "c");
 
-  /** What a running stream has delivered, and how it has ended. */
+  /** The items that a stream has delivered so far, and the stream's completion. */
   record Running<T>(List<T> items, CompletableFuture<Done> ended) {}
 
   final ApplicationCluster cluster;
@@ -66,7 +66,7 @@ final class QueryCluster implements AutoCloseable {
     return configured(ApplicationTestKit.of(system -> {}));
   }
 
-  /** The only member of each partition is on a, and b has none. */
+  /** Returns a kit in which node a has the only member of each partition, and node b is a client. */
   static ApplicationTestKit partitioned(int partitions, String settingsOfMember) {
     String members = "pekko-raft.node.members = [{ id = a, host = a, port = 2551 }]\n";
     return kit()
@@ -111,7 +111,7 @@ final class QueryCluster implements AutoCloseable {
     return ask(at, system -> request.apply(JournalAdmin.get(system)));
   }
 
-  /** Returns the message of a refusal that says that nothing was changed. */
+  /** Asserts that the request is refused without any effect, and returns the message. */
   String refusal(String at, Function<JournalAdmin, CompletionStage<?>> request) {
     var refused =
         (JournalAdminException)
@@ -148,7 +148,7 @@ final class QueryCluster implements AutoCloseable {
         .join();
   }
 
-  /** Stores events at b, in one write. */
+  /** Stores events from node b, in one write. */
   void store(String id, String tag, String... events) {
     store(id, tag, "", null, List.of(events).stream().map(this::serialize).toList());
   }
@@ -175,14 +175,14 @@ final class QueryCluster implements AutoCloseable {
                 .thenApply(stored -> true));
   }
 
-  /** Backs up a's member of a partition into a directory. */
+  /** Backs up a partition from node a into a directory. */
   Path backUp(int partition, Path directory) {
     Path file = directory.resolve(partition + ".backup");
     ask("a", system -> RaftJournal.get(system).members().get(partition).backup(file, LIMIT));
     return file;
   }
 
-  /** Restores the files at a, while b goes on. */
+  /** Restores the backups on node a. Node b keeps running. */
   void restore(List<Path> files, Path directory) throws IOException {
     cluster.crash("a");
     Path disk = Files.createTempDirectory(directory, "disk");

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The requests that streams at the process a make of the journal's real client. */
+/** Counts the requests that query streams on node a send through the real journal client. */
 @ExtendWith(QuietLog.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
@@ -101,7 +101,7 @@ class QueryDemandTest {
   }
 
   @Test
-  void a_slow_consumer_holds_one_page_and_a_current_query_ends_where_it_began() {
+  void a_current_query_buffers_one_page_and_omits_events_written_after_its_start() {
     store("slow", 20);
     Sink<Long, SinkQueueWithCancel<Long>> sink =
         Sink.<Long>queue().addAttributes(Attributes.inputBuffer(1, 1));
@@ -130,7 +130,7 @@ class QueryDemandTest {
   }
 
   @Test
-  void an_idle_query_reads_nothing_and_a_cancelled_one_leaves_no_wait_behind() {
+  void an_idle_query_reads_nothing_and_stops_waiting_when_cancelled() {
     Running<Long> stream = world.run("a", numbers("idle", QueryMode.LIVE));
     cluster.elapse(Duration.ofSeconds(15));
     assertThat(reads).hasSize(1);
@@ -145,7 +145,7 @@ class QueryDemandTest {
   }
 
   @Test
-  void a_query_does_not_read_again_for_a_write_of_other_events() {
+  void an_unrelated_write_does_not_make_a_query_read_again() {
     Running<Long> stream = world.run("a", numbers("rare", QueryMode.LIVE));
     for (int i = 0; i < 20; i++) {
       store("frequent", 1);
@@ -157,7 +157,7 @@ class QueryDemandTest {
   }
 
   @Test
-  void queries_share_a_limit_on_reads_and_cancelled_ones_give_up_their_place() {
+  void queries_share_a_limit_on_reads_and_cancelled_ones_leave_the_queue() {
     store("many", 4);
     cluster.isolate("a");
     for (int i = 0; i < 10; i++) {

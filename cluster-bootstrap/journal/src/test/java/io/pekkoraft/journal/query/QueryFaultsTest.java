@@ -95,7 +95,7 @@ class QueryFaultsTest {
     }
   }
 
-  /** Each process writes, and reads on from the last offset that it saw before its restart. */
+  /** Each process writes events, and resumes its query from the last offset before its restart. */
   private Behavior<Void> process(String name) {
     return Behaviors.setup(
         context -> {
@@ -133,7 +133,7 @@ class QueryFaultsTest {
   @Tag("sweep")
   @ParameterizedTest
   @ValueSource(longs = {2, 3, 4, 5, 6, 7})
-  void the_same_holds_with_other_faults(long seed) {
+  void each_event_is_delivered_once_and_in_order_for_more_seeds(long seed) {
     runWithFaults(seed, Duration.ofSeconds(40));
   }
 
@@ -151,7 +151,7 @@ class QueryFaultsTest {
       cluster.faults(duration);
       world.awaitSize(confirmed, confirmed.size() + 12);
       isWriting = false;
-      cluster.elapse(Duration.ofSeconds(12)); // for writes whose outcome is still open
+      cluster.elapse(Duration.ofSeconds(12)); // lets pending writes finish
 
       RaftReadJournal journal = world.journal("a");
       List<EventEnvelope> stored = world.all("a", journal.currentEventsByTag(TAG, noOffset()));
@@ -169,7 +169,7 @@ class QueryFaultsTest {
             .isEqualTo(LongStream.rangeClosed(1, own.size()).boxed().toList());
       }
       for (int i = 0; i < events.size(); i++) {
-        // The offsets of a are numbers, and those of c are timestamps.
+        // Node a uses sequence offsets, and node c uses timestamps.
         Offset offset = delivered.getOrDefault(i % 3 == 0 ? "c" : "a", List.of()).get(i).offset();
         var resumed = journal.currentEventsBySlices("Writer", 0, 1023, offset).take(3);
         assertThat(world.all("a", resumed.map(envelope -> envelope.event())))

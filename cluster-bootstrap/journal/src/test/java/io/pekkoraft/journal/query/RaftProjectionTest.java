@@ -60,7 +60,7 @@ class RaftProjectionTest {
   private final ApplicationCluster cluster = world.cluster;
   private int spawned;
 
-  /** Records its calls. Before it handles "odd", it uses up one of the prepared reactions. */
+  /** Records its calls. For the event "odd", it runs the next of the prepared reactions. */
   private static final class Recorder extends Handler<EventEnvelope<String>> {
     final List<String> calls = new ArrayList<>();
     final List<Callable<CompletionStage<Done>>> reactions = new ArrayList<>();
@@ -148,7 +148,7 @@ class RaftProjectionTest {
   }
 
   @Test
-  void a_projection_that_fails_or_hangs_is_shown_with_its_event_until_it_goes_on() {
+  void a_stuck_projection_is_reported_with_its_event_until_it_advances() {
     MeterRegistry registry = new SimpleMeterRegistry();
     cluster.machine("b").run(() -> RaftMetrics.bind(cluster.system("b"), registry));
     Recorder handler = new Recorder();
@@ -187,7 +187,7 @@ class RaftProjectionTest {
   }
 
   @Test
-  void a_stop_finishes_the_current_envelope_and_another_process_goes_on_after_it() {
+  void a_stop_finishes_the_current_envelope_and_another_process_resumes_after_it() {
     Recorder handler = new Recorder();
     CompletableFuture<Done> slow = new CompletableFuture<>();
     handler.reactions.add(() -> slow);
@@ -206,7 +206,7 @@ class RaftProjectionTest {
 
   @Test
   @SuppressWarnings("NullAway") // One reaction is to return null.
-  void a_failed_envelope_is_tried_again_with_growing_delays_and_nothing_before_it_is() {
+  void only_the_failed_envelope_is_retried_with_growing_delays() {
     Recorder handler = new Recorder();
     Collections.addAll(
         handler.reactions,

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import scala.Option;
 
 /**
- * Each query of a healthy journal. The process c uses timestamps as offsets, and d has no member.
+ * Tests all queries on a healthy journal. Node c uses timestamp offsets, and node d has no member.
  */
 @ExtendWith(QuietLog.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -59,7 +59,7 @@ class ReadJournalTest {
       ]
       """;
 
-  /** Makes one event of each word, if the manifest says so. */
+  /** Splits an event with the manifest "words" into one event per word. */
   public static final class Words implements ReadEventAdapter {
     @Override
     public EventSeq fromJournal(Object event, String manifest) {
@@ -125,7 +125,7 @@ class ReadJournalTest {
   }
 
   @Test
-  void deleted_events_are_left_out_but_their_id_number_and_offset_stay_valid() {
+  void deleted_events_are_omitted_but_their_id_and_sequence_number_and_offset_stay_valid() {
     Running<String> ids = world.run("a", journal.persistenceIds());
     world.store("deleted", "deleted", "1", "2");
     world.store("deleted", "deleted", "3");
@@ -316,7 +316,7 @@ class ReadJournalTest {
   }
 
   @Test
-  void the_scala_interfaces_deliver_the_same() {
+  void the_scala_api_delivers_the_same_results() {
     world.store("Scala|1", "scala", "1", "2");
     world.ask("a", system -> stateStore("a").upsertObject("Scala|1", 1, "state", "scala"));
     io.pekkoraft.journal.scaladsl.RaftReadJournal twin =
@@ -339,7 +339,7 @@ class ReadJournalTest {
   }
 
   @Test
-  void a_wrong_setting_is_named() {
+  void the_error_names_the_invalid_setting() {
     Config defaults = ConfigFactory.defaultReference().getConfig(QuerySettings.PATH);
     for (String wrong :
         List.of(

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Three nodes with two partitions, and clocks that differ. Events are stored at b. */
+/** Three nodes with two partitions, and clocks that differ. Node b stores the events. */
 @ExtendWith(QuietLog.class)
 @Tag("slow")
 class StampsAndClocksTest {
@@ -81,7 +81,7 @@ class StampsAndClocksTest {
   }
 
   @Test
-  void a_write_is_delivered_after_the_event_that_its_node_has_read_before() {
+  void a_write_is_ordered_after_the_events_that_its_node_has_read() {
     cluster.machine("b").setTimeOfDayError(Duration.ofSeconds(20));
     write("b", FIRST, 1, "cause");
     world.all("a", world.journal("a").currentEventsByPersistenceId(FIRST, 2, 2));

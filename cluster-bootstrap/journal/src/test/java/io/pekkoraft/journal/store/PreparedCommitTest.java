@@ -30,7 +30,7 @@ class PreparedCommitTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"few", "many", "ranges", "purge", "rollback", "commit"})
-  void a_commit_holds_nothing_that_came_after_it_began(String later) throws IOException {
+  void a_commit_excludes_writes_made_after_it_was_prepared(String later) throws IOException {
     try (RocksStore store = RocksStore.open(directory, SMALL)) {
       putAll(store, entries(100, 1));
       List<String> expected = contents(store);
@@ -82,7 +82,7 @@ class PreparedCommitTest {
   }
 
   @Test
-  void a_commit_that_outlives_its_store_leaves_the_next_store_alone() throws IOException {
+  void a_commit_completed_after_close_does_not_affect_the_reopened_store() throws IOException {
     PreparedCommit late;
     try (RocksStore store = RocksStore.open(directory, SMALL)) {
       late = store.prepareCommit(bytes("earlier"));
@@ -95,8 +95,7 @@ class PreparedCommitTest {
   }
 
   /**
-   * A record begins with a checksum (4) and a length (2). RocksDB takes a record that is too long
-   * for the end of the manifest, and reports no error.
+   * A manifest record begins with a 4-byte checksum and a 2-byte length. If the length is too large, RocksDB treats the record as the end of the manifest and reports no error.
    */
   @ParameterizedTest
   @ValueSource(ints = {0, 5})
@@ -119,7 +118,7 @@ class PreparedCommitTest {
   }
 
   @Test
-  void files_with_later_writes_are_refused() throws Exception {
+  void a_checkpoint_fails_if_its_files_contain_later_writes() throws Exception {
     RocksLibrary.load();
     try (RocksDB rocks = RocksDB.open(directory.resolve("work").toString())) {
       rocks.put(PLACE, PLACE);

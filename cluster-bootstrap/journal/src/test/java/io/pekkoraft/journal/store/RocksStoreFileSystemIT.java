@@ -90,7 +90,7 @@ class RocksStoreFileSystemIT {
   }
 
   @Test
-  void a_full_disk_is_named_and_the_store_continues_when_there_is_space() throws Exception {
+  void a_full_disk_is_reported_and_the_store_continues_when_there_is_space() throws Exception {
     try (RocksStore store = RocksStore.open(mount.resolve("store"), SMALL)) {
       putAll(store, entries(3000, 1));
       store.commit(bytes("first"));

@@ -27,10 +27,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Opens what a power loss could leave before each flush of the store, and after each operation.
+ * Simulates a power loss before each flush and after each operation, and opens every resulting disk image.
  *
  * <p>The model sees only the flushes of our own code. It assumes that RocksDB flushes the contents
- * of a table file before it reports the file as written, and trusts RocksDB in nothing else. Any
+ * of a table file before it reports the file as written, and assumes nothing else of RocksDB. Any
  * other file that was not flushed is empty, and so is a directory that was not flushed. Each change
  * to the top directory since its last flush may or may not have happened.
  */

@@ -221,7 +221,7 @@ class RocksStoreTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   @Timeout(120)
-  void deleted_values_leave_by_themselves(boolean wasCompacted) throws Exception {
+  void deleted_values_eventually_leave_the_files_without_a_purge(boolean wasCompacted) throws Exception {
     close();
     store =
         RocksStore.open(
@@ -244,7 +244,7 @@ class RocksStoreTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void views_that_are_being_read_fail_cleanly_when_their_database_goes(boolean byClose)
+  void reads_of_a_view_fail_cleanly_on_close_or_rollback(boolean byClose)
       throws Exception {
     putAll(store, entries(500, 1));
     StoreView view = store.capture();
@@ -305,7 +305,7 @@ class RocksStoreTest {
   }
 
   @Test
-  void damage_that_an_export_meets_is_remembered() throws IOException {
+  void damage_found_by_an_export_is_recorded() throws IOException {
     openWithDamagedTable();
     try (var export = store.captureFiles()) {
       var tables = export.files().stream().filter(file -> file.name().endsWith(".sst")).toList();
@@ -327,7 +327,7 @@ class RocksStoreTest {
   }
 
   @Test
-  void damage_that_a_view_meets_is_remembered() throws IOException {
+  void damage_found_by_a_view_is_recorded() throws IOException {
     openWithDamagedTable();
     try (StoreView view = store.capture()) {
       assertThatThrownBy(() -> view.scanBounded(FIRST, BEYOND, 10, (key, value) -> true))
@@ -337,7 +337,7 @@ class RocksStoreTest {
   }
 
   @Test
-  void damage_that_a_compaction_meets_is_reported_by_a_later_write() throws IOException {
+  void damage_found_by_a_compaction_is_reported_by_a_later_write() throws IOException {
     openWithDamagedTable();
     // RocksDB stops these writes until a compaction has run.
     assertThatThrownBy(
@@ -351,7 +351,7 @@ class RocksStoreTest {
   }
 
   @Test
-  void a_checksum_error_is_not_taken_for_the_end_of_the_data() throws IOException {
+  void a_checksum_error_is_not_mistaken_for_the_end_of_the_data() throws IOException {
     openWithDamagedTable();
     assertThatThrownBy(() -> contents(store))
         .isInstanceOf(StoreException.class)
@@ -383,7 +383,7 @@ class RocksStoreTest {
   }
 
   @Test
-  void a_missing_jar_is_named() throws Exception {
+  void the_error_names_the_missing_dependency() throws Exception {
     assertOpeningFails(List.of(), "Add the dependency io.pekkoraft:pekko-raft-journal");
   }
 
@@ -392,7 +392,7 @@ class RocksStoreTest {
     assertOpeningFails(List.of(RocksDB.class), "cannot load RocksDB's native library");
   }
 
-  /** Opens twice, in a class loader that has no resources, and so no native library. */
+  /** Tries twice to open a store in a class loader that cannot find the native library. */
   private void assertOpeningFails(List<Class<?>> libraries, String message) throws Exception {
     List<Class<?>> sources = new ArrayList<>(libraries);
     sources.addAll(List.of(RocksStore.class, DirectoryStorage.class, Logger.class));

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Random operations give the same results on RocksDB as on the model that the simulators run. */
 @Tag("slow")
 class StoreEquivalenceTest {
-  /** Few bytes, so that keys repeat, with those at which a signed comparison differs. */
+  /** A small alphabet, so that keys repeat. It includes bytes that sort differently when signed. */
   private static final byte[] ALPHABET = {0, 1, 0x7f, (byte) 0x80, (byte) 0xff};
 
   private record Views(StoreView real, StoreView model, List<String> contents) {}
@@ -91,7 +91,7 @@ class StoreEquivalenceTest {
     byte[] key = key(random);
     int choice = random.nextInt(100);
     if (choice < 80) {
-      // The lengths reach each size of a length field in a batch.
+      // These lengths cover the different sizes of the length field in a write batch.
       int bound = choice < 5 ? 150_000 : choice < 15 ? 2 : 300;
       byte[] value = noise(random, random.nextInt(bound));
       real.put(key, value);

@@ -98,7 +98,7 @@ class StoreFilesTest {
   }
 
   @Test
-  void installed_tables_are_links_and_count_only_after_a_commit() throws IOException {
+  void installed_tables_are_hard_links_and_become_durable_only_with_a_commit() throws IOException {
     install(1, source, target);
     assertThat(target.reusableFiles())
         .isNotEmpty()
@@ -129,7 +129,7 @@ class StoreFilesTest {
     }
   }
 
-  /** A store that is opened again deletes the export, possibly before the writer has begun. */
+  /** Reopening a store deletes its export, possibly before the snapshot writer has started. */
   @Test
   void an_export_that_is_being_deleted_does_not_become_an_empty_snapshot() throws IOException {
     try (CapturedFiles captured = source.captureFiles()) {

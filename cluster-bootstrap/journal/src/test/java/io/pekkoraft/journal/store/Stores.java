@@ -19,13 +19,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What the tests of the stores share. */
+/** Helpers for the store tests. */
 final class Stores {
   /** The smallest budgets, so that RocksDB flushes by itself between two commits. */
   static final RocksStore.Settings SMALL =
       new RocksStore.Settings(1 << 20, 1 << 20, Duration.ofDays(7));
 
-  /** For a purge after which the last commit may keep its old files. */
+  /** Skips the commit during a purge, so the last commit may keep its old files. */
   static final OrderedStore.Committer NO_COMMIT = () -> CompletableFuture.completedFuture(true);
 
   static final byte[] FIRST = {};

@@ -27,7 +27,7 @@ import java.util.SplittableRandom;
 final class WritingProcess {
   private static final String[] STEPS = {"writing", "committing", "restoring", "committing"};
 
-  /** What happens to the process just before it is killed. */
+  /** A fault that is injected just before the process is killed. */
   interface Fault {
     void happen() throws Exception;
   }
@@ -65,7 +65,7 @@ final class WritingProcess {
           steps.add(line);
         }
         if (!killed && steps.size() > skipped && line.startsWith(step)) {
-          Waiting.letPass(Duration.ofNanos(random.nextLong(15_000_000))); // to hit any moment
+          Waiting.letPass(Duration.ofNanos(random.nextLong(15_000_000))); // a random kill point
           fault.happen();
           process.kill();
           killed = true;
@@ -127,10 +127,10 @@ final class WritingProcess {
     }
   }
 
-  @SuppressWarnings("FutureReturnValueIgnored") // purges only add moments to be killed at
+  @SuppressWarnings("FutureReturnValueIgnored") // purges only add more kill points
   public static void main(String[] arguments) throws IOException {
     try (RocksStore store = RocksStore.open(Path.of(arguments[0]), SMALL)) {
-      // The output fails when the test has ended.
+      // Writing to stdout fails once the test has ended, which stops this loop.
       for (int round = lastRound(store) + 1; !System.out.checkError(); round++) {
         if (isRestore(round)) {
           System.out.println("restoring " + round);
