@@ -55,7 +55,7 @@ final class ClosedLoop {
         break;
       }
       long now = System.nanoTime();
-      if (now - end >= 0 || (load.what() == Load.What.KEYED_WRITES && failures.get() > 0)) {
+      if (now - end >= 0 || (load.kind() == Load.Kind.KEYED_WRITES && failures.get() > 0)) {
         free.release();
         break;
       }

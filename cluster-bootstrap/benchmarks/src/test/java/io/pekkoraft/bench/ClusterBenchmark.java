@@ -292,11 +292,11 @@ public final class ClusterBenchmark {
       throws InterruptedException, ExecutionException {
     int outstanding = row.outstanding();
     int payloadBytes = row.payloadBytes();
-    group.start(load(outstanding, payloadBytes, 1).of(row.what())).get();
+    group.start(load(outstanding, payloadBytes, 1).of(row.kind())).get();
     OtherWork others = new OtherWork();
     Usage before = group.usage();
     LoadResult result =
-        group.start(load(outstanding, payloadBytes, options.seconds()).of(row.what())).get();
+        group.start(load(outstanding, payloadBytes, options.seconds()).of(row.kind())).get();
     Usage after = group.usage();
     if (result.writes() == 0) {
       throw new IllegalStateException("no write of " + payloadBytes + " bytes was committed");
@@ -305,7 +305,7 @@ public final class ClusterBenchmark {
         "%s%s%,d bytes, %,d outstanding%s%s"
             .formatted(
                 prefix,
-                switch (row.what()) {
+                switch (row.kind()) {
                   case WRITES, KEYED_WRITES -> "";
                   case READS -> "reads, ";
                   case ROUND_TRIPS -> "messages to a member and back, ";
@@ -432,7 +432,7 @@ public final class ClusterBenchmark {
         after.heapBytes() >> 20,
         mostDisk >> 20,
         loadAverage());
-    if (options.kindOfWrites() == Load.What.KEYED_WRITES && result.failures() > 0) {
+    if (options.kindOfWrites() == Load.Kind.KEYED_WRITES && result.failures() > 0) {
       OUT.printf(
           "A table of so many keys sustains %,d writes a second, if each key is kept for %d"
               + " minutes.%n",

@@ -7,12 +7,12 @@ package io.pekkoraft.bench;
  * @param payloadBytes the size of each command
  * @param millis the maximum duration
  * @param writes the maximum number of successful requests
- * @param what the kind of requests
+ * @param kind the kind of requests
  */
-record Load(int outstanding, int payloadBytes, long millis, long writes, What what) {
+record Load(int outstanding, int payloadBytes, long millis, long writes, Kind kind) {
 
   /** Kinds of requests. */
-  enum What {
+  enum Kind {
     WRITES,
     /** Writes with a new idempotency key each. The load ends when one is refused. */
     KEYED_WRITES,
@@ -24,7 +24,7 @@ record Load(int outstanding, int payloadBytes, long millis, long writes, What wh
 
   /** Creates a load of writes. */
   Load(int outstanding, int payloadBytes, long millis, long writes) {
-    this(outstanding, payloadBytes, millis, writes, What.WRITES);
+    this(outstanding, payloadBytes, millis, writes, Kind.WRITES);
   }
 
   static Load forMillis(int outstanding, int payloadBytes, long millis) {
@@ -32,16 +32,16 @@ record Load(int outstanding, int payloadBytes, long millis, long writes, What wh
   }
 
   Load lasting(long otherMillis) {
-    return new Load(outstanding, payloadBytes, otherMillis, writes, what);
+    return new Load(outstanding, payloadBytes, otherMillis, writes, kind);
   }
 
-  Load of(What instead) {
+  Load of(Kind instead) {
     return new Load(outstanding, payloadBytes, millis, writes, instead);
   }
 
   /** Returns a line that {@link #parse} reads. */
   String toLine() {
-    return outstanding + " " + payloadBytes + " " + millis + " " + writes + " " + what;
+    return outstanding + " " + payloadBytes + " " + millis + " " + writes + " " + kind;
   }
 
   static Load parse(String line) {
@@ -51,6 +51,6 @@ record Load(int outstanding, int payloadBytes, long millis, long writes, What wh
         Integer.parseInt(words[1]),
         Long.parseLong(words[2]),
         Long.parseLong(words[3]),
-        What.valueOf(words[4]));
+        Kind.valueOf(words[4]));
   }
 }

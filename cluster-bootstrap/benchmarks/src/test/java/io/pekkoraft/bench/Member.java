@@ -92,9 +92,9 @@ final class Member implements AutoCloseable {
     return counter;
   }
 
-  Standing standing() {
+  MemberState state() {
     RaftStatus status = group.status().toCompletableFuture().join();
-    return new Standing(
+    return new MemberState(
         status.role() == RaftStatus.Role.LEADER,
         status.appliedIndex(),
         status.lastIndex() - status.firstIndex() + 1);
@@ -105,11 +105,11 @@ final class Member implements AutoCloseable {
   }
 
   LoadResult run(Load load) throws InterruptedException {
-    return ClosedLoop.run(payload -> request(load.what(), payload), load);
+    return ClosedLoop.run(payload -> request(load.kind(), payload), load);
   }
 
-  private CompletionStage<?> request(Load.What what, byte[] payload) {
-    return switch (what) {
+  private CompletionStage<?> request(Load.Kind kind, byte[] payload) {
+    return switch (kind) {
       case WRITES ->
           typed == null
               ? group.propose(payload, TIMEOUT)

@@ -71,8 +71,8 @@ final class MemberHandle implements AutoCloseable {
     return answer;
   }
 
-  Standing standing() {
-    return Standing.parse(ask("standing").join());
+  MemberState state() {
+    return MemberState.parse(ask("state").join());
   }
 
   /** Sends SIGKILL, and returns at once. */

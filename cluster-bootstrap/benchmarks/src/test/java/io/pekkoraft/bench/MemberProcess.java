@@ -11,7 +11,7 @@ import java.util.Arrays;
  * Runs one member in a child process. It reads requests from standard input, one per line, and answers each with a line that starts with {@link #ANSWER}. It exits when its standard input closes, so it never outlives its parent.
  *
  * <pre>
- * standing            answered at once
+ * state               answered at once
  * usage               answered at once
  * applied COUNT       answered when COUNT commands are applied
  * write               answered when a new command is acknowledged
@@ -56,7 +56,7 @@ final class MemberProcess {
     for (String line = requests.readLine(); line != null; line = requests.readLine()) {
       String[] request = line.split(" ", 2);
       switch (request[0]) {
-        case "standing" -> answer("standing", member.standing().toLine());
+        case "state" -> answer("state", member.state().toLine());
         case "usage" ->
             answer(
                 "usage",

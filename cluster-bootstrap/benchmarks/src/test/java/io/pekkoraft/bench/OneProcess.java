@@ -43,7 +43,7 @@ final class OneProcess implements Group {
   private Member leader() {
     return Waiting.await("a leader")
         .until(
-            () -> members.stream().filter(member -> member.standing().leads()).findFirst(),
+            () -> members.stream().filter(member -> member.state().leads()).findFirst(),
             Optional::isPresent)
         .orElseThrow();
   }

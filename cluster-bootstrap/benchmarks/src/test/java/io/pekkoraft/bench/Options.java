@@ -1,6 +1,6 @@
 package io.pekkoraft.bench;
 
-import io.pekkoraft.bench.Load.What;
+import io.pekkoraft.bench.Load.Kind;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -42,7 +42,7 @@ final class Options {
   private int processes = 3;
   private String heap = "512m";
   private int writes;
-  private Load.What kindOfWrites = Load.What.WRITES;
+  private Load.Kind kindOfWrites = Load.Kind.WRITES;
   private int typedRounds;
   private Path directory = Path.of("target", "cluster-benchmark");
   private final List<String> settings = new ArrayList<>();
@@ -94,7 +94,7 @@ final class Options {
       case "--writes" -> writes = number(name, value, 0, Integer.MAX_VALUE);
       case "--keyed-writes" -> {
         writes = number(name, value, 1, Integer.MAX_VALUE);
-        kindOfWrites = Load.What.KEYED_WRITES;
+        kindOfWrites = Load.Kind.KEYED_WRITES;
       }
       case "--typed" -> typedRounds = number(name, value, 0, 1000);
       case "--groups" -> measure(Large.GROUPS, number(name, value, 2, 100_000));
@@ -164,8 +164,8 @@ final class Options {
 
   /** Returns the read loads, preceded by a plain round trip as the lower bound for a read. */
   List<Load> reads() {
-    Stream<Load> least = reads.stream().limit(1).map(any -> row(1, 0).of(What.ROUND_TRIPS));
-    Stream<Load> rows = reads.stream().map(each -> row(each, payloadBytes).of(What.READS));
+    Stream<Load> least = reads.stream().limit(1).map(any -> row(1, 0).of(Kind.ROUND_TRIPS));
+    Stream<Load> rows = reads.stream().map(each -> row(each, payloadBytes).of(Kind.READS));
     return Stream.concat(least, rows).toList();
   }
 
@@ -210,7 +210,7 @@ final class Options {
     return writes;
   }
 
-  Load.What kindOfWrites() {
+  Load.Kind kindOfWrites() {
     return kindOfWrites;
   }
 

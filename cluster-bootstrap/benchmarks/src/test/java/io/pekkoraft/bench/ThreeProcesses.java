@@ -50,15 +50,15 @@ final class ThreeProcesses implements Group {
 
   /** Waits for a member to lead. */
   private int leader() {
-    return Waiting.await("a leader").until(() -> indexOfLeader(standings()), index -> index >= 0);
+    return Waiting.await("a leader").until(() -> indexOfLeader(states()), index -> index >= 0);
   }
 
-  private List<Standing> standings() {
-    return members.stream().map(MemberHandle::standing).toList();
+  private List<MemberState> states() {
+    return members.stream().map(MemberHandle::state).toList();
   }
 
-  private static int indexOfLeader(List<Standing> all) {
-    return all.stream().map(Standing::leads).toList().indexOf(true);
+  private static int indexOfLeader(List<MemberState> all) {
+    return all.stream().map(MemberState::leads).toList().indexOf(true);
   }
 
   /**
@@ -72,15 +72,15 @@ final class ThreeProcesses implements Group {
         Waiting.await("all have applied the same")
             .forever()
             .until(
-                this::standings,
+                this::states,
                 all ->
-                    all.stream().filter(Standing::leads).count() == 1
-                        && all.stream().mapToLong(Standing::applied).distinct().count() == 1));
+                    all.stream().filter(MemberState::leads).count() == 1
+                        && all.stream().mapToLong(MemberState::applied).distinct().count() == 1));
   }
 
   /** Returns the number of entries in the shortest log. */
   long retained() {
-    return members.stream().mapToLong(member -> member.standing().retained()).min().orElseThrow();
+    return members.stream().mapToLong(member -> member.state().retained()).min().orElseThrow();
   }
 
   /**

@@ -1,10 +1,10 @@
 package io.pekkoraft.journal.entities;
 
-import static io.pekkoraft.journal.entities.BackupScenes.lead;
-import static io.pekkoraft.journal.entities.BackupScenes.leader;
-import static io.pekkoraft.journal.entities.BackupScenes.member;
-import static io.pekkoraft.journal.entities.BackupScenes.schedule;
-import static io.pekkoraft.journal.entities.BackupScenes.setsIn;
+import static io.pekkoraft.journal.entities.BackupTestSupport.lead;
+import static io.pekkoraft.journal.entities.BackupTestSupport.leader;
+import static io.pekkoraft.journal.entities.BackupTestSupport.member;
+import static io.pekkoraft.journal.entities.BackupTestSupport.schedule;
+import static io.pekkoraft.journal.entities.BackupTestSupport.setsIn;
 import static io.pekkoraft.journal.entities.SimulatedEntities.KIT;
 import static io.pekkoraft.journal.entities.SimulatedEntities.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;

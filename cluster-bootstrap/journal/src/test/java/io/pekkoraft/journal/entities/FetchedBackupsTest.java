@@ -1,7 +1,7 @@
 package io.pekkoraft.journal.entities;
 
-import static io.pekkoraft.journal.entities.BackupScenes.schedule;
-import static io.pekkoraft.journal.entities.BackupScenes.setsIn;
+import static io.pekkoraft.journal.entities.BackupTestSupport.schedule;
+import static io.pekkoraft.journal.entities.BackupTestSupport.setsIn;
 import static io.pekkoraft.journal.entities.SimulatedEntities.KIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,8 +1,8 @@
 package io.pekkoraft.journal.entities;
 
-import static io.pekkoraft.journal.entities.BackupScenes.FOUR;
-import static io.pekkoraft.journal.entities.BackupScenes.GROUPS;
-import static io.pekkoraft.journal.entities.BackupScenes.member;
+import static io.pekkoraft.journal.entities.BackupTestSupport.FOUR;
+import static io.pekkoraft.journal.entities.BackupTestSupport.GROUPS;
+import static io.pekkoraft.journal.entities.BackupTestSupport.member;
 import static io.pekkoraft.journal.entities.SimulatedEntities.KIT;
 import static io.pekkoraft.journal.entities.SimulatedEntities.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;

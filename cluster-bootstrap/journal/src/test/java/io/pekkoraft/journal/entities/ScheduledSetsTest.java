@@ -1,11 +1,11 @@
 package io.pekkoraft.journal.entities;
 
-import static io.pekkoraft.journal.entities.BackupScenes.FOUR;
-import static io.pekkoraft.journal.entities.BackupScenes.GROUPS;
-import static io.pekkoraft.journal.entities.BackupScenes.member;
-import static io.pekkoraft.journal.entities.BackupScenes.reasons;
-import static io.pekkoraft.journal.entities.BackupScenes.schedule;
-import static io.pekkoraft.journal.entities.BackupScenes.setsIn;
+import static io.pekkoraft.journal.entities.BackupTestSupport.FOUR;
+import static io.pekkoraft.journal.entities.BackupTestSupport.GROUPS;
+import static io.pekkoraft.journal.entities.BackupTestSupport.member;
+import static io.pekkoraft.journal.entities.BackupTestSupport.reasons;
+import static io.pekkoraft.journal.entities.BackupTestSupport.schedule;
+import static io.pekkoraft.journal.entities.BackupTestSupport.setsIn;
 import static io.pekkoraft.journal.entities.PlacedJournal.each;
 import static io.pekkoraft.journal.entities.SimulatedEntities.KIT;
 import static io.pekkoraft.journal.entities.SimulatedEntities.LIMIT;

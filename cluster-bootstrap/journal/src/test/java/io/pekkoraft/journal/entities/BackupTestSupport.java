@@ -23,13 +23,13 @@ import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /** Helpers for the tests of backup sets. */
-final class BackupScenes {
+final class BackupTestSupport {
   static final int PARTITIONS = 4;
   static final List<String> GROUPS = new Partitioning("journal", PARTITIONS).groups();
   static final ApplicationTestKit FOUR =
       KIT.config("pekko-raft { journal.partitions = 4, coordination.start = at-once }");
 
-  private BackupScenes() {}
+  private BackupTestSupport() {}
 
   static String schedule(Path backups, String every) {
     return "pekko-raft.backup { every = %s, keep = 2, directory = \"%s\" }"
