@@ -174,7 +174,7 @@ public final class ClusterBenchmark {
     }
     if (!unreliableRows.isEmpty()) {
       OUT.printf(
-          "%nOther work took more than %.0f %% of the machine's CPU: these rows mean little: %s.%n",
+          "%nOther work took more than %.0f %% of the machine's CPU, so these rows are unreliable: %s.%n",
           100 * MUCH_OTHER_WORK, String.join("; ", unreliableRows));
     }
   }
@@ -494,7 +494,7 @@ public final class ClusterBenchmark {
         Files.deleteIfExists(file);
       }
     } catch (IOException stays) {
-      System.err.println("benchmark: could not be deleted: " + stays.getMessage());
+      System.err.println("benchmark: cannot delete " + stays.getMessage());
     }
   }
 }

@@ -69,7 +69,7 @@ final class MemberProcess {
                 .thenRun(() -> answer("applied", request[1]));
         case "write" -> new Thread(this::write, "write").start();
         case "load" -> new Thread(() -> load(Load.parse(request[1])), "load").start();
-        default -> throw new IllegalArgumentException("no such order: " + line);
+        default -> throw new IllegalArgumentException("unknown request: " + line);
       }
     }
   }

@@ -173,7 +173,7 @@ class BackupCutTest {
       cluster.await("two more sets", LIMIT, () -> sets().size() == 4);
       cluster.elapse(Duration.ofSeconds(5));
       assertThat(sets()).extracting(BackupSet::directory).hasSize(4).containsAll(before);
-      assertThat(reasons(entities)).as("the sets from before the restore are no trouble").isEmpty();
+      assertThat(reasons(entities)).as("warnings about sets from before the restore").isEmpty();
     }
   }
 

@@ -118,7 +118,7 @@ class SecondVersionTest {
     assertThat(journal.keyKinds()).containsOnlyOnce("p").containsOnlyOnce("u");
     assertThat(code(A, new SaveSnapshot("other", 4, 1, 0, 1, part))).isEqualTo(Code.DONE);
     assertThat(journal.apply(A, new SaveSnapshot("old", 1, 1, 0, 1, part)))
-        .as("the sender begins again")
+        .as("the sender has to restart the upload")
         .isEqualTo(new OperationResult(Code.CONTINUE, 0));
   }
 

@@ -234,7 +234,7 @@ class RocksStoreTest {
     store.delete(bytes("a"));
     // Nothing more is written, so only the age of the files can cause a compaction.
     while (!filesWith(marker).isEmpty()) {
-      assertThat(Thread.interrupted()).as("the time is over").isFalse();
+      assertThat(Thread.interrupted()).as("the test has timed out").isFalse();
       store.commit(PLACE);
     }
     assertThat(store.get(bytes("a"))).isNull();
