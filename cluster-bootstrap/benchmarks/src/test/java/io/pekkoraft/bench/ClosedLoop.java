@@ -13,7 +13,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a {@link Load} on the calling thread. It keeps a fixed number of requests outstanding, by sending a new one whenever one is answered.
+ * Runs a {@link Load} on the calling thread. It keeps a fixed number of requests outstanding, by
+ * sending a new one whenever one is answered.
  */
 final class ClosedLoop {
   static final Duration KEYS_KEPT = Duration.ofMinutes(10);

@@ -31,7 +31,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /**
- * Measures a group of three embedded members, connected over loopback. Each has its own data directory and write-ahead log, and flushes every commit. {@code bin/benchmark} runs this class, and docs/performance.md explains the output.
+ * Measures a group of three embedded members, connected over loopback. Each has its own data
+ * directory and write-ahead log, and flushes every commit. {@code bin/benchmark} runs this class,
+ * and docs/performance.md explains the output.
  */
 public final class ClusterBenchmark {
   private static final long REPORT_SECONDS = 5;
@@ -174,7 +176,8 @@ public final class ClusterBenchmark {
     }
     if (!unreliableRows.isEmpty()) {
       OUT.printf(
-          "%nOther work took more than %.0f %% of the machine's CPU, so these rows are unreliable: %s.%n",
+          "%nOther work took more than %.0f %% of the machine's CPU, so these rows are unreliable:"
+              + " %s.%n",
           100 * MUCH_OTHER_WORK, String.join("; ", unreliableRows));
     }
   }

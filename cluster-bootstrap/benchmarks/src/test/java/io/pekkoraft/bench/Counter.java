@@ -30,7 +30,8 @@ final class Counter implements StateMachine {
   }
 
   /**
-   * Returns a stage that completes when the count reaches {@code least}. Safe to call from any thread. Only the stage of the latest call is completed.
+   * Returns a stage that completes when the count reaches {@code least}. Safe to call from any
+   * thread. Only the stage of the latest call is completed.
    */
   CompletionStage<Void> reaches(long least) {
     Awaited next = new Awaited(least, new CompletableFuture<>());

@@ -109,7 +109,9 @@ final class EntityNode {
     return journal.members();
   }
 
-  /** Makes the member a follower. A leader saves a round trip, which would make runs incomparable. */
+  /**
+   * Makes the member a follower. A leader saves a round trip, which would make runs incomparable.
+   */
   private static void follow(RaftMember member) {
     Waiting.await("another process leads the journal")
         .until(

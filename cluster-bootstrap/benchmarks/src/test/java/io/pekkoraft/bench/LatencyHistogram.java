@@ -4,7 +4,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * A histogram of durations with a relative error of at most 1.6 %. Any thread may record. Read it only after recording has finished.
+ * A histogram of durations with a relative error of at most 1.6 %. Any thread may record. Read it
+ * only after recording has finished.
  */
 final class LatencyHistogram {
   /** Log2 of the number of buckets between two consecutive powers of two. */

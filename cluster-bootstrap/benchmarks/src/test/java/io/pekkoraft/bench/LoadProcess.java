@@ -58,7 +58,8 @@ final class LoadProcess {
     for (String line = requests.readLine(); line != null; line = requests.readLine()) {
       String[] request = line.split(" ", 2);
       MemberProcess.answer(
-          request[0], request[0].equals("load") ? target.run(Load.parse(request[1])).toLine() : "yes");
+          request[0],
+          request[0].equals("load") ? target.run(Load.parse(request[1])).toLine() : "yes");
     }
   }
 }

@@ -8,7 +8,9 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * Runs one member in a child process. It reads requests from standard input, one per line, and answers each with a line that starts with {@link #ANSWER}. It exits when its standard input closes, so it never outlives its parent.
+ * Runs one member in a child process. It reads requests from standard input, one per line, and
+ * answers each with a line that starts with {@link #ANSWER}. It exits when its standard input
+ * closes, so it never outlives its parent.
  *
  * <pre>
  * state               answered at once

@@ -9,7 +9,9 @@ import java.util.Arrays;
 import java.util.stream.Stream;
 
 /**
- * Measures the share of the machine's CPU time that is used outside this process and its children. It needs Linux's {@code /proc}. Interrupts are excluded, because most of them serve the members' own connections and disks.
+ * Measures the share of the machine's CPU time that is used outside this process and its children.
+ * It needs Linux's {@code /proc}. Interrupts are excluded, because most of them serve the members'
+ * own connections and disks.
  */
 public final class OtherWork {
   private static final Path PROC = Path.of("/proc");

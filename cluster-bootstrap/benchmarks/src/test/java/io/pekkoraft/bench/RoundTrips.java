@@ -14,7 +14,8 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * Sends messages that another member echoes, over the transport that heartbeats use. This round trip is the lower bound for a read that a majority has to confirm.
+ * Sends messages that another member echoes, over the transport that heartbeats use. This round
+ * trip is the lower bound for a read that a majority has to confirm.
  */
 final class RoundTrips {
   private static final String ASKED = "benchmark-asked";

@@ -16,7 +16,8 @@ import org.apache.pekko.persistence.typed.javadsl.EventHandler;
 import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
 
 /**
- * The event-sourced entities of one process. Under load, each entity persists its next event as soon as the previous one is confirmed. A command contains only its send time.
+ * The event-sourced entities of one process. Under load, each entity persists its next event as
+ * soon as the previous one is confirmed. A command contains only its send time.
  */
 final class Writers {
   /** Starts an entity, and persists nothing. */

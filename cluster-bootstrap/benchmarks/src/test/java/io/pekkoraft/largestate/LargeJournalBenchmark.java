@@ -6,7 +6,8 @@ import java.util.Arrays;
 import java.util.function.LongFunction;
 
 /**
- * Compares a journal of N persistence ids with one of N/10, and then grows the large one to three members: {@code bin/benchmark --journal-ids N}.
+ * Compares a journal of N persistence ids with one of N/10, and then grows the large one to three
+ * members: {@code bin/benchmark --journal-ids N}.
  */
 public final class LargeJournalBenchmark {
   private static final int TURNS = 7;

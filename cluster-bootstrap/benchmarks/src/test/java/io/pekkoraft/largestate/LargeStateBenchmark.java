@@ -63,7 +63,8 @@ public record LargeStateBenchmark(Path directory, Path newcomerDirectory, int mi
   }
 
   /**
-   * Warms up the JVMs: each founder leads once while a temporary member joins. Otherwise all JIT compilers would compete for the cores during the measurement.
+   * Warms up the JVMs: each founder leads once while a temporary member joins. Otherwise all JIT
+   * compilers would compete for the cores during the measurement.
    */
   private static void warmUp(LargeGroup group) throws Exception {
     group.writeLongLog();
@@ -82,7 +83,8 @@ public record LargeStateBenchmark(Path directory, Path newcomerDirectory, int mi
   }
 
   /**
-   * Takes snapshots now, so that none is due in the next phase. All founders would write theirs to the same disk at once, which would distort the measurement.
+   * Takes snapshots now, so that none is due in the next phase. All founders would write theirs to
+   * the same disk at once, which would distort the measurement.
    */
   private void settle(LargeGroup group) throws Exception {
     group.write(false);

@@ -8,7 +8,9 @@ import java.util.function.Predicate;
 public final class FirstVersion {
   private FirstVersion() {}
 
-  /** Caps the version in a heartbeat reply of the given groups at 1. Other messages are unchanged. */
+  /**
+   * Caps the version in a heartbeat reply of the given groups at 1. Other messages are unchanged.
+   */
   public static Object offeredBy(Object message, Predicate<String> groups) {
     if (!(message instanceof Envelope envelope
         && envelope.message() instanceof HeartbeatReply reply

@@ -24,9 +24,12 @@ import java.util.stream.Stream;
  *   <li>a plug-in that stores nothing, with Pekko's replies and with direct replies.
  * </ul>
  *
- * <p>An event is a batch of 256-byte entries, and each persistence id has one write in flight. The candidates take turns of one second, so that all see the same disk conditions. The result is the median of the turns after the JIT warm-up.
+ * <p>An event is a batch of 256-byte entries, and each persistence id has one write in flight. The
+ * candidates take turns of one second, so that all see the same disk conditions. The result is the
+ * median of the turns after the JIT warm-up.
  *
- * <p>The log fills each new file with zeros, but reuses the files of dropped segments. To show the cost of the zeros, the last row uses a file so large that no second one is needed.
+ * <p>The log fills each new file with zeros, but reuses the files of dropped segments. To show the
+ * cost of the zeros, the last row uses a file so large that no second one is needed.
  *
  * <p>Arguments: directory (on the disk to be measured; default the system's temporary directory),
  * rounds (default 5), one point, such as {@code 256x1} for 256 ids and batches of 1 (default all).

@@ -22,9 +22,12 @@ import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Warmup;
 
 /**
- * Measures rounds per second. In a round, each persistence id durably writes one event, which is a batch of 256-byte entries.
+ * Measures rounds per second. In a round, each persistence id durably writes one event, which is a
+ * batch of 256-byte entries.
  *
- * <p>Run it with {@code java @cluster-bootstrap/benchmarks/target/jmh.args LogRoundBenchmark}. Add {@code -p directory=/dev/shm} to measure only the CPU, or {@code -prof gc} for allocations. Disk speed varies over time, so compare logs with {@link LogBenchmark}, which alternates between them.
+ * <p>Run it with {@code java @cluster-bootstrap/benchmarks/target/jmh.args LogRoundBenchmark}. Add
+ * {@code -p directory=/dev/shm} to measure only the CPU, or {@code -prof gc} for allocations. Disk
+ * speed varies over time, so compare logs with {@link LogBenchmark}, which alternates between them.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.Throughput)

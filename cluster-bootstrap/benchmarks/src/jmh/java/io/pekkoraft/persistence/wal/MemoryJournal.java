@@ -15,7 +15,8 @@ import scala.concurrent.Future;
 import scala.runtime.BoxedUnit;
 
 /**
- * Acknowledges every write at once and stores nothing. This measures only the round trip between a persistent actor and its journal, with Pekko's replies or with direct replies.
+ * Acknowledges every write at once and stores nothing. This measures only the round trip between a
+ * persistent actor and its journal, with Pekko's replies or with direct replies.
  */
 final class MemoryJournal extends AsyncWriteJournal {
   private final boolean directReplies;

@@ -17,7 +17,8 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * RocksDB with a synced write-ahead log and one key per event. For a fair comparison, it batches as our log does: a single writer drains the queue, writes one batch and syncs once.
+ * RocksDB with a synced write-ahead log and one key per event. For a fair comparison, it batches as
+ * our log does: a single writer drains the queue, writes one batch and syncs once.
  */
 final class RocksLog implements LogUnderTest {
   private static final int MAX_BATCH_BYTES = 4 << 20;

@@ -423,8 +423,7 @@ class BatchingJournalClientTest {
   }
 
   @Test
-  void a_new_epoch_wakes_queries_and_fails_writes_until_the_entity_recovers(
-      @TempDir Path files) {
+  void a_new_epoch_wakes_queries_and_fails_writes_until_the_entity_recovers(@TempDir Path files) {
     Backup backup = group.backUp(files);
     Caller writing = in("d");
     Caller waiting = in("d");

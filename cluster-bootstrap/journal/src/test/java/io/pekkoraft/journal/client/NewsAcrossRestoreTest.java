@@ -50,7 +50,8 @@ class NewsAcrossRestoreTest {
   }
 
   @Test
-  void a_query_from_the_old_epoch_wakes_although_a_write_detected_the_restore_first(@TempDir Path files) {
+  void a_query_from_the_old_epoch_wakes_although_a_write_detected_the_restore_first(
+      @TempDir Path files) {
     client.call(it -> it.write("x", 0, event(1)));
     Backup backup = group.backUp(files);
     for (long n = 2; n < 30; n++) {

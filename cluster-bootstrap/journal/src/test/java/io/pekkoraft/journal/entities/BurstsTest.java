@@ -14,7 +14,9 @@ import org.junit.jupiter.api.Test;
 class BurstsTest {
   private static final String PLUGIN = "pekko.persistence.dispatchers.default-plugin-dispatcher";
 
-  /** Imitates a pinned dispatcher, which the simulation lacks, by draining the mailbox in one go. */
+  /**
+   * Imitates a pinned dispatcher, which the simulation lacks, by draining the mailbox in one go.
+   */
   private static final String AS_IF_PINNED = PLUGIN + ".throughput = 1000";
 
   private final SimulatedEntities entities =

@@ -291,7 +291,8 @@ class EntitiesOnRocksDbTest {
   }
 
   /**
-   * Waits until the local member has caught up, and reads a diary from its store. A read by an entity would not prove that, because it may go to another member.
+   * Waits until the local member has caught up, and reads a diary from its store. A read by an
+   * entity would not prove that, because it may go to another member.
    */
   static void readFromOwnMember(ActorSystem<?> system) throws Exception {
     JournalClientSettings settings = JournalClientSettings.of(LIMIT, 1 << 20);

@@ -74,7 +74,8 @@ class ErasureOnRocksDbTest {
   }
 
   @Test
-  void an_erasure_reports_the_old_directory_that_a_restore_has_kept(@TempDir Path directory) throws IOException {
+  void an_erasure_reports_the_old_directory_that_a_restore_has_kept(@TempDir Path directory)
+      throws IOException {
     try (Systems systems = new Systems(directory, "a")) {
       ActorSystem<?> a = systems.start("a", PATIENT);
       await(new Diary(a, "1").append(EVENT));

@@ -44,9 +44,7 @@ class FullDiskIT {
           pekko-raft.persistence.journal { segment-size = 2 MiB, free-space-reserve = 1 MiB }
           """;
 
-  /**
-   * Turns off the low-space check, which would reject writes before they reach the full disk.
-   */
+  /** Turns off the low-space check, which would reject writes before they reach the full disk. */
   private static final String NEVER_LOW =
       "pekko-raft.persistence.journal { free-space-reserve = 0, free-space-margin = 0 }\n";
 
@@ -105,8 +103,7 @@ class FullDiskIT {
   }
 
   @Test
-  void a_process_that_starts_on_a_full_disk_resumes_when_space_is_freed()
-      throws Exception {
+  void a_process_that_starts_on_a_full_disk_resumes_when_space_is_freed() throws Exception {
     Path other = Files.write(mount.resolve("other"), new byte[63 << 20]);
     try (Systems systems = new Systems(mount, "a")) {
       ActorSystem<?> a = systems.start("a", SETTINGS);

@@ -31,7 +31,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * An event-sourced entity, a durable-state entity and a projection run on the client-only node d, while the group on a, b and c changes. Node e is a spare machine.
+ * An event-sourced entity, a durable-state entity and a projection run on the client-only node d,
+ * while the group on a, b and c changes. Node e is a spare machine.
  */
 @Tag("slow")
 class NodeWithoutMemberTest {

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * An entity keeps running on the client-only node b while a restore discards its last write. A new instance on node a then stores a different write with the same sequence number.
+ * An entity keeps running on the client-only node b while a restore discards its last write. A new
+ * instance on node a then stores a different write with the same sequence number.
  */
 @Tag("slow")
 class OutlivedRestoreTest {

@@ -71,7 +71,9 @@ class OvertakenRecoveryTest {
     earlier.expect(cluster, "stored 2", "stored 3");
   }
 
-  /** Starts a new instance, and isolates it after it loads the snapshot but before it owns the id. */
+  /**
+   * Starts a new instance, and isolates it after it loads the snapshot but before it owns the id.
+   */
   private ClassicEntity recoverUpToTheSnapshot() {
     writeHistory();
     ClassicEntity later = recover(Recovery.create());

@@ -20,7 +20,9 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * A simulated journal with three replicas per partition. Nodes a, b and c are the founders. Nodes d, e and f join when they are started, and node g is a client. The zones are (a, d), (b, e) and (c, f).
+ * A simulated journal with three replicas per partition. Nodes a, b and c are the founders. Nodes
+ * d, e and f join when they are started, and node g is a client. The zones are (a, d), (b, e) and
+ * (c, f).
  */
 final class PlacedJournal implements AutoCloseable {
   static final String CLIENT = "g";
@@ -51,7 +53,10 @@ final class PlacedJournal implements AutoCloseable {
    * @param first is called before the journal forms
    */
   PlacedJournal(
-      int partitions, String founderSettings, String commonSettings, Consumer<ApplicationCluster> first) {
+      int partitions,
+      String founderSettings,
+      String commonSettings,
+      Consumer<ApplicationCluster> first) {
     this.partitions = partitions;
     ApplicationTestKit kit =
         SimulatedEntities.KIT

@@ -160,7 +160,8 @@ class PlacementAfterLossTest {
   }
 
   @Test
-  void recovery_without_placement_uses_the_newest_store_even_if_it_is_listed_last() throws IOException {
+  void recovery_without_placement_uses_the_newest_store_even_if_it_is_listed_last()
+      throws IOException {
     recoverWithDamagedLog("all", "ba");
   }
 
@@ -223,8 +224,7 @@ class PlacementAfterLossTest {
   }
 
   @Test
-  void a_node_without_a_replica_ignores_the_old_group_after_a_recovery()
-      throws IOException {
+  void a_node_without_a_replica_ignores_the_old_group_after_a_recovery() throws IOException {
     try (PlacedJournal journal = new PlacedJournal(1)) {
       journal.append("a", "1");
       each("abc").forEach(journal.cluster::crash);

@@ -27,7 +27,8 @@ class PurgeTest {
   private static final String STORE_FILE = "glob:**/file-*";
 
   @Test
-  void a_purge_deletes_the_files_of_a_backup_once_its_stream_is_closed(@TempDir Path directory) throws Exception {
+  void a_purge_deletes_the_files_of_a_backup_once_its_stream_is_closed(@TempDir Path directory)
+      throws Exception {
     try (Systems systems = new Systems(directory, "a")) {
       ActorSystem<?> a = systems.start("a", PATIENT);
       Path snapshots = systems.data("a").resolve("group-journal/snapshots");
@@ -47,7 +48,8 @@ class PurgeTest {
   }
 
   @Test
-  void a_purge_deletes_the_files_of_a_transfer_on_the_sender_and_the_receiver(@TempDir Path directory) throws Exception {
+  void a_purge_deletes_the_files_of_a_transfer_on_the_sender_and_the_receiver(
+      @TempDir Path directory) throws Exception {
     try (Systems systems = new Systems(directory, "a", "b")) {
       ActorSystem<?> a = systems.start("a", PATIENT);
       ActorSystem<?> b = systems.start("b", PATIENT);

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The journal is restored just after an entity on the client-only node b has loaded its snapshot. The rest of the entity's recovery goes to the restored group, where its id has different events.
+ * The journal is restored just after an entity on the client-only node b has loaded its snapshot.
+ * The rest of the entity's recovery goes to the restored group, where its id has different events.
  */
 @Tag("slow")
 class RecoveryAcrossRestoreTest {

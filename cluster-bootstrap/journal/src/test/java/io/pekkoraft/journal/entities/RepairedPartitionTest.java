@@ -161,8 +161,7 @@ class RepairedPartitionTest {
   }
 
   @Test
-  void a_partition_without_a_majority_can_be_recovered_onto_another_node()
-      throws IOException {
+  void a_partition_without_a_majority_can_be_recovered_onto_another_node() throws IOException {
     try (PlacedJournal journal = spread()) {
       List<String> holders = holders(journal, SECOND);
       String survivor = holders.get(2);

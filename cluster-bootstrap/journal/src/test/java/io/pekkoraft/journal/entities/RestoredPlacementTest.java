@@ -58,7 +58,8 @@ class RestoredPlacementTest {
   }
 
   @Test
-  void a_journal_restored_under_another_cluster_name_serves_at_once_on_all_nodes() throws IOException {
+  void a_journal_restored_under_another_cluster_name_serves_at_once_on_all_nodes()
+      throws IOException {
     try (PlacedJournal journal = new PlacedJournal(2)) {
       restoreAndGrow(journal, "trial");
 

@@ -114,8 +114,7 @@ class RestoredSetTest {
   }
 
   @Test
-  void a_journal_restored_from_a_backup_taken_during_an_import_is_not_ready()
-      throws IOException {
+  void a_journal_restored_from_a_backup_taken_during_an_import_is_not_ready() throws IOException {
     try (SimulatedEntities entities = SimulatedEntities.start(KIT)) {
       ApplicationCluster cluster = entities.cluster();
       entities.awaitReady("a");

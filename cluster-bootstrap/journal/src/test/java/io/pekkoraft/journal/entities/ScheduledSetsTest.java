@@ -112,7 +112,8 @@ class ScheduledSetsTest {
 
   @Test
   @SuppressWarnings("NullAway") // without a source, a process answers as release 0.3.0 does
-  void with_an_older_node_each_leader_writes_its_own_backup_file_instead_of_a_set() throws IOException {
+  void with_an_older_node_each_leader_writes_its_own_backup_file_instead_of_a_set()
+      throws IOException {
     try (SimulatedEntities entities =
         SimulatedEntities.start(FOUR.config(schedule(backups, "2 s")))) {
       ApplicationCluster cluster = entities.cluster();
@@ -157,8 +158,7 @@ class ScheduledSetsTest {
   }
 
   @Test
-  void sets_from_before_a_restore_do_not_delay_the_next_scheduled_set()
-      throws IOException {
+  void sets_from_before_a_restore_do_not_delay_the_next_scheduled_set() throws IOException {
     try (SimulatedEntities entities =
         SimulatedEntities.start(KIT.config(schedule(backups, "1 m")))) {
       ApplicationCluster cluster = entities.cluster();

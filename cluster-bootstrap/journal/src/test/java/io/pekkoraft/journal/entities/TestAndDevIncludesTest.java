@@ -35,8 +35,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests {@code pekko-raft-test.conf} and {@code pekko-raft-dev.conf} on top of a production configuration.
- * The carts sample uses them with Pekko's test kits for persistence.
+ * Tests {@code pekko-raft-test.conf} and {@code pekko-raft-dev.conf} on top of a production
+ * configuration. The carts sample uses them with Pekko's test kits for persistence.
  */
 class TestAndDevIncludesTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -51,7 +51,8 @@ class BackgroundWorkTest {
   private final BackgroundReads reads = new BackgroundReads(applier, readTasks::add);
 
   @Test
-  void a_commit_is_reported_only_when_it_is_durable_and_excludes_later_commands() throws IOException {
+  void a_commit_is_reported_only_when_it_is_durable_and_excludes_later_commands()
+      throws IOException {
     append(1);
     assertThat(applier.takeSnapshot(commits::add)).isNull();
     assertThat(applier.storedIndex()).as("too late to skip").isEqualTo(1);

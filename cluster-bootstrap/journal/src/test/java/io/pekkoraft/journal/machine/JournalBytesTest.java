@@ -128,7 +128,8 @@ class JournalBytesTest {
   }
 
   @Test
-  void version_2_stores_the_persistence_id_of_an_upload_and_remembers_its_deletion() throws IOException {
+  void version_2_stores_the_persistence_id_of_an_upload_and_remembers_its_deletion()
+      throws IOException {
     journal.machine.useVersion(2);
     PageQuery traces = new PageQuery.SnapshotTraces("a|b");
     check(traces, "11" + ID, "00 L0 01 L0");

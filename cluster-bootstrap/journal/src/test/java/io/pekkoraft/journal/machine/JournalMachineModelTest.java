@@ -45,8 +45,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Two processes, with clocks an hour apart, write to the same ids. Their commands arrive late, out
- * of order and several times. One member is compared with {@link JournalModel}. A second member with a smaller cache is randomly committed, rolled back and restored, and must stay equal to the first. Both
- * begin in version 1, and change to version 2 at a random step.
+ * of order and several times. One member is compared with {@link JournalModel}. A second member
+ * with a smaller cache is randomly committed, rolled back and restored, and must stay equal to the
+ * first. Both begin in version 1, and change to version 2 at a random step.
  */
 @Tag("slow")
 class JournalMachineModelTest {
@@ -242,7 +243,9 @@ class JournalMachineModelTest {
       }
     }
 
-    /** Updates the model. In version 1, an unfinished deletion may have removed the oldest events. */
+    /**
+     * Updates the model. In version 1, an unfinished deletion may have removed the oldest events.
+     */
     private void deleted(String id, long to, OperationResult result) {
       if (result.code() == Code.DONE) {
         model.deleteTo(id, to);
@@ -330,7 +333,9 @@ class JournalMachineModelTest {
           : isOfType && selection.minSlice() <= slice && slice <= selection.maxSlice();
     }
 
-    /** Checks a full scan, and then random ranges whose bounds are at or next to an item's stamp. */
+    /**
+     * Checks a full scan, and then random ranges whose bounds are at or next to an item's stamp.
+     */
     private <T> void checkPages(
         Function<PageQuery.Window, PageQuery> query,
         Function<FieldInput, T> item,

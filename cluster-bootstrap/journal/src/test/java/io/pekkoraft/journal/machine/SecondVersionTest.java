@@ -123,8 +123,7 @@ class SecondVersionTest {
   }
 
   @Test
-  void a_large_deletion_takes_effect_at_once_and_its_keys_are_removed_later()
-      throws IOException {
+  void a_large_deletion_takes_effect_at_once_and_its_keys_are_removed_later() throws IOException {
     journal.apply(A, write(ID, 0, 40));
 
     assertThat(code(A, new DeleteEvents(ID, true, 30))).isEqualTo(Code.DONE);

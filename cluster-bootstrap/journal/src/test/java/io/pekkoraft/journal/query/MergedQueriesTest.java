@@ -212,7 +212,8 @@ class MergedQueriesTest {
   }
 
   @Test
-  void new_events_of_a_partition_restored_from_an_older_backup_follow_existing_offsets() throws IOException {
+  void new_events_of_a_partition_restored_from_an_older_backup_follow_existing_offsets()
+      throws IOException {
     Running<EventEnvelope> live = world.run("b", journal.eventsByTag(TAG, noOffset()));
     backUp(0);
     storeAhead(1, "ahead");
@@ -287,7 +288,8 @@ class MergedQueriesTest {
   }
 
   @Test
-  void a_restore_omits_a_partition_only_if_the_backup_files_are_listed_explicitly() throws IOException {
+  void a_restore_omits_a_partition_only_if_the_backup_files_are_listed_explicitly()
+      throws IOException {
     List<Path> files = List.of(backUp(0), backUp(1), backUp(3));
 
     assertThatThrownBy(() -> BackedUpGroups.of(List.of(directory), why -> {}))
@@ -359,7 +361,9 @@ class MergedQueriesTest {
     world.store(idIn("Order", partition), TAG, event);
   }
 
-  /** Stores an id's first event through a new client, which has not yet seen the journal's clock. */
+  /**
+   * Stores an id's first event through a new client, which has not yet seen the journal's clock.
+   */
   private void storeElsewhere(int partition, String event) {
     String id = idIn("Single", partition);
     var first = new EntityEvent(1, "w", "", world.serialize(event), null, List.of(TAG), 7);

@@ -66,7 +66,9 @@ final class QueryCluster implements AutoCloseable {
     return configured(ApplicationTestKit.of(system -> {}));
   }
 
-  /** Returns a kit in which node a has the only member of each partition, and node b is a client. */
+  /**
+   * Returns a kit in which node a has the only member of each partition, and node b is a client.
+   */
   static ApplicationTestKit partitioned(int partitions, String settingsOfMember) {
     String members = "pekko-raft.node.members = [{ id = a, host = a, port = 2551 }]\n";
     return kit()

@@ -95,7 +95,8 @@ class PreparedCommitTest {
   }
 
   /**
-   * A manifest record begins with a 4-byte checksum and a 2-byte length. If the length is too large, RocksDB treats the record as the end of the manifest and reports no error.
+   * A manifest record begins with a 4-byte checksum and a 2-byte length. If the length is too
+   * large, RocksDB treats the record as the end of the manifest and reports no error.
    */
   @ParameterizedTest
   @ValueSource(ints = {0, 5})

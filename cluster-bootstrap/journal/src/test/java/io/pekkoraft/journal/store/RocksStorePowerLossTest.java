@@ -27,7 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Simulates a power loss before each flush and after each operation, and opens every resulting disk image.
+ * Simulates a power loss before each flush and after each operation, and opens every resulting disk
+ * image.
  *
  * <p>The model sees only the flushes of our own code. It assumes that RocksDB flushes the contents
  * of a table file before it reports the file as written, and assumes nothing else of RocksDB. Any

@@ -221,7 +221,8 @@ class RocksStoreTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   @Timeout(120)
-  void deleted_values_eventually_leave_the_files_without_a_purge(boolean wasCompacted) throws Exception {
+  void deleted_values_eventually_leave_the_files_without_a_purge(boolean wasCompacted)
+      throws Exception {
     close();
     store =
         RocksStore.open(
@@ -244,8 +245,7 @@ class RocksStoreTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void reads_of_a_view_fail_cleanly_on_close_or_rollback(boolean byClose)
-      throws Exception {
+  void reads_of_a_view_fail_cleanly_on_close_or_rollback(boolean byClose) throws Exception {
     putAll(store, entries(500, 1));
     StoreView view = store.capture();
     CompletableFuture<Void> looping = new CompletableFuture<>();
